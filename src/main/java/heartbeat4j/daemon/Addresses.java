@@ -55,7 +55,9 @@ final class Addresses implements AutoCloseable {
     /** A takeover adds hundreds of addresses in less: what they change is looked at once. */
     static final Duration ADDED = Duration.ofMillis(200);
 
-    private final Parts parts;
+    private final Site site;
+    private final Leases leases;
+    private final Members members;
     private final Rivals rivals;
     private final DualStack families;
     private final Announcements announcements;
@@ -70,20 +72,22 @@ final class Addresses implements AutoCloseable {
     private volatile List<AddressResource> configured = List.of();
     private volatile Configuration configuration;
 
-    Addresses(Parts parts) {
-        this.parts = parts;
-        this.configuration = parts.configuration();
-        this.rivals = new Rivals(parts);
-        this.families = new DualStack(parts);
+    Addresses(Site site, Leases leases, Members members, KnownInterfaces interfaces) {
+        this.site = site;
+        this.leases = leases;
+        this.members = members;
+        this.configuration = site.configuration();
+        this.rivals = new Rivals(site, members, interfaces);
+        this.families = new DualStack(site);
         this.announcements =
                 new Announcements(
                         new Announcements.Surroundings(
-                                parts::now,
+                                site::now,
                                 this::believedAlive,
                                 () -> configuration.addressRules().announceRefresh(),
                                 this::known,
-                                parts::floats,
-                                parts::say));
+                                site::floats,
+                                site::say));
         this.announces = Announcer.allowed() instanceof Outcome.Done;
     }
 
@@ -94,10 +98,10 @@ final class Addresses implements AutoCloseable {
 
     /** The configuration is another one, or the first one. */
     void changed() {
-        configuration = parts.configuration();
+        configuration = site.configuration();
         read.clear();
         configured =
-                parts.options().manageResources()
+                site.options().manageResources()
                         ? configuration.groups().stream().flatMap(g -> of(g).stream()).toList()
                         : List.of();
         lookForMacs();
@@ -132,7 +136,7 @@ final class Addresses implements AutoCloseable {
             }
             case NetworkEvent.AddressAdded(var one) -> {
                 if (added.isEmpty()) {
-                    parts.loop().postLater(_ -> lookAtAdded());
+                    site.loop().later(_ -> lookAtAdded());
                 }
                 added.add(one.address());
             }
@@ -154,7 +158,7 @@ final class Addresses implements AutoCloseable {
         added.clear();
         lookForMacs(ADDED);
         announcements.beginAnew(a -> all.contains(a.address()));
-        if (all.stream().anyMatch(it -> it instanceof Inet4Address && !parts.floats(it))) {
+        if (all.stream().anyMatch(it -> it instanceof Inet4Address && !site.floats(it))) {
             announcements.putBehindOwn();
         }
     }
@@ -199,7 +203,7 @@ final class Addresses implements AutoCloseable {
         }
         rivals.begin(group);
         List<AddressResource> others = missing(of(group));
-        Permits.ask(group, asked, parts::now, wishes -> rivals.ask(wishes, others), then);
+        Permits.ask(group, asked, site::now, wishes -> rivals.ask(wishes, others), then);
         if (!witness.orElse(jobs.getFirst().resource()).equals(jobs.getFirst().resource())) {
             // When its own turn comes, a moment's look is enough.
             awaitHandOver(List.of(group));
@@ -212,25 +216,24 @@ final class Addresses implements AutoCloseable {
      */
     private Optional<Resource> witness(Action.RunScript job) {
         boolean missed =
-                !parts.members()
-                        .silent(
-                                parts.now(),
+                !members.silent(
+                                site.now(),
                                 configuration.others(),
                                 configuration.timing().deadtime())
                         .isEmpty();
         if (!missed || configuration.addressRules().families() == AddressRules.Families.ANY) {
             return Optional.empty();
         }
-        return parts.configuration().groups().stream()
+        return site.configuration().groups().stream()
                 .filter(group -> group.name().equals(job.group()))
                 .filter(group -> group.resources().getFirst().equals(job.resource()))
                 .flatMap(group -> group.resources().stream())
-                .filter(it -> of(it).filter(a -> !parts.leases().holds(a)).isPresent())
+                .filter(it -> of(it).filter(a -> !leases.holds(a)).isPresent())
                 .findFirst();
     }
 
     private List<AddressResource> missing(List<AddressResource> addresses) {
-        return addresses.stream().filter(it -> !parts.leases().holds(it)).toList();
+        return addresses.stream().filter(it -> !leases.holds(it)).toList();
     }
 
     /** A node that lives stops these groups, to give them to this one. */
@@ -244,7 +247,7 @@ final class Addresses implements AutoCloseable {
     }
 
     private List<AddressResource> of(GroupName name) {
-        return parts.configuration().groups().stream()
+        return site.configuration().groups().stream()
                 .filter(group -> group.name().equals(name))
                 .flatMap(group -> of(group).stream())
                 .toList();
@@ -320,7 +323,7 @@ final class Addresses implements AutoCloseable {
     void stopping(List<Resource> resources, Runnable then) {
         List<AddressResource> addresses = resources.stream().flatMap(r -> of(r).stream()).toList();
         addresses.forEach(families::stopping);
-        announcements.end(addresses, () -> parts.loop().post(_ -> then.run()));
+        announcements.end(addresses, () -> site.loop().post(_ -> then.run()));
     }
 
     /** Level-triggered: also what was found running when the daemon started is announced. */
@@ -353,7 +356,7 @@ final class Addresses implements AutoCloseable {
 
     /** A heartbeat has gone out. */
     void beat() {
-        lastBeat = parts.now();
+        lastBeat = site.now();
         if (lastBeat.reached(nextLook)) {
             nextLook = lastBeat.plus(LOOK);
             tellBuiltIn();
@@ -367,7 +370,7 @@ final class Addresses implements AutoCloseable {
         BuiltIn now = new BuiltIn(shipped(false), shipped(true));
         if (!now.equals(builtIn)) {
             builtIn = now;
-            parts.loop().postLater(engine -> engine.addressesBuiltIn(parts.now(), now));
+            site.loop().later(engine -> engine.addressesBuiltIn(site.now(), now));
         }
     }
 
@@ -376,7 +379,7 @@ final class Addresses implements AutoCloseable {
                 .filter(_ -> announces)
                 .filter(
                         name ->
-                                parts.scripts().locate(name)
+                                site.scripts().locate(name)
                                                 instanceof ScriptLocator.Located.Found(var script)
                                         && AddressScripts.asShipped(script, v6))
                 .toList();
@@ -389,7 +392,7 @@ final class Addresses implements AutoCloseable {
     private boolean believedAlive() {
         Moment last = lastBeat;
         Duration half = configuration.timing().deadtime().dividedBy(2);
-        return !last.equals(Moment.NEVER) && !parts.now().reached(last.plus(half));
+        return !last.equals(Moment.NEVER) && !site.now().reached(last.plus(half));
     }
 
     /** On any thread. */
@@ -409,7 +412,7 @@ final class Addresses implements AutoCloseable {
                         Medium.PingGroup _ -> {}
             }
         }
-        all.addAll(parts.members().sources(parts.now(), now.others(), now.timing().deadtime()));
+        all.addAll(members.sources(site.now(), now.others(), now.timing().deadtime()));
         return all;
     }
 
@@ -430,10 +433,10 @@ final class Addresses implements AutoCloseable {
             for (AddressResource address : of(group)) {
                 Optional<Announced.View> told =
                         families.view(address).or(() -> announcements.view(address));
-                Optional<StatusDocument.Lease> lease = parts.leases().view(address);
+                Optional<StatusDocument.Lease> lease = leases.view(address);
                 if (told.isPresent() || lease.isPresent()) {
                     Announced.View words = told.orElse(announces ? Announced.SOON : BY_SCRIPT);
-                    Optional<String> refused = parts.leases().refused(address);
+                    Optional<String> refused = leases.refused(address);
                     rows.add(
                             refused.map(words::unkept)
                                     .orElse(words)

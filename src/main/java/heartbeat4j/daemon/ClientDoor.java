@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Lets client programs in: carries what they say to the event loop, and the daemon to them. */
@@ -40,13 +41,15 @@ final class ClientDoor implements ClientListener, ClientSurroundings, AutoClosea
     /** How soon clients that wait for slow nodes are looked after again. */
     private static final Duration RESUME_DELAY = Duration.ofMillis(100);
 
-    private final Parts parts;
+    private final Site site;
+    private final Function<Engine, StatusDocument> status;
     private final ClientDesk desk = new ClientDesk(this);
     private Optional<ClientSocket> socket = Optional.empty();
     private Engine engine;
 
-    ClientDoor(Parts parts) {
-        this.parts = parts;
+    ClientDoor(Site site, Function<Engine, StatusDocument> status) {
+        this.site = site;
+        this.status = status;
     }
 
     // ---- what the engine tells, on the loop's thread ----
@@ -55,11 +58,11 @@ final class ClientDoor implements ClientListener, ClientSurroundings, AutoClosea
     void open() {
         if (socket.isEmpty()) {
             switch (ClientSocket.open(
-                    parts.options().paths().clientSocket(), this, ClientDoor::credentials)) {
+                    site.options().paths().clientSocket(), this, ClientDoor::credentials)) {
                 case Opened.Ready<ClientSocket>(ClientSocket opened) ->
                         socket = Optional.of(opened);
                 case Opened.Failed<ClientSocket>(String reason) ->
-                        parts.say(Notice.Level.ERROR, reason);
+                        site.say(Notice.Level.ERROR, reason);
             }
         }
         later(desk::introduceAll);
@@ -104,7 +107,7 @@ final class ClientDoor implements ClientListener, ClientSurroundings, AutoClosea
 
     @Override
     public void complain(String text) {
-        parts.say(Notice.Level.WARN, text);
+        site.say(Notice.Level.WARN, text);
     }
 
     /** For a program that is not at the socket itself; called on its thread, waits for the loop. */
@@ -122,7 +125,7 @@ final class ClientDoor implements ClientListener, ClientSurroundings, AutoClosea
     }
 
     private void onLoop(Consumer<ClientDesk> work) {
-        parts.loop().post(e -> onLoop(e, work));
+        site.loop().post(e -> onLoop(e, work));
     }
 
     private void onLoop(Engine present, Consumer<ClientDesk> work) {
@@ -132,34 +135,27 @@ final class ClientDoor implements ClientListener, ClientSurroundings, AutoClosea
 
     private void resumeLater() {
         if (desk.waiting()) {
-            Thread.ofPlatform().daemon().start(this::resumeSoon);
+            site.loop()
+                    .later(
+                            RESUME_DELAY,
+                            present -> {
+                                onLoop(present, ClientDesk::resume);
+                                resumeLater();
+                            });
         }
-    }
-
-    private void resumeSoon() {
-        try {
-            Thread.sleep(RESUME_DELAY);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
-        onLoop(
-                d -> {
-                    d.resume();
-                    resumeLater();
-                });
     }
 
     // ---- what the desk needs, on the loop's thread ----
 
     @Override
     public StatusDocument status() {
-        return parts.status(engine);
+        return status.apply(engine);
     }
 
     @Override
     public ApiPermissions permissions() {
         Map<String, ApiPermissions.Permission> all = new LinkedHashMap<>();
-        parts.configuration()
+        site.configuration()
                 .apiauth()
                 .forEach(
                         (client, given) ->
@@ -172,7 +168,7 @@ final class ClientDoor implements ClientListener, ClientSurroundings, AutoClosea
 
     @Override
     public Greeting greeting() {
-        Configuration now = parts.configuration();
+        Configuration now = site.configuration();
         int facility =
                 now.logging().facility().flatMap(Syslog::facility).map(n -> n << 3).orElse(-1);
         return new Greeting(
@@ -186,14 +182,14 @@ final class ClientDoor implements ClientListener, ClientSurroundings, AutoClosea
 
     @Override
     public Encoding encoding() {
-        return parts.configuration().wire().format() == MessageFormat.CLASSIC
+        return site.configuration().wire().format() == MessageFormat.CLASSIC
                 ? Encoding.CLASSIC
                 : Encoding.NETSTRING;
     }
 
     @Override
     public Optional<String> parameter(String name) {
-        return parts.parameter(name);
+        return site.parameter(name);
     }
 
     @Override
@@ -213,13 +209,13 @@ final class ClientDoor implements ClientListener, ClientSurroundings, AutoClosea
 
     @Override
     public List<String> builtIn() {
-        boolean ipfail = parts.configuration().ipfail() == Configuration.Ipfail.BUILT_IN;
+        boolean ipfail = site.configuration().ipfail() == Configuration.Ipfail.BUILT_IN;
         return ipfail ? List.of("ipfail") : List.of();
     }
 
     @Override
     public boolean managesResources() {
-        return parts.options().manageResources();
+        return site.options().manageResources();
     }
 
     @Override
@@ -229,17 +225,17 @@ final class ClientDoor implements ClientListener, ClientSurroundings, AutoClosea
 
     @Override
     public void send(List<Message.Text> texts) {
-        engine.scriptSaid(parts.now(), texts);
+        engine.scriptSaid(site.now(), texts);
     }
 
     @Override
     public void wanted(NodeName node, String client, String asker) {
-        engine.clientWanted(parts.now(), node, client, asker);
+        engine.clientWanted(site.now(), node, client, asker);
     }
 
     @Override
     public void signedOn(List<String> names) {
-        engine.clientsChanged(parts.now(), names);
+        engine.clientsChanged(site.now(), names);
     }
 
     @Override
@@ -249,11 +245,11 @@ final class ClientDoor implements ClientListener, ClientSurroundings, AutoClosea
 
     @Override
     public void later(Runnable work) {
-        parts.loop().postLater(e -> onLoop(e, _ -> work.run()));
+        site.loop().later(e -> onLoop(e, _ -> work.run()));
     }
 
     @Override
     public void announce(Notice notice) {
-        parts.journal().write(notice);
+        site.journal().write(notice);
     }
 }

@@ -20,27 +20,29 @@ import java.util.function.Consumer;
 
 /** Carries operators' requests to the event loop and its answers back. */
 final class ControlDesk implements ControlHandler {
+    private final Site site;
     private final Parts parts;
     private final RealEffects effects;
     private final Rereading rereading;
 
-    ControlDesk(Parts parts, RealEffects effects, Reload reload) {
+    ControlDesk(Site site, Parts parts, RealEffects effects, Reload reload) {
+        this.site = site;
         this.parts = parts;
         this.effects = effects;
-        this.rereading = new Rereading(parts, reload);
+        this.rereading = new Rereading(site, reload);
     }
 
     @Override
     public void handle(ControlRequest request, Consumer<ControlAnswer> reply) {
         switch (request) {
             case ControlRequest.Status _ ->
-                    parts.loop().post(engine -> reply.accept(status(engine)));
+                    site.loop().post(engine -> reply.accept(status(engine)));
             case ControlRequest.Standby standby ->
                     order(new Event.Order.Standby(standby.scope().holdings()), reply);
             case ControlRequest.Takeover takeover ->
                     order(new Event.Order.Takeover(takeover.scope().word()), reply);
             case ControlRequest.Stop _ ->
-                    parts.loop()
+                    site.loop()
                             .post(
                                     engine -> {
                                         parts.stop(engine, "an operator asked");
@@ -65,11 +67,11 @@ final class ControlDesk implements ControlHandler {
             case ControlRequest.Balancer _ -> parts.director().view(reply);
             case ControlRequest.Weigh order -> parts.director().weigh(order, reply);
             case ControlRequest.Parameter(String name) ->
-                    parts.loop().post(_ -> reply.accept(parameter(name)));
+                    site.loop().post(_ -> reply.accept(parameter(name)));
             case ControlRequest.Debug(int step) -> reply.accept(debug(step));
             case ControlRequest.Version _ -> reply.accept(ControlAnswer.Ok.of(Version.text()));
             case ControlRequest.Ping _ ->
-                    parts.loop().post(_ -> reply.accept(ControlAnswer.Ok.of("pong")));
+                    site.loop().post(_ -> reply.accept(ControlAnswer.Ok.of("pong")));
         }
     }
 
@@ -77,19 +79,19 @@ final class ControlDesk implements ControlHandler {
     public Optional<List<String>> run(Call call, SocketChannel client, Asked asked)
             throws IOException {
         Caller caller = new Caller(ClientDoor.credentials(client), asked, effects.clients());
-        return parts.options().commands().run(call, caller);
+        return site.options().commands().run(call, caller);
     }
 
     private void fence(NodeName node, boolean dryRun, Consumer<ControlAnswer> reply) {
         if (dryRun) {
-            parts.loop()
+            site.loop()
                     .post(
                             engine ->
                                     parts.helpers()
                                             .fencer()
                                             .rehearse(
                                                     node,
-                                                    engine.resetAdvice(parts.now(), node),
+                                                    engine.resetAdvice(site.now(), node),
                                                     reply));
         } else {
             order(new Event.Order.Fence(node), reply);
@@ -97,15 +99,15 @@ final class ControlDesk implements ControlHandler {
     }
 
     private void order(Event.Order order, Consumer<ControlAnswer> reply) {
-        parts.loop().post(engine -> engine.operatorAsked(parts.now(), effects.asks(reply), order));
+        site.loop().post(engine -> engine.operatorAsked(site.now(), effects.asks(reply), order));
     }
 
     private void restart(int seconds, Consumer<ControlAnswer> reply) {
-        Optional<String> obstacle = Successor.obstacle(parts);
+        Optional<String> obstacle = Successor.obstacle(site);
         if (obstacle.isPresent()) {
             reply.accept(new ControlAnswer.Refused(obstacle.get()));
         } else {
-            parts.loop().post(e -> e.restartAsked(parts.now(), effects.asks(reply), seconds));
+            site.loop().post(e -> e.restartAsked(site.now(), effects.asks(reply), seconds));
         }
     }
 
@@ -114,13 +116,13 @@ final class ControlDesk implements ControlHandler {
     }
 
     private ControlAnswer parameter(String name) {
-        return parts.parameter(name)
+        return site.parameter(name)
                 .<ControlAnswer>map(ControlAnswer.Ok::of)
                 .orElseGet(() -> new ControlAnswer.Refused("parameter " + name + " is not set"));
     }
 
     private ControlAnswer debug(int step) {
-        int level = parts.journal().debugLevel(parts.journal().debugLevel() + step);
+        int level = site.journal().debugLevel(site.journal().debugLevel() + step);
         return ControlAnswer.Ok.of("debug now set to " + level);
     }
 }

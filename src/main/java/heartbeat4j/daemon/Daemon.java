@@ -91,8 +91,9 @@ public final class Daemon {
         }
         makeFolders();
         NodeUuid uuid = uuid(configuration);
-        Parts parts = new Parts(options, configuration, process.journal(), process.supervisor());
-        RealEffects effects = new RealEffects(parts);
+        Site site = new Site(options, configuration, process.journal());
+        Parts parts = new Parts(site, process.supervisor());
+        RealEffects effects = new RealEffects(site, parts);
         Generation generation = effects.nextGeneration().orElseThrow(Refusal::alreadySaid);
         process.say(INFO, "Heartbeat generation: " + generation);
         // The last of all: by then everything that others wait for has been sent.
@@ -109,13 +110,19 @@ public final class Daemon {
         process.closeAtEnd(parts.addresses());
         parts.addresses().changed();
         startLinks(parts);
-        Reload reload = new Reload(parts, uuid);
-        serve(parts, effects, reload);
-        listenToSignals(parts, reload);
+        Reload reload = new Reload(site, parts, uuid);
+        serve(site, parts, effects, reload);
+        listenToSignals(site, parts, reload);
         // All that takes time comes before the engine's first look at the clock.
-        beRealtime(parts);
+        beRealtime(site);
         parts.helpers().guard().open();
-        NetworkWatch network = new NetworkWatch(parts);
+        NetworkWatch network =
+                new NetworkWatch(
+                        site,
+                        parts.interfaces(),
+                        parts.leases(),
+                        parts.addresses(),
+                        parts.health());
         process.closeAtEnd(network);
         network.start();
         parts.health().changed();
@@ -129,18 +136,18 @@ public final class Daemon {
         process.supervisor().limit(configuration.timing().deadtime());
         Engine engine =
                 Engine.begin(
-                        parts.now(),
+                        site.now(),
                         Translation.setup(configuration, uuid, options.manageResources()),
                         generation,
                         leftRunning,
                         effects);
-        return loop(parts, engine, configuration);
+        return loop(site, parts, engine, configuration);
     }
 
-    private int loop(Parts parts, Engine engine, Configuration configuration)
+    private int loop(Site site, Parts parts, Engine engine, Configuration configuration)
             throws InterruptedException {
         try {
-            parts.loop().run(engine, parts.helpers().guard()::feed, () -> turned(parts));
+            site.loop().run(engine, parts.helpers().guard()::feed, () -> turned(site));
         } catch (RuntimeException e) {
             Logs.crashed(process.journal(), e);
             return EXIT_BROKEN;
@@ -151,8 +158,8 @@ public final class Daemon {
         return 0;
     }
 
-    private void turned(Parts parts) {
-        process.supervisor().turned(parts.now(), reason -> process.say(WARN, reason));
+    private void turned(Site site) {
+        process.supervisor().turned(site.now(), reason -> process.say(WARN, reason));
     }
 
     private void mayRead() throws Refusal {
@@ -218,23 +225,23 @@ public final class Daemon {
         }
     }
 
-    private void serve(Parts parts, RealEffects effects, Reload reload) throws Refusal {
+    private void serve(Site site, Parts parts, RealEffects effects, Reload reload) throws Refusal {
         process.need(
                 ControlServer.open(
                         options.paths().controlSocket(),
-                        new ControlDesk(parts, effects, reload),
+                        new ControlDesk(site, parts, effects, reload),
                         client -> PeerCredentials.of(client).uid()));
         process.need(
                 Fifo.open(
                         options.paths().fifo(),
-                        texts -> parts.loop().post(e -> e.scriptSaid(parts.now(), texts)),
+                        texts -> site.loop().post(e -> e.scriptSaid(site.now(), texts)),
                         complaint -> process.say(WARN, complaint)));
     }
 
-    private void listenToSignals(Parts parts, Reload reload) {
+    private void listenToSignals(Site site, Parts parts, Reload reload) {
         process.on(
                 Signals.Name.TERM,
-                () -> parts.loop().post(engine -> parts.stop(engine, "signal TERM")));
+                () -> site.loop().post(engine -> parts.stop(engine, "signal TERM")));
         process.on(Signals.Name.HUP, () -> reload.ask(_ -> {}));
         process.on(Signals.Name.INT, () -> {});
         process.on(Signals.Name.USR1, () -> debug(1));
@@ -249,11 +256,11 @@ public final class Daemon {
     }
 
     /** On the loop's thread, whose punctuality is what others judge us by. */
-    private void beRealtime(Parts parts) {
-        if (parts.priority().isEmpty()) {
+    private void beRealtime(Site site) {
+        if (site.priority().isEmpty()) {
             return;
         }
-        int priority = parts.priority().getAsInt();
+        int priority = site.priority().getAsInt();
         for (Outcome outcome :
                 List.of(Libc.realtime(priority), Libc.hurryOthers(priority), Libc.lockMemory())) {
             if (outcome instanceof Outcome.Failed(String reason)) {

@@ -78,7 +78,8 @@ final class DirectorDesk implements AutoCloseable {
     /** For all that a daemon does besides. */
     private static final long OTHER_BYTES = 12_000_000;
 
-    private final Parts parts;
+    private final Site site;
+    private final Marks marks;
     private final Path run;
     private final Path state;
 
@@ -109,8 +110,9 @@ final class DirectorDesk implements AutoCloseable {
 
     private boolean begun;
 
-    DirectorDesk(Parts parts, Path run, Path state) {
-        this.parts = parts;
+    DirectorDesk(Site site, Marks marks, Path run, Path state) {
+        this.site = site;
+        this.marks = marks;
         this.run = run;
         this.state = state;
     }
@@ -119,10 +121,9 @@ final class DirectorDesk implements AutoCloseable {
 
     /** The configuration has been read; on the loop's thread. */
     void changed() {
-        List<Path> wanted = files(parts.configuration().groups());
+        List<Path> wanted = files(site.configuration().groups());
         // These run here since the life of a former daemon.
-        List<Path> left =
-                begun ? List.of() : files(parts.marks().all(parts.configuration().groups()));
+        List<Path> left = begun ? List.of() : files(marks.all(site.configuration().groups()));
         begun = true;
         if (!wanted.isEmpty() || running.isPresent()) {
             desk.execute(() -> changed(wanted, left));
@@ -152,12 +153,12 @@ final class DirectorDesk implements AutoCloseable {
     boolean takes(Resource resource) {
         return resource.script().equals("director")
                 || (resource.script().equals("ldirectord")
-                        && parts.scripts().locate("ldirectord")
+                        && site.scripts().locate("ldirectord")
                                 instanceof ScriptLocator.Located.Missing);
     }
 
     private Path file(Resource resource) {
-        return DirectorFiles.file(parts.options().paths().configuration(), resource);
+        return DirectorFiles.file(site.options().paths().configuration(), resource);
     }
 
     private void changed(List<Path> wanted, List<Path> left) {
@@ -255,8 +256,8 @@ final class DirectorDesk implements AutoCloseable {
         return new Director(
                 all,
                 new Director.Host(
-                        parts.configuration().policy().self().text(),
-                        parts::now,
+                        site.configuration().policy().self().text(),
+                        site::now,
                         programs(commands.get()),
                         this::say,
                         run.resolve("director.settings"),
@@ -272,7 +273,7 @@ final class DirectorDesk implements AutoCloseable {
                     runner.run(
                             new Command(line, "root"),
                             further,
-                            parts.environment().forResources(),
+                            site.environment().forResources(),
                             limit);
             return new Programs.Ended(result.succeeded(), OperatorCommands.words(result));
         };
@@ -333,7 +334,7 @@ final class DirectorDesk implements AutoCloseable {
     }
 
     private void say(boolean worse, String line) {
-        parts.say(worse ? Notice.Level.WARN : Notice.Level.INFO, "director: " + line);
+        site.say(worse ? Notice.Level.WARN : Notice.Level.INFO, "director: " + line);
     }
 
     // --- as a resource -------------------------------------------------------------------------
@@ -341,7 +342,7 @@ final class DirectorDesk implements AutoCloseable {
     /** Returns at once. No takeover waits for files that are read meanwhile. */
     void run(Action.RunScript job, Consumer<ScriptResult> then) {
         if (job.verb() != Verb.STATUS) {
-            parts.say(Notice.Level.INFO, "director: " + job.verb().word() + " " + job.resource());
+            site.say(Notice.Level.INFO, "director: " + job.verb().word() + " " + job.resource());
         }
         Path file = file(job.resource());
         if (used.contains(file)) {
@@ -436,7 +437,7 @@ final class DirectorDesk implements AutoCloseable {
         Moment end =
                 order.seconds() == 0
                         ? Moment.NEVER
-                        : parts.now().plus(Duration.ofSeconds(order.seconds()));
+                        : site.now().plus(Duration.ofSeconds(order.seconds()));
         Optional<ServerOrder> wanted =
                 order.weight() == ControlRequest.Weigh.AS_WRITTEN
                         ? Optional.empty()
@@ -471,7 +472,7 @@ final class DirectorDesk implements AutoCloseable {
     /** A message or a change of state, as scripts hear of it; on the loop's thread. */
     void heard(String type, Map<String, String> texts) {
         String node = texts.getOrDefault("src", "");
-        if (node.equals(parts.configuration().policy().self().text())) {
+        if (node.equals(site.configuration().policy().self().text())) {
             return;
         }
         if (type.equals(ORDERS)) {
@@ -499,7 +500,7 @@ final class DirectorDesk implements AutoCloseable {
                                 new Message.Text("t", ORDERS),
                                 new Message.Text("dest", node),
                                 new Message.Text(ORDERS, String.join(",", some)));
-                parts.loop().postLater(engine -> engine.scriptSaid(parts.now(), texts));
+                site.loop().later(engine -> engine.scriptSaid(site.now(), texts));
             }
         }
     }

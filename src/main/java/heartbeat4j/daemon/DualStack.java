@@ -44,11 +44,11 @@ final class DualStack {
         }
     }
 
-    private final Parts parts;
+    private final Site site;
     private final Map<AddressResource, Missing> missing = new LinkedHashMap<>();
 
-    DualStack(Parts parts) {
-        this.parts = parts;
+    DualStack(Site site) {
+        this.site = site;
     }
 
     /**
@@ -58,7 +58,7 @@ final class DualStack {
      */
     boolean excuses(Action.RunScript job, ScriptResult result, List<AddressResource> all) {
         Optional<AddressResource> address = AddressResource.of(job.resource());
-        boolean any = parts.configuration().addressRules().families() == AddressRules.Families.ANY;
+        boolean any = site.configuration().addressRules().families() == AddressRules.Families.ANY;
         if (address.isEmpty() || !any || result.timedOut()) {
             return false;
         }
@@ -80,11 +80,11 @@ final class DualStack {
                 result.complaint().isEmpty()
                         ? "its script ended with code " + result.exitCode()
                         : result.complaint();
-        known.next = parts.now().plus(PAUSE.multipliedBy(1L << known.starts));
+        known.next = site.now().plus(PAUSE.multipliedBy(1L << known.starts));
         known.wanted = false;
         known.starts = Math.min(known.starts + 1, DOUBLED_MAX);
         String what = "group %s goes on without its address %s (ha.cf: dual_stack any): %s";
-        parts.say(Notice.Level.ERROR, what.formatted(group, address, known.why));
+        site.say(Notice.Level.ERROR, what.formatted(group, address, known.why));
     }
 
     /** It is here. */
@@ -92,7 +92,7 @@ final class DualStack {
         Missing known = missing.remove(address);
         if (known != null) {
             String what = "group %s has its address %s again";
-            parts.say(Notice.Level.INFO, what.formatted(known.group, address));
+            site.say(Notice.Level.INFO, what.formatted(known.group, address));
         }
     }
 
@@ -137,7 +137,7 @@ final class DualStack {
 
     /** With each heartbeat. */
     void look(Rivals rivals) {
-        Moment now = parts.now();
+        Moment now = site.now();
         missing.forEach(
                 (address, known) -> {
                     if (now.reached(known.next)) {
@@ -156,7 +156,7 @@ final class DualStack {
                     case AddressProbe.Answer.Taken _, AddressProbe.Answer.Contested _ -> false;
                 };
         if (free) {
-            parts.loop().post(engine -> add(engine, address));
+            site.loop().post(engine -> add(engine, address));
         }
     }
 
@@ -166,7 +166,7 @@ final class DualStack {
         if (known != null) {
             known.wanted = true;
             String how = "the group had to start without it, and it can be had now";
-            engine.addressLost(parts.now(), known.group, address.toString(), how);
+            engine.addressLost(site.now(), known.group, address.toString(), how);
         }
     }
 }

@@ -31,6 +31,7 @@ import heartbeat4j.wire.MessageCodec;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -83,13 +84,25 @@ public final class Engine implements EventLoop.Driven {
     }
 
     public void packetArrived(Moment now, byte[] packet, LinkName link) {
-        switch (door.open(packet)) {
+        packetArrived(now, packet, link, _ -> {});
+    }
+
+    /**
+     * The same for a caller who knows where the packet came from.
+     *
+     * @param opened hears what it is, before the rules do
+     */
+    void packetArrived(
+            Moment now, byte[] packet, LinkName link, Consumer<PacketDoor.Opening> opened) {
+        PacketDoor.Opening opening = door.open(packet);
+        opened.accept(opening);
+        switch (opening) {
             case PacketDoor.Opening.Let(Message message) -> {
                 if (message.body() instanceof Body.Unreadable(String type, String reason)) {
                     effects.rejected(
                             link, DropReason.UNUSABLE, "message [" + type + "]: " + reason);
                 }
-                effects.heard(message);
+
                 if (concernsUs(message)) {
                     step(now, new Event.MessageArrived(message, link));
                 }

@@ -3,8 +3,10 @@ package heartbeat4j.daemon;
 import heartbeat4j.core.Moment;
 
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -70,10 +72,16 @@ final class EventLoop<E extends EventLoop.Driven> {
      * The same for threads that others wait for, the loop's own among them: what waits while the
      * queue is full is a thread of its own.
      */
-    void postLater(Consumer<E> event) {
+    void later(Consumer<E> event) {
         if (!queue.offer(event)) {
             Thread.ofPlatform().daemon().start(() -> post(event));
         }
+    }
+
+    /** The same when that time is over. */
+    void later(Duration delay, Consumer<E> event) {
+        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+                .execute(() -> later(event));
     }
 
     /**

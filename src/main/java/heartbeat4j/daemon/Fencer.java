@@ -34,21 +34,21 @@ final class Fencer implements AutoCloseable {
     /** Whoever asks waits for 5 s. */
     private static final Duration REHEARSAL_LIMIT = Duration.ofSeconds(4);
 
-    private final Parts parts;
+    private final Site site;
     private final StonithCommand command;
     private final FenceScript script;
     // What the last check of the device complained about; empty when all is well.
     private final AtomicReference<String> complaint = new AtomicReference<>("");
     private Optional<Thread> checks = Optional.empty();
 
-    Fencer(Parts parts, Path workingDirectory, Path run) {
-        this.parts = parts;
+    Fencer(Site site, Path workingDirectory, Path run) {
+        this.site = site;
         this.command = new StonithCommand(workingDirectory, run.resolve("stonith"));
         this.script = new FenceScript(workingDirectory, run.resolve("fence"));
     }
 
     private Optional<FenceMeans> means() {
-        return parts.configuration().fencing().means();
+        return site.configuration().fencing().means();
     }
 
     private static StonithCommand.Device device(FenceMeans.Stonith stonith) {
@@ -70,7 +70,7 @@ final class Fencer implements AutoCloseable {
                             order.attempt(),
                             device(stonith),
                             order.node(),
-                            parts.environment().forResources(),
+                            site.environment().forResources(),
                             order.limit(),
                             result -> answer(order, result));
             case FenceMeans.Command own ->
@@ -79,7 +79,7 @@ final class Fencer implements AutoCloseable {
                             Path.of(own.path()),
                             order.node(),
                             order.reason(),
-                            parts.environment().forResources(),
+                            site.environment().forResources(),
                             order.limit(),
                             result -> answer(order, result));
         }
@@ -87,20 +87,9 @@ final class Fencer implements AutoCloseable {
 
     private void answer(Action.Fence order, FenceResult result) {
         if (result.verdict() == Verdict.OK) {
-            parts.say(Notice.Level.INFO, "node %s now reset.".formatted(order.node()));
+            site.say(Notice.Level.INFO, "node %s now reset.".formatted(order.node()));
         }
-        // On a thread of its own: the loop's thread must not wait for room in its own queue.
-        Thread.ofPlatform()
-                .daemon()
-                .start(
-                        () ->
-                                parts.loop()
-                                        .post(
-                                                e ->
-                                                        e.fenceFinished(
-                                                                parts.now(),
-                                                                order.attempt(),
-                                                                result)));
+        site.loop().later(engine -> engine.fenceFinished(site.now(), order.attempt(), result));
     }
 
     void end(FenceId attempt) {
@@ -131,7 +120,7 @@ final class Fencer implements AutoCloseable {
 
     private void check(FenceMeans means) {
         if (means instanceof FenceMeans.Stonith(String type, _, _)) {
-            parts.say(Notice.Level.INFO, "Checking status of STONITH device [" + type + "]");
+            site.say(Notice.Level.INFO, "Checking status of STONITH device [" + type + "]");
         }
         look(means, CHECK_LIMIT, result -> checked(means, result));
     }
@@ -141,7 +130,7 @@ final class Fencer implements AutoCloseable {
         switch (means) {
             case FenceMeans.Stonith stonith ->
                     command.status(
-                            device(stonith), parts.environment().forResources(), limit, whenDone);
+                            device(stonith), site.environment().forResources(), limit, whenDone);
             case FenceMeans.Command own -> whenDone.accept(FenceScript.look(Path.of(own.path())));
         }
     }
@@ -149,7 +138,7 @@ final class Fencer implements AutoCloseable {
     private void checked(FenceMeans means, FenceResult result) {
         complaint.set(result.reason());
         if (result.verdict() != Verdict.OK) {
-            parts.journal()
+            site.journal()
                     .write(new Notice(Notice.Level.ERROR, complaintAbout(means), result.reason()));
         }
     }

@@ -13,20 +13,20 @@ import java.util.Optional;
  * group is released. On the event loop's thread only.
  */
 final class Guard {
-    private final Parts parts;
+    private final Site site;
     private Optional<Watchdog> watchdog = Optional.empty();
     private String device = "";
     private String word = "";
     private String reason = "";
     private boolean starved;
 
-    Guard(Parts parts) {
-        this.parts = parts;
+    Guard(Site site) {
+        this.site = site;
     }
 
     /** Goes on without, if need be: a missing watchdog is no reason to serve nobody. */
     void open() {
-        Optional<String> wanted = parts.configuration().daemon().watchdog();
+        Optional<String> wanted = site.configuration().daemon().watchdog();
         if (wanted.isEmpty()) {
             return;
         }
@@ -34,7 +34,7 @@ final class Guard {
         switch (Watchdog.open(device)) {
             case Watchdog.Opened.Armed(Watchdog armed) -> {
                 watchdog = Optional.of(armed);
-                parts.say(Level.INFO, "Using watchdog device: " + device);
+                site.say(Level.INFO, "Using watchdog device: " + device);
                 limit();
             }
             case Watchdog.Opened.Failed(String why) ->
@@ -43,7 +43,7 @@ final class Guard {
     }
 
     private void unguarded(String line, String why) {
-        parts.journal().write(new heartbeat4j.core.Notice(Level.ERROR, line, why));
+        site.journal().write(new heartbeat4j.core.Notice(Level.ERROR, line, why));
         watchdog = Optional.empty();
         word = "not used";
         reason = why;
@@ -51,7 +51,7 @@ final class Guard {
 
     /** Also after a reload: deadtime may be another one. */
     void limit() {
-        Duration deadtime = parts.configuration().timing().deadtime();
+        Duration deadtime = site.configuration().timing().deadtime();
         watchdog.ifPresent(armed -> limited(armed.limit(deadtime)));
     }
 
@@ -60,11 +60,11 @@ final class Guard {
         switch (limit) {
             case Watchdog.Limit.Set(int seconds) -> {
                 reason = "resets this machine %d s after its last heartbeat".formatted(seconds);
-                parts.say(Level.INFO, "Set watchdog timer to %d seconds.".formatted(seconds));
+                site.say(Level.INFO, "Set watchdog timer to %d seconds.".formatted(seconds));
             }
             case Watchdog.Limit.Unchanged(String why) -> {
                 reason = "with a time limit of its own: " + why;
-                parts.say(
+                site.say(
                         Level.WARN,
                         "WDIOC_SETTIMEOUT: the watchdog %s keeps its own time limit: %s"
                                 .formatted(device, why));
@@ -96,7 +96,7 @@ final class Guard {
 
     private void tell(Outcome outcome) {
         if (outcome instanceof Outcome.Failed(String why)) {
-            parts.say(Level.ERROR, why);
+            site.say(Level.ERROR, why);
         }
     }
 

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * operator's commands what this node is. It judges nothing. Used on the event loop's thread.
  */
 final class Health implements AutoCloseable {
-    private final Parts parts;
+    private final Site site;
     private final OperatorCommands checks;
     private final Watches watches;
     private final InterfaceWatch interfaces = new InterfaceWatch();
@@ -47,20 +47,20 @@ final class Health implements AutoCloseable {
     private boolean joined;
     private boolean leaving;
 
-    Health(Parts parts, Path run, Path state) {
-        this.parts = parts;
-        places = new AddressInterfaces(parts.interfaces(), Bridge::isEmpty);
+    Health(Site site, KnownInterfaces interfaces, Path run, Path state) {
+        this.site = site;
+        places = new AddressInterfaces(interfaces, Bridge::isEmpty);
         checks = new OperatorCommands(state, run.resolve("checks"));
         watches =
                 new Watches(
                         checks,
                         card -> () -> look(card),
                         (name, answer) ->
-                                parts.loop()
+                                site.loop()
                                         .post(
                                                 engine ->
                                                         engine.checkAnswered(
-                                                                parts.now(),
+                                                                site.now(),
                                                                 name,
                                                                 answer.good(),
                                                                 answer.words())));
@@ -68,18 +68,18 @@ final class Health implements AutoCloseable {
                 new FailbackHours(
                         LocalHours::now,
                         open ->
-                                parts.loop()
-                                        .post(engine -> engine.failbackWindow(parts.now(), open)));
+                                site.loop()
+                                        .post(engine -> engine.failbackWindow(site.now(), open)));
         OperatorCommands commands = new OperatorCommands(state, run.resolve("notify"));
-        notifier = new Notifier(commands, parts.journal()::write, Notifier.STOP_MAX);
-        checks.endedAtStart().forEach(parts::ended);
-        commands.endedAtStart().forEach(parts::ended);
+        notifier = new Notifier(commands, site.journal()::write, Notifier.STOP_MAX);
+        checks.endedAtStart().forEach(site::ended);
+        commands.endedAtStart().forEach(site::ended);
     }
 
     /** On a watcher's thread, which waits; what is known of interfaces belongs to the loop. */
     private Look.Answer look(Probe.Interface card) throws InterruptedException {
         CompletableFuture<Look.Answer> answer = new CompletableFuture<>();
-        parts.loop().post(_ -> answer.complete(answer(card)));
+        site.loop().post(_ -> answer.complete(answer(card)));
         try {
             return answer.get();
         } catch (ExecutionException e) {
@@ -88,19 +88,19 @@ final class Health implements AutoCloseable {
     }
 
     private Look.Answer answer(Probe.Interface card) {
-        Look.Answer seen = interfaces.answer(parts.now(), card.name());
+        Look.Answer seen = interfaces.answer(site.now(), card.name());
         return ordered(card) ? seen : places.lenient(card.name(), seen);
     }
 
     /** By a line of ha.cf. */
     private boolean ordered(Probe probe) {
-        return parts.configuration().health().watches().stream()
+        return site.configuration().health().watches().stream()
                 .anyMatch(watch -> watch.probe().equals(probe));
     }
 
     /** At the start, and after each reload. */
     void changed() {
-        Configuration configuration = parts.configuration();
+        Configuration configuration = site.configuration();
         placeless = AddressInterfaces.placeless(configuration.groups());
         if (!leaving) {
             watchAddresses();
@@ -111,12 +111,12 @@ final class Health implements AutoCloseable {
     }
 
     private Map<String, String> environment() {
-        return parts.environment().forCommands(parts.configuration().env());
+        return site.environment().forCommands(site.configuration().env());
     }
 
     /** Interfaces only from when the kernel has told which there are. */
     private void keep() {
-        List<HealthOrders.Watch> ordered = parts.configuration().health().watches();
+        List<HealthOrders.Watch> ordered = site.configuration().health().watches();
         watches.keep(
                 Stream.concat(
                                 ordered.stream(),
@@ -159,35 +159,35 @@ final class Health implements AutoCloseable {
     private void findPlaces(List<AddressResource> asked) {
         try {
             Map<AddressResource, Integer> found = AddressPlaces.find(asked);
-            parts.loop()
+            site.loop()
                     .post(
                             _ -> {
                                 places.found(asked, found);
                                 arrange();
                             });
         } catch (IOException e) {
-            parts.say(
+            site.say(
                     Notice.Level.WARN,
                     "the interfaces of addresses that name none are not watched: " + e);
         }
     }
 
     private void arrange() {
-        parts.loop().postLater(this::arrange);
+        site.loop().later(this::arrange);
     }
 
     private void arrange(Engine engine) {
-        if (leaving || !interfaces.looked() || !parts.options().manageResources()) {
+        if (leaving || !interfaces.looked() || !site.options().manageResources()) {
             return;
         }
-        Configuration configuration = parts.configuration();
+        Configuration configuration = site.configuration();
         List<HealthOrders.Watch> next =
                 places.watches(configuration.groups(), configuration.health());
         if (!next.equals(unordered)) {
             unordered = next;
             // First: an answer about what the core does not know is lost.
             engine.watchInterfaces(
-                    parts.now(), next.stream().map(HealthOrders.Watch::check).toList());
+                    site.now(), next.stream().map(HealthOrders.Watch::check).toList());
             keep();
         }
     }
@@ -222,7 +222,7 @@ final class Health implements AutoCloseable {
     }
 
     private void is(InterfaceState state) {
-        interfaces.is(parts.now(), state);
+        interfaces.is(site.now(), state);
         state.names().forEach(watches::changed);
     }
 
@@ -234,13 +234,13 @@ final class Health implements AutoCloseable {
 
     private void look(List<InterfaceState> all) {
         boolean first = !interfaces.looked();
-        interfaces.all(parts.now(), all);
+        interfaces.all(site.now(), all);
         if (first) {
             changed();
         } else {
             watchAddresses();
         }
-        for (HealthOrders.Watch watch : parts.configuration().health().watches()) {
+        for (HealthOrders.Watch watch : site.configuration().health().watches()) {
             if (watch.probe() instanceof Probe.Interface(String name)) {
                 watches.changed(name);
             }
@@ -267,7 +267,7 @@ final class Health implements AutoCloseable {
 
     /** The last command of each group, in the order of haresources. */
     List<Notified> notified() {
-        return parts.configuration().policy().groups().stream()
+        return site.configuration().policy().groups().stream()
                 .flatMap(group -> notifier.last(group.name()).stream())
                 .toList();
     }

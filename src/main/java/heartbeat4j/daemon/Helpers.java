@@ -21,26 +21,28 @@ final class Helpers {
     /** The daemon's exit code when it has told the machine to reboot. */
     private static final int REBOOTING = 1;
 
-    private final Parts parts;
+    private final Site site;
+    private final Supervisor supervisor;
     private final Guard guard;
     private final Fencer fencer;
     private final RespawnedPrograms programs;
     private final Reboot reboot;
     private boolean joined;
 
-    Helpers(Parts parts, Path run, Path state) {
-        this.parts = parts;
-        this.guard = new Guard(parts);
-        this.fencer = new Fencer(parts, state, run);
+    Helpers(Site site, Supervisor supervisor, Path run, Path state) {
+        this.site = site;
+        this.supervisor = supervisor;
+        this.guard = new Guard(site);
+        this.fencer = new Fencer(site, state, run);
         this.reboot = new Reboot(System.getenv().getOrDefault("HA_REBOOT", ""));
         this.programs =
                 new RespawnedPrograms(
-                        run.resolve("respawn"), state.resolve("cores"), parts::say, this::reboot);
+                        run.resolve("respawn"), state.resolve("cores"), site::say, this::reboot);
         programs.endedAtStart().forEach(this::ended);
     }
 
     private void ended(ScriptRunner.Ended left) {
-        parts.say(
+        site.say(
                 left.gone() ? Level.WARN : Level.CRIT,
                 "program %s (pid %d) was left running by a heartbeat that was killed; it %s"
                         .formatted(
@@ -51,7 +53,7 @@ final class Helpers {
 
     private boolean reboot(String why) {
         if (reboot.now(why) instanceof Outcome.Failed(String reason)) {
-            parts.say(Level.CRIT, "Unable to force reboot: " + reason);
+            site.say(Level.CRIT, "Unable to force reboot: " + reason);
             return false;
         }
         return true;
@@ -93,16 +95,16 @@ final class Helpers {
 
     private void keepPrograms() {
         programs.keep(
-                Translation.programs(parts.configuration()), parts.environment().forResources());
+                Translation.programs(site.configuration()), site.environment().forResources());
     }
 
     /** After a reload. */
     void changed(Configuration old) {
-        Configuration now = parts.configuration();
+        Configuration now = site.configuration();
         guard.limit();
-        parts.supervisor().limit(parts.configuration().timing().deadtime());
+        supervisor.limit(site.configuration().timing().deadtime());
         if (!now.daemon().watchdog().equals(old.daemon().watchdog())) {
-            parts.say(Level.WARN, "the watchdog changed; it takes effect at the next start");
+            site.say(Level.WARN, "the watchdog changed; it takes effect at the next start");
         }
         if (joined) {
             if (!now.fencing().equals(old.fencing())) {

@@ -61,7 +61,7 @@ final class Leases {
         }
     }
 
-    private final Parts parts;
+    private final Site site;
     private final LeaseKeeper keeper;
     private final Map<AddressResource, Held> held = new LinkedHashMap<>();
     private final Map<AddressResource, Long> lost = new LinkedHashMap<>();
@@ -73,9 +73,9 @@ final class Leases {
     private volatile OptionalInt seconds = OptionalInt.empty();
     private volatile Optional<Moment> heartbeat = Optional.empty();
 
-    Leases(Parts parts) {
-        this.parts = parts;
-        this.keeper = new LeaseKeeper(this::kept, Netlink::open, parts::beUrgent);
+    Leases(Site site) {
+        this.site = site;
+        this.keeper = new LeaseKeeper(this::kept, Netlink::open, site::beUrgent);
     }
 
     // ---- from daemon to daemon ----
@@ -88,10 +88,10 @@ final class Leases {
                     .flatMap(resource -> ours(resource).stream())
                     .forEach(address -> all.put(address, group.name()));
         }
-        Configuration files = parts.configuration();
+        Configuration files = site.configuration();
         OptionalInt lease = files.lease().seconds(files.timing());
         Adoption adoption = Adoption.of(List.copyOf(all.keySet()), lease);
-        adoption.complaints().forEach(complaint -> parts.say(ERROR, complaint));
+        adoption.complaints().forEach(complaint -> site.say(ERROR, complaint));
         for (AddressResource address : adoption.found()) {
             Held known = new Held(all.get(address));
             known.there = true;
@@ -105,7 +105,7 @@ final class Leases {
 
     /** They live until then, for the next daemon; waits until that is so. */
     void leave(Moment until) {
-        if (held.isEmpty() || parts.configuration().lease() instanceof AddressLease.Off) {
+        if (held.isEmpty() || site.configuration().lease() instanceof AddressLease.Off) {
             return;
         }
         CompletableFuture<LeaseKeeper.Kept> done = new CompletableFuture<>();
@@ -113,9 +113,9 @@ final class Leases {
         keeper.order(new LeaseKeeper.Order.Leave(until, all, done));
         try {
             LeaseKeeper.Kept kept = done.get(LEAVE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-            kept.complaints().forEach(complaint -> parts.say(WARN, complaint));
+            kept.complaints().forEach(complaint -> site.say(WARN, complaint));
         } catch (ExecutionException | TimeoutException e) {
-            parts.say(WARN, "addresses may be missing until the next daemon has added them: " + e);
+            site.say(WARN, "addresses may be missing until the next daemon has added them: " + e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -156,7 +156,7 @@ final class Leases {
     /** Better an address without a lease than one that goes every few seconds. */
     private boolean mayHaveLease(AddressResource address) {
         Optional<String> why = Optional.ofNullable(unkept.get(address));
-        why.ifPresent(w -> parts.say(ERROR, address + " is added without a lease: " + w));
+        why.ifPresent(w -> site.say(ERROR, address + " is added without a lease: " + w));
         return why.isEmpty();
     }
 
@@ -239,11 +239,11 @@ final class Leases {
 
     /** On the keeper's thread, which must not wait for the loop's. */
     private void kept(LeaseKeeper.Kept kept) {
-        parts.loop().postLater(engine -> kept(engine, kept));
+        site.loop().later(engine -> kept(engine, kept));
     }
 
     private void kept(Engine engine, LeaseKeeper.Kept kept) {
-        kept.complaints().forEach(complaint -> parts.say(ERROR, complaint));
+        kept.complaints().forEach(complaint -> site.say(ERROR, complaint));
         kept.kept().forEach(a -> refreshed(a, kept.at()));
         kept.refused().forEach(this::refused);
         kept.missing().stream()
@@ -295,7 +295,7 @@ final class Leases {
     }
 
     private String why(Held address, String from) {
-        Moment now = parts.now();
+        Moment now = site.now();
         Optional<Duration> silence = address.refreshed.map(now::since);
         // The kernel counts leases in whole seconds, and a first one may be a second shorter.
         boolean over =
@@ -315,7 +315,7 @@ final class Leases {
             held.remove(address);
             known.refused.ifPresent(why -> unkept.put(address, why));
             lost.merge(address, 1L, Long::sum);
-            engine.addressLost(parts.now(), known.group, address.toString(), how);
+            engine.addressLost(site.now(), known.group, address.toString(), how);
         }
     }
 
@@ -325,12 +325,12 @@ final class Leases {
             return;
         }
         boolean known =
-                parts.configuration().groups().stream()
+                site.configuration().groups().stream()
                         .flatMap(group -> group.resources().stream())
                         .flatMap(resource -> ours(resource).stream())
                         .anyMatch(a -> !a.places(interfaces, List.of(address)).isEmpty());
         if (known) {
-            parts.say(
+            site.say(
                     WARN,
                     ("Address %s was added to %s, but not by this cluster; unless you know why:"
                                     + " ip addr del %s dev %s")
@@ -340,8 +340,7 @@ final class Leases {
 
     /** An address whose script would have told us. */
     private Optional<AddressResource> ours(Resource resource) {
-        return parts.scripts().locate(resource.script())
-                        instanceof ScriptLocator.Located.Found found
+        return site.scripts().locate(resource.script()) instanceof ScriptLocator.Located.Found found
                 ? AddressResource.of(resource, found.script())
                 : Optional.empty();
     }
@@ -366,7 +365,7 @@ final class Leases {
     private StatusDocument.Lease view(AddressResource address, Held known) {
         return new StatusDocument.Lease(
                 seconds,
-                known.refreshed.map(at -> parts.now().since(at).toMillis()),
+                known.refreshed.map(at -> site.now().since(at).toMillis()),
                 lost.getOrDefault(address, 0L));
     }
 

@@ -15,11 +15,24 @@ import java.util.Optional;
  * does it.
  */
 final class NetworkWatch implements AutoCloseable {
-    private final Parts parts;
+    private final Site site;
+    private final KnownInterfaces interfaces;
+    private final Leases leases;
+    private final Addresses addresses;
+    private final Health health;
     private Optional<NetlinkMonitor> monitor = Optional.empty();
 
-    NetworkWatch(Parts parts) {
-        this.parts = parts;
+    NetworkWatch(
+            Site site,
+            KnownInterfaces interfaces,
+            Leases leases,
+            Addresses addresses,
+            Health health) {
+        this.site = site;
+        this.interfaces = interfaces;
+        this.leases = leases;
+        this.addresses = addresses;
+        this.health = health;
     }
 
     void start() {
@@ -27,9 +40,9 @@ final class NetworkWatch implements AutoCloseable {
             monitor =
                     Optional.of(
                             NetlinkMonitor.start(
-                                    event -> parts.loop().post(engine -> happened(engine, event))));
+                                    event -> site.loop().post(engine -> happened(engine, event))));
         } catch (IOException e) {
-            parts.say(
+            site.say(
                     Notice.Level.WARN,
                     "Changes of the network are not seen; addresses that others remove are put"
                             + " back when their lease is refreshed, or never without one, and"
@@ -41,9 +54,9 @@ final class NetworkWatch implements AutoCloseable {
     private void happened(Engine engine, NetworkEvent event) {
         switch (event) {
             case NetworkEvent.AddressAdded(InterfaceAddress address) ->
-                    parts.leases().added(address, known().name(address), known().all());
+                    leases.added(address, known().name(address), known().all());
             case NetworkEvent.AddressRemoved(InterfaceAddress address) ->
-                    parts.leases().removed(engine, address, known().name(address), known().all());
+                    leases.removed(engine, address, known().name(address), known().all());
             case NetworkEvent.InterfaceAdded(InterfaceState state) -> {
                 known().is(state);
                 carrier(engine, state, state.carrier());
@@ -58,7 +71,7 @@ final class NetworkWatch implements AutoCloseable {
             case NetworkEvent.LookAgain(String _, var all, var addresses) -> {
                 known().are(all);
                 all.forEach(state -> carrier(engine, state, state.carrier()));
-                parts.leases().look(engine, addresses, all);
+                leases.look(engine, addresses, all);
             }
             case NetworkEvent.InterfaceUp(InterfaceState state) -> {
                 known().is(state);
@@ -74,8 +87,8 @@ final class NetworkWatch implements AutoCloseable {
             }
             case NetworkEvent.AddressChanged _, NetworkEvent.MacChanged _ -> {}
         }
-        parts.addresses().happened(event);
-        parts.health().happened(event);
+        addresses.happened(event);
+        health.happened(event);
     }
 
     /** By each of its names: ha.cf may use any. */
@@ -85,11 +98,11 @@ final class NetworkWatch implements AutoCloseable {
 
     /** Of other interfaces than those of heartbeat links the core takes no notice. */
     private void carrier(Engine engine, String name, boolean present) {
-        engine.carrierChanged(parts.now(), new LinkName(name), present);
+        engine.carrierChanged(site.now(), new LinkName(name), present);
     }
 
     private KnownInterfaces known() {
-        return parts.interfaces();
+        return interfaces;
     }
 
     @Override

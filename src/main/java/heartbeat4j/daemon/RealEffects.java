@@ -44,6 +44,7 @@ final class RealEffects implements Effects {
     /** How long rc.d/status may hold up the start of resources. */
     private static final Duration DEATH_NOTICE_MAX = Duration.ofSeconds(30);
 
+    private final Site site;
     private final Parts parts;
     private final ClientDoor clients;
     private final Map<RequestId, Consumer<ControlAnswer>> askers = new LinkedHashMap<>();
@@ -57,11 +58,19 @@ final class RealEffects implements Effects {
 
     private long loadReadAt;
 
-    RealEffects(Parts parts) {
+    RealEffects(Site site, Parts parts) {
+        this.site = site;
         this.parts = parts;
-        this.clients = new ClientDoor(parts);
-        this.deathNotice = new DeathNotice(DEATH_NOTICE_MAX, parts::later, this::warn);
-        this.calls = new ResourceCalls(parts, deathNotice);
+        this.clients = new ClientDoor(site, parts::status);
+        this.deathNotice = new DeathNotice(DEATH_NOTICE_MAX, site::later, this::warn);
+        this.calls =
+                new ResourceCalls(
+                        site,
+                        parts.runner(),
+                        parts.addresses(),
+                        parts.leases(),
+                        parts.director(),
+                        deathNotice);
     }
 
     ClientDoor clients() {
@@ -132,19 +141,13 @@ final class RealEffects implements Effects {
     }
 
     @Override
-    public void heard(Message message) {
-        parts.members().heard(parts.now(), message, parts.arrivesFrom());
-        parts.silentHosts().heard(message, parts.arrivesFrom());
-    }
-
-    @Override
     public List<Message.Text> heartbeatTexts() {
         return parts.addresses().introduction();
     }
 
     @Override
     public void heartbeatSent(OptionalInt lease) {
-        parts.leases().heartbeatSent(parts.now(), lease);
+        parts.leases().heartbeatSent(site.now(), lease);
         parts.addresses().beat();
         parts.silentHosts().look();
         parts.helpers().guard().feed();
@@ -162,7 +165,7 @@ final class RealEffects implements Effects {
         parts.helpers().joined();
         parts.health().joined();
         // By now there are all that stay.
-        parts.othersBeUrgent();
+        site.othersBeUrgent();
     }
 
     @Override
@@ -172,13 +175,13 @@ final class RealEffects implements Effects {
         parts.director().heard(type, texts);
         Map<String, String> ours = new LinkedHashMap<>();
         ours.put("HA_OSTATUS", ownState);
-        if (parts.configuration().policy().failback() != Failback.LEGACY) {
+        if (site.configuration().policy().failback() != Failback.LEGACY) {
             ours.put("HA_NICEFAILBACK", "yes");
         }
         if (ANSWERED_BY_US.contains(type)) {
             ours.put("HA_FIFO", "/dev/null");
         }
-        switch (parts.handlers().notify(type, parts.environment().forMessage(texts, ours))) {
+        switch (parts.handlers().notify(type, site.environment().forMessage(texts, ours))) {
             case Handlers.Answer.Queued(Path _, CompletionStage<ScriptResult> ended) -> {
                 if (type.equals("status") && "dead".equals(texts.get("st"))) {
                     deathNotice.begins(ended);
@@ -216,20 +219,17 @@ final class RealEffects implements Effects {
 
     @Override
     public void announce(Notice notice) {
-        parts.journal().write(notice);
+        site.journal().write(notice);
     }
 
     @Override
     public void rejected(LinkName link, DropReason reason, String text) {
         parts.packetDropped(link, reason, text);
-        if (reason == DropReason.BAD_SIGNATURE) {
-            parts.silentHosts().refused(parts.arrivesFrom());
-        }
     }
 
     @Override
     public Optional<Generation> nextGeneration() {
-        if (parts.configuration().daemon().generationFrom() == Configuration.Source.TIME) {
+        if (site.configuration().daemon().generationFrom() == Configuration.Source.TIME) {
             lastGeneration = Math.max(wallSeconds(), lastGeneration + 1);
             return Optional.of(new Generation(lastGeneration));
         }

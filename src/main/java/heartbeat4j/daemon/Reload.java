@@ -19,10 +19,12 @@ import java.util.stream.Stream;
  * effect at once, except what needs a restart, which is said.
  */
 final class Reload {
+    private final Site site;
     private final Parts parts;
     private final NodeUuid uuid;
 
-    Reload(Parts parts, NodeUuid uuid) {
+    Reload(Site site, Parts parts, NodeUuid uuid) {
+        this.site = site;
         this.parts = parts;
         this.uuid = uuid;
     }
@@ -35,14 +37,14 @@ final class Reload {
                         () -> {
                             Checked checked =
                                     ConfigReader.read(
-                                            parts.options().paths().configuration(),
+                                            site.options().paths().configuration(),
                                             Optional.empty());
-                            parts.loop().post(engine -> reply.accept(apply(engine, checked)));
+                            site.loop().post(engine -> reply.accept(apply(engine, checked)));
                         });
     }
 
     private ControlAnswer apply(Engine engine, Checked checked) {
-        checked.problems().forEach(problem -> StartLog.say(parts.journal(), problem));
+        checked.problems().forEach(problem -> StartLog.say(site.journal(), problem));
         return switch (checked) {
             case Checked.Rejected(List<Problem> problems) -> keepOld(first(problems));
             case Checked.Accepted(Configuration changed, List<Problem> problems) ->
@@ -73,7 +75,7 @@ final class Reload {
     }
 
     private ControlAnswer keepOld(String reason) {
-        parts.journal()
+        site.journal()
                 .write(
                         new Notice(
                                 Notice.Level.ERROR,
@@ -83,7 +85,7 @@ final class Reload {
     }
 
     private ControlAnswer takeOver(Engine engine, Configuration changed) {
-        Configuration old = parts.configuration();
+        Configuration old = site.configuration();
         if (!changed.self().equals(old.self()) || !changed.nodes().equals(old.nodes())) {
             return keepOld("the nodes changed; restart heartbeat for that");
         }
@@ -113,7 +115,7 @@ final class Reload {
                             });
         }
         if (!changed.logging().equals(old.logging())) {
-            parts.say(
+            site.say(
                     Notice.Level.WARN,
                     "the log directives changed; they take effect at the next start");
         }
@@ -123,7 +125,7 @@ final class Reload {
         parts.health().changed();
         parts.director().changed();
         engine.reload(
-                parts.now(), Translation.setup(changed, uuid, parts.options().manageResources()));
+                site.now(), Translation.setup(changed, uuid, site.options().manageResources()));
         return ControlAnswer.Ok.of("configuration reloaded");
     }
 }

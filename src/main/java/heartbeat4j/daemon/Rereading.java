@@ -16,18 +16,18 @@ import java.util.function.Consumer;
  * Heartbeat's monitoring knows it.
  */
 final class Rereading {
-    private final Parts parts;
+    private final Site site;
     private final Reload reload;
     private Optional<FileTime> known;
 
-    Rereading(Parts parts, Reload reload) {
-        this.parts = parts;
+    Rereading(Site site, Reload reload) {
+        this.site = site;
         this.reload = reload;
         known = changed();
     }
 
     private Optional<FileTime> changed() {
-        Path file = parts.options().paths().configuration().resolve(ConfigFiles.HA_CF);
+        Path file = site.options().paths().configuration().resolve(ConfigFiles.HA_CF);
         try {
             return Optional.of(Files.getLastModifiedTime(file));
         } catch (IOException e) {
@@ -37,7 +37,7 @@ final class Rereading {
 
     void ask(Consumer<ControlAnswer> reply) {
         long pid = ProcessHandle.current().pid();
-        parts.say(Level.INFO, "Signalling heartbeat pid %d to reread config files".formatted(pid));
+        site.say(Level.INFO, "Signalling heartbeat pid %d to reread config files".formatted(pid));
         reload.ask(
                 answer -> {
                     if (answer instanceof ControlAnswer.Ok) {
@@ -50,7 +50,7 @@ final class Rereading {
     /** On the loop's thread. */
     private void say() {
         Optional<FileTime> now = changed();
-        parts.say(
+        site.say(
                 Level.INFO,
                 now.equals(known)
                         ? "Rereading authentication file."

@@ -11,6 +11,7 @@ import heartbeat4j.host.AddressActions;
 import heartbeat4j.host.AddressResource;
 import heartbeat4j.host.Netlink;
 import heartbeat4j.host.ScriptLocator;
+import heartbeat4j.host.ScriptRunner;
 
 import java.net.Inet4Address;
 import java.nio.file.Path;
@@ -51,7 +52,11 @@ final class ResourceCalls implements AutoCloseable {
     /** What waits for the others of its turn. */
     private record Waiting(Action.RunScript job, Path script) {}
 
-    private final Parts parts;
+    private final Site site;
+    private final ScriptRunner runner;
+    private final Addresses addresses;
+    private final Leases leases;
+    private final DirectorDesk director;
     private final DeathNotice deathNotice;
     private final AddressDesk desk;
     private final List<AddressDesk.Order> forDesk = new ArrayList<>();
@@ -67,31 +72,41 @@ final class ResourceCalls implements AutoCloseable {
     /**
      * @param deathNotice holds starts back
      */
-    ResourceCalls(Parts parts, DeathNotice deathNotice) {
-        this.parts = parts;
+    ResourceCalls(
+            Site site,
+            ScriptRunner runner,
+            Addresses addresses,
+            Leases leases,
+            DirectorDesk director,
+            DeathNotice deathNotice) {
+        this.site = site;
+        this.runner = runner;
+        this.addresses = addresses;
+        this.leases = leases;
+        this.director = director;
         this.deathNotice = deathNotice;
-        this.scripts = new FoundScripts(parts.scripts()::locate, it -> later(_ -> it.run()));
-        this.desk = new AddressDesk(Netlink::open, parts::beUrgent, this::answeredTogether);
+        this.scripts = new FoundScripts(site.scripts()::locate, it -> later(_ -> it.run()));
+        this.desk = new AddressDesk(Netlink::open, site::beUrgent, this::answeredTogether);
     }
 
     /** Its end comes back to the engine. */
     void run(Action.RunScript job) {
-        if (parts.director().takes(job.resource())) {
-            parts.director().run(job, result -> endedLater(job, result));
+        if (director.takes(job.resource())) {
+            director.run(job, result -> endedLater(job, result));
             return;
         }
         String name = job.resource().script();
         switch (scripts.named(name).located()) {
             case ScriptLocator.Located.Missing(String reason) -> {
                 String line = "Cannot locate resource script " + name;
-                parts.journal().write(new Notice(Notice.Level.ERROR, line, reason));
+                site.journal().write(new Notice(Notice.Level.ERROR, line, reason));
                 endedLater(job, failed(reason));
             }
             case ScriptLocator.Located.Found(Path script) -> {
                 switch (job.verb()) {
                     case START -> gather(starts, new Waiting(job, script), this::startAll);
                     case STOP -> {
-                        if (parts.addresses().of(job.resource()).isPresent()) {
+                        if (addresses.of(job.resource()).isPresent()) {
                             gather(stops, new Waiting(job, script), this::stopAll);
                         } else {
                             run(job, script);
@@ -117,10 +132,9 @@ final class ResourceCalls implements AutoCloseable {
     }
 
     private void stopAll(List<Waiting> all) {
-        parts.addresses()
-                .stopping(
-                        all.stream().map(it -> it.job().resource()).toList(),
-                        () -> all.forEach(it -> run(it.job(), it.script())));
+        addresses.stopping(
+                all.stream().map(it -> it.job().resource()).toList(),
+                () -> all.forEach(it -> run(it.job(), it.script())));
     }
 
     private void startAll(List<Waiting> all) {
@@ -129,11 +143,10 @@ final class ResourceCalls implements AutoCloseable {
             groups.computeIfAbsent(start.job().group(), _ -> new ArrayList<>()).add(start);
         }
         for (List<Waiting> turn : groups.values()) {
-            parts.addresses()
-                    .starting(
-                            turn.stream().map(Waiting::job).toList(),
-                            this::leased,
-                            refusals -> start(turn, refusals));
+            addresses.starting(
+                    turn.stream().map(Waiting::job).toList(),
+                    this::leased,
+                    refusals -> start(turn, refusals));
         }
     }
 
@@ -164,16 +177,15 @@ final class ResourceCalls implements AutoCloseable {
 
     private void run(Action.RunScript job, Path script) {
         FoundScripts.Script found = scripts.named(job.resource().script());
-        Optional<AddressResource> address =
-                parts.addresses().of(job.resource()).filter(_ -> found.heeds());
-        Call call = new Call(job, script, address, parts.leases().begins(job, address));
+        Optional<AddressResource> address = addresses.of(job.resource()).filter(_ -> found.heeds());
+        Call call = new Call(job, script, address, leases.begins(job, address));
         if (job.verb() != Verb.STATUS) {
             String words = String.join(" ", call.arguments());
-            parts.say(Notice.Level.INFO, "Running " + script + " " + words);
+            site.say(Notice.Level.INFO, "Running " + script + " " + words);
         }
         // Where the daemon may not tell the neighbours, the script does.
         boolean shipped = address.filter(it -> found.asShipped(!v4(it))).isPresent();
-        if (shipped && parts.addresses().announces()) {
+        if (shipped && addresses.announces()) {
             runByDesk(call, address.get());
         } else {
             runScript(call);
@@ -184,28 +196,27 @@ final class ResourceCalls implements AutoCloseable {
 
     private void runScript(Call call) {
         Map<String, String> environment =
-                parts.addresses().environment(call.address(), parts.environment().forResources());
-        parts.runner()
-                .run(
-                        call.job().job(),
-                        call.script(),
-                        call.arguments(),
-                        () -> call.leased() ? parts.leases().with(environment) : environment,
-                        call.job().limit(),
-                        result -> later(_ -> ended(call, result)));
+                addresses.environment(call.address(), site.environment().forResources());
+        runner.run(
+                call.job().job(),
+                call.script(),
+                call.arguments(),
+                () -> call.leased() ? leases.with(environment) : environment,
+                call.job().limit(),
+                result -> later(_ -> ended(call, result)));
     }
 
     private void ended(Call call, ScriptResult result) {
         Action.RunScript job = call.job();
-        if (parts.leases().ended(job, call.address(), result)) {
+        if (leases.ended(job, call.address(), result)) {
             tryAgain(call);
             return;
         }
         switch (job.verb()) {
             case START ->
-                    parts.addresses()
-                            .started(job.resource(), result, it -> started(job, call.script(), it));
-            case STATUS -> endedLater(job, parts.addresses().asked(job.resource(), result));
+                    addresses.started(
+                            job.resource(), result, it -> started(job, call.script(), it));
+            case STATUS -> endedLater(job, addresses.asked(job.resource(), result));
             case STOP -> endedLater(job, result);
         }
     }
@@ -220,7 +231,7 @@ final class ResourceCalls implements AutoCloseable {
      * the group goes on.
      */
     private boolean started(Action.RunScript job, Path script, ScriptResult result) {
-        boolean missing = parts.addresses().mayBeMissing(job, result);
+        boolean missing = addresses.mayBeMissing(job, result);
         if (missing) {
             run(
                     new Action.RunScript(
@@ -236,7 +247,7 @@ final class ResourceCalls implements AutoCloseable {
 
     private void runByDesk(Call call, AddressResource address) {
         Supplier<Optional<AddressActions.Lease>> lease =
-                () -> call.leased() ? parts.leases().promise() : Optional.empty();
+                () -> call.leased() ? leases.promise() : Optional.empty();
         if (forDesk.isEmpty()) {
             // Behind all that waits now: a takeover brings them by the dozen.
             later(
@@ -253,7 +264,7 @@ final class ResourceCalls implements AutoCloseable {
 
     /** On the desk's thread: the core decides once for all that have ended. */
     private void answeredTogether(Consumer<Engine> answers) {
-        parts.loop()
+        site.loop()
                 .post(
                         engine -> {
                             List<Event.ScriptFinished> all = new ArrayList<>();
@@ -261,7 +272,7 @@ final class ResourceCalls implements AutoCloseable {
                             answers.accept(engine);
                             endings = Optional.empty();
                             if (!all.isEmpty()) {
-                                engine.scriptsFinished(parts.now(), all);
+                                engine.scriptsFinished(site.now(), all);
                             }
                         });
     }
@@ -272,7 +283,7 @@ final class ResourceCalls implements AutoCloseable {
         return switch (answer) {
             case AddressActions.Answer.Done(ScriptResult result) -> {
                 if (call.job().verb() == Verb.START && result.succeeded()) {
-                    parts.addresses().added(address);
+                    addresses.added(address);
                 }
                 yield engine -> ended(engine, call, address, result);
             }
@@ -288,22 +299,22 @@ final class ResourceCalls implements AutoCloseable {
         if (!refusal.isEmpty() && !toldRefusal) {
             toldRefusal = true;
             String what = "addresses are left to their scripts where this is refused: ";
-            parts.say(Notice.Level.WARN, what + refusal);
+            site.say(Notice.Level.WARN, what + refusal);
         }
     }
 
     private void ended(Engine engine, Call call, AddressResource address, ScriptResult result) {
         Action.RunScript job = call.job();
-        if (parts.leases().ended(job, call.address(), result)) {
+        if (leases.ended(job, call.address(), result)) {
             tryAgain(call);
         } else if (job.verb() == Verb.START && !result.succeeded()) {
             started(job, call.script(), result);
         } else {
             if (job.verb() == Verb.START) {
-                parts.addresses().started(address);
+                addresses.started(address);
             }
             boolean asked = job.verb() == Verb.STATUS;
-            ended(engine, job, asked ? parts.addresses().asked(job.resource(), result) : result);
+            ended(engine, job, asked ? addresses.asked(job.resource(), result) : result);
         }
     }
 
@@ -316,7 +327,7 @@ final class ResourceCalls implements AutoCloseable {
     private void ended(Engine engine, Action.RunScript job, ScriptResult result) {
         endings.ifPresentOrElse(
                 all -> all.add(new Event.ScriptFinished(job.job(), result)),
-                () -> engine.scriptFinished(parts.now(), job.job(), result));
+                () -> engine.scriptFinished(site.now(), job.job(), result));
         if (!looks) {
             // Once for all that end now: there may be hundreds.
             looks = true;
@@ -326,12 +337,12 @@ final class ResourceCalls implements AutoCloseable {
 
     private void look(Engine engine) {
         looks = false;
-        parts.addresses().look(engine.status(parts.now()));
+        addresses.look(engine.status(site.now()));
     }
 
     /** As an event of its own. */
     private void later(Consumer<Engine> work) {
-        parts.loop().postLater(work);
+        site.loop().later(work);
     }
 
     private static boolean v4(AddressResource address) {

@@ -36,7 +36,8 @@ final class RivalQuestions {
     /** Where the owner takes longer to stop the group, nobody notices a longer question. */
     private static final Duration HAND_OVER = Duration.ofSeconds(5);
 
-    private final Parts parts;
+    private final Site site;
+    private final Members members;
     private final Executor threads;
     private final Map<InetAddress, Question> known = new LinkedHashMap<>();
 
@@ -73,8 +74,9 @@ final class RivalQuestions {
     /**
      * @param threads for what may wait for the network
      */
-    RivalQuestions(Parts parts, Executor threads) {
-        this.parts = parts;
+    RivalQuestions(Site site, Members members, Executor threads) {
+        this.site = site;
+        this.members = members;
         this.threads = threads;
     }
 
@@ -99,7 +101,7 @@ final class RivalQuestions {
     }
 
     private void forget() {
-        Moment now = parts.now();
+        Moment now = site.now();
         known.values().removeIf(question -> question.over(now));
         brief.values().removeIf(now::reached);
     }
@@ -123,7 +125,7 @@ final class RivalQuestions {
      * in its way all the time, so that a moment's look is enough.
      */
     void askBriefly(List<AddressResource> addresses) {
-        Moment until = parts.now().plus(HAND_OVER);
+        Moment until = site.now().plus(HAND_OVER);
         addresses.forEach(address -> brief.put(address.address(), until));
     }
 
@@ -153,7 +155,7 @@ final class RivalQuestions {
     }
 
     private Set<InetAddress> members() {
-        return parts.members().untold(parts.configuration().others());
+        return members.untold(site.configuration().others());
     }
 
     // --- on other threads -----------------------------------------------------------------------
@@ -186,12 +188,12 @@ final class RivalQuestions {
             // Starts wait for the answer.
             all.forEach(it -> findings.put(it.address, Finding.failed(e.toString())));
         }
-        parts.loop().post(_ -> all.forEach(it -> found(it, findings.get(it.address))));
+        site.loop().post(_ -> all.forEach(it -> found(it, findings.get(it.address))));
     }
 
     private void found(Question question, Finding finding) {
         question.finding = Optional.of(finding);
-        question.answered = parts.now();
+        question.answered = site.now();
         boolean useless = question.ahead && !(finding.answer() instanceof AddressProbe.Answer.Free);
         if (!question.readers.isEmpty() || useless) {
             known.remove(question.address.address(), question);

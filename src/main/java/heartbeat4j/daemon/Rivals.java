@@ -49,7 +49,9 @@ final class Rivals implements AutoCloseable {
 
     private static final String TAKEN = "; it is taken (ha.cf: address_conflict take)";
 
-    private final Parts parts;
+    private final Site site;
+    private final Members members;
+    private final KnownInterfaces interfaces;
     private final ThreadPoolExecutor threads;
     private final RivalQuestions questions;
     private final Map<GroupName, Moment> waitedSince = new TreeMap<>();
@@ -82,8 +84,10 @@ final class Rivals implements AutoCloseable {
             boolean leased,
             Consumer<Optional<String>> then) {}
 
-    Rivals(Parts parts) {
-        this.parts = parts;
+    Rivals(Site site, Members members, KnownInterfaces interfaces) {
+        this.site = site;
+        this.members = members;
+        this.interfaces = interfaces;
         this.threads =
                 new ThreadPoolExecutor(
                         THREADS_MAX,
@@ -93,7 +97,7 @@ final class Rivals implements AutoCloseable {
                         new LinkedBlockingQueue<>(),
                         Thread.ofPlatform().daemon().name("address question").factory());
         threads.allowCoreThreadTimeOut(true);
-        this.questions = new RivalQuestions(parts, threads);
+        this.questions = new RivalQuestions(site, members, threads);
     }
 
     /** For what may wait for the network. */
@@ -115,7 +119,7 @@ final class Rivals implements AutoCloseable {
     void ask(List<Wish> wishes, List<AddressResource> others) {
         List<Wish> placed = new ArrayList<>();
         for (Wish wish : wishes) {
-            Optional<String> down = parts.interfaces().setDown(wish.address());
+            Optional<String> down = interfaces.setDown(wish.address());
             if (down.isPresent()) {
                 String what = "address %s has no place here: %s; it is added when that has changed";
                 leave(wish, false, what.formatted(wish.address(), down.get()));
@@ -139,7 +143,7 @@ final class Rivals implements AutoCloseable {
         if (rules().probe().isEmpty()) {
             return;
         }
-        Moment now = parts.now();
+        Moment now = site.now();
         Duration left = now.reached(when) ? Duration.ZERO : when.since(now);
         Duration pause = left.minus(time()).minus(MARGIN);
         if (pause.isPositive()) {
@@ -185,7 +189,7 @@ final class Rivals implements AutoCloseable {
     /** With each heartbeat: a network card may come late, or a rival give way. */
     void lookForPlaces() {
         obstacles.entrySet().stream()
-                .filter(it -> parts.interfaces().setDown(it.getValue().address()).isEmpty())
+                .filter(it -> interfaces.setDown(it.getValue().address()).isEmpty())
                 .forEach(waiting -> look(waiting.getKey(), waiting.getValue()));
     }
 
@@ -194,7 +198,7 @@ final class Rivals implements AutoCloseable {
         threads.execute(
                 () -> {
                     if (gone(obstacle, time)) {
-                        parts.loop().post(engine -> found(engine, group, obstacle));
+                        site.loop().post(engine -> found(engine, group, obstacle));
                     }
                 });
     }
@@ -208,16 +212,16 @@ final class Rivals implements AutoCloseable {
 
     private void found(Engine engine, GroupName group, Obstacle obstacle) {
         if (obstacle.equals(obstacles.get(group))) {
-            engine.obstacleGone(parts.now(), group, obstacle.over());
+            engine.obstacleGone(site.now(), group, obstacle.over());
         }
     }
 
     /** Then the addresses of dead members must have gone by themselves. */
     private void takeUnasked(Wish wish, String reason) {
-        Moment now = parts.now();
-        Moment end = leaseEnd(parts.configuration().others());
+        Moment now = site.now();
+        Moment end = leaseEnd(site.configuration().others());
         boolean there = !now.reached(end);
-        parts.say(
+        site.say(
                 Notice.Level.INFO,
                 "nobody could be asked who uses %s: %s%s"
                         .formatted(
@@ -232,26 +236,25 @@ final class Rivals implements AutoCloseable {
     }
 
     private Moment leaseEnd(List<NodeName> nodes) {
-        return parts.members().leaseEnd(parts.now(), nodes, deadtime());
+        return members.leaseEnd(site.now(), nodes, deadtime());
     }
 
     private Duration deadtime() {
-        return parts.configuration().timing().deadtime();
+        return site.configuration().timing().deadtime();
     }
 
     /** On the loop's thread. */
     private void at(Moment when, Runnable what) {
-        Duration pause = when.since(parts.now());
+        Duration pause = when.since(site.now());
         CompletableFuture.delayedExecutor(pause.toNanos(), TimeUnit.NANOSECONDS)
-                .execute(() -> parts.loop().post(_ -> what.run()));
+                .execute(() -> site.loop().post(_ -> what.run()));
     }
 
     private void judge(Wish wish, String mac, RivalSearch.Finding finding, boolean onlyAsks) {
         String on = finding.on();
         switch (suspect(mac, finding.host())) {
             case Members.Suspect.Known(NodeName node) -> member(wish, node, mac + ", " + node, on);
-            case Members.Suspect.Possible(NodeName node)
-                    when !onlyAsks && !parts.members().met(node) ->
+            case Members.Suspect.Possible(NodeName node) when !onlyAsks && !members.met(node) ->
                     unmet(wish, mac, node, on);
             case Members.Suspect.Possible(NodeName node) ->
                     member(wish, node, "%s, perhaps %s, which is dead,".formatted(mac, node), on);
@@ -273,14 +276,14 @@ final class Rivals implements AutoCloseable {
     /** The addresses of a group are waited for together. */
     private boolean over(Wish wish, Moment leaseEnd) {
         Moment since = waitedSince.get(wish.group());
-        return since != null && parts.now().reached(Moment.later(since.plus(WAIT), leaseEnd));
+        return since != null && site.now().reached(Moment.later(since.plus(WAIT), leaseEnd));
     }
 
     private Members.Suspect suspect(String mac, Optional<InetAddress> host) {
-        List<NodeName> others = parts.configuration().others();
-        return host.flatMap(source -> parts.members().at(source, others))
+        List<NodeName> others = site.configuration().others();
+        return host.flatMap(source -> members.at(source, others))
                 .<Members.Suspect>map(Members.Suspect.Known::new)
-                .orElseGet(() -> parts.members().suspect(parts.now(), mac, others, deadtime()));
+                .orElseGet(() -> members.suspect(site.now(), mac, others, deadtime()));
     }
 
     private void member(Wish wish, NodeName node, String who, String on) {
@@ -294,8 +297,8 @@ final class Rivals implements AutoCloseable {
                     who,
                     on);
         } else if (over(wish, leaseEnd)) {
-            Duration waited = parts.now().since(waitedSince.get(wish.group()));
-            parts.say(
+            Duration waited = site.now().since(waitedSince.get(wish.group()));
+            site.say(
                     Notice.Level.WARN,
                     "address %s is taken although %s still answers for it on %s after %.1f s"
                             .formatted(wish.address(), who, on, waited.toMillis() / 1000.0));
@@ -333,10 +336,10 @@ final class Rivals implements AutoCloseable {
     }
 
     private void again(Wish wish, Moment leaseEnd, String text, String who, String on) {
-        Moment now = parts.now();
+        Moment now = site.now();
         if (waitedSince.putIfAbsent(wish.group(), now) == null) {
             Moment end = Moment.later(now.plus(WAIT), leaseEnd);
-            parts.say(
+            site.say(
                     Notice.Level.WARN,
                     text.formatted(wish.address(), who, on)
                             + "; it is waited for, at most %d s"
@@ -350,7 +353,7 @@ final class Rivals implements AutoCloseable {
         String found = "address %s is used by %s on %s".formatted(wish.address(), mac, on);
         switch (rules().conflict()) {
             case TAKE -> {
-                parts.say(Notice.Level.WARN, found + TAKEN);
+                site.say(Notice.Level.WARN, found + TAKEN);
                 wish.then().accept(Optional.empty());
             }
             case REFUSE -> wish.then().accept(Optional.of(found + "; it is not taken"));
@@ -368,7 +371,7 @@ final class Rivals implements AutoCloseable {
         threads.execute(
                 () -> {
                     Optional<String> refusal = refusal(address, take);
-                    parts.loop().post(_ -> then.accept(refusal));
+                    site.loop().post(_ -> then.accept(refusal));
                 });
     }
 
@@ -379,7 +382,7 @@ final class Rivals implements AutoCloseable {
                 case DuplicateDetection.Verdict.Open(String on) -> {
                     String what =
                             "address %s is not in use yet: the kernel still asks for it on %s";
-                    parts.say(Notice.Level.WARN, what.formatted(address, on));
+                    site.say(Notice.Level.WARN, what.formatted(address, on));
                     yield Optional.empty();
                 }
                 case DuplicateDetection.Verdict.Duplicate(var place, String on) -> {
@@ -389,12 +392,12 @@ final class Rivals implements AutoCloseable {
                     if (!take) {
                         yield Optional.of(found + "; it is not taken");
                     }
-                    parts.say(Notice.Level.WARN, found + TAKEN);
+                    site.say(Notice.Level.WARN, found + TAKEN);
                     yield DuplicateDetection.overrule(place);
                 }
             };
         } catch (IOException | RuntimeException e) {
-            parts.say(Notice.Level.WARN, "whether %s is in use: %s".formatted(address, e));
+            site.say(Notice.Level.WARN, "whether %s is in use: %s".formatted(address, e));
             return Optional.empty();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -403,7 +406,7 @@ final class Rivals implements AutoCloseable {
     }
 
     private AddressRules rules() {
-        return parts.configuration().addressRules();
+        return site.configuration().addressRules();
     }
 
     @Override

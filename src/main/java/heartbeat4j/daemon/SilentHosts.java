@@ -40,7 +40,8 @@ final class SilentHosts implements AutoCloseable {
 
     private static final int ANSWER_MILLIS = 1000;
 
-    private final Parts parts;
+    private final Site site;
+    private final Members members;
     private final Map<InetAddress, NodeName> hosts = new ConcurrentHashMap<>();
     private final ExecutorService thread =
             Executors.newSingleThreadExecutor(
@@ -53,8 +54,9 @@ final class SilentHosts implements AutoCloseable {
     private Moment nextRefusal = new Moment(0);
     private byte[] heartbeat = {};
 
-    SilentHosts(Parts parts) {
-        this.parts = parts;
+    SilentHosts(Site site, Members members) {
+        this.site = site;
+        this.members = members;
     }
 
     /** This was said last. */
@@ -64,22 +66,22 @@ final class SilentHosts implements AutoCloseable {
 
     /** With each heartbeat. */
     void look() {
-        Moment now = parts.now();
-        List<NodeName> others = parts.configuration().others();
-        Duration patience = parts.configuration().timing().keepalive().multipliedBy(BEATS);
-        List<NodeName> silent = parts.members().silent(now, others, patience);
+        Moment now = site.now();
+        List<NodeName> others = site.configuration().others();
+        Duration patience = site.configuration().timing().keepalive().multipliedBy(BEATS);
+        List<NodeName> silent = members.silent(now, others, patience);
         if (silent.isEmpty() || !now.reached(nextLook)) {
             return;
         }
         nextLook = now.plus(PAUSE);
         byte[] last = heartbeat;
-        List<Medium> media = Translation.media(parts.configuration());
+        List<Medium> media = Translation.media(site.configuration());
         thread.execute(() -> silent.forEach(node -> look(node, others, media, last)));
     }
 
     /** A packet was refused that no key of ours has signed. */
     void refused(InetAddress from) {
-        Moment now = parts.now();
+        Moment now = site.now();
         NodeName node = hosts.get(from);
         if (node != null && now.reached(nextRefusal)) {
             nextRefusal = now.plus(REFUSAL_PAUSE);
@@ -91,9 +93,9 @@ final class SilentHosts implements AutoCloseable {
     void heard(Message message, InetAddress from) {
         NodeName source = message.header().source();
         NodeName node = hosts.get(from);
-        boolean stranger = !parts.configuration().nodes().contains(source);
-        if (stranger && node != null && parts.now().reached(nextRefusal)) {
-            nextRefusal = parts.now().plus(REFUSAL_PAUSE);
+        boolean stranger = !site.configuration().nodes().contains(source);
+        if (stranger && node != null && site.now().reached(nextRefusal)) {
+            nextRefusal = site.now().plus(REFUSAL_PAUSE);
             thread.execute(() -> tell(node, HostSign.OTHER_NAME, source.text()));
         }
     }
@@ -114,12 +116,12 @@ final class SilentHosts implements AutoCloseable {
     }
 
     private void tell(NodeName node, HostSign sign, String detail) {
-        parts.loop().post(engine -> engine.hostSeen(parts.now(), node, sign, detail));
+        site.loop().post(engine -> engine.hostSeen(site.now(), node, sign, detail));
     }
 
     /** From where it spoke before; otherwise where ha.cf sends to it, or what its name means. */
     private Set<InetAddress> hostsOf(NodeName node, List<NodeName> others, List<Medium> media) {
-        Set<InetAddress> known = parts.members().sources(node);
+        Set<InetAddress> known = members.sources(node);
         if (!known.isEmpty()) {
             return known;
         }

@@ -14,9 +14,9 @@ final class Successor {
     private Successor() {}
 
     /** Why nothing may be left to it, if so. */
-    static Optional<String> obstacle(Parts parts) {
+    static Optional<String> obstacle(Site site) {
         return switch (ConfigReader.read(
-                parts.options().paths().configuration(), Optional.empty())) {
+                site.options().paths().configuration(), Optional.empty())) {
             case Checked.Rejected(List<Problem> problems) ->
                     Optional.of(
                             "heartbeat could not start again: "
@@ -26,7 +26,7 @@ final class Successor {
                                             .map(Problem::toString)
                                             .orElse("see ha check"));
             case Checked.Accepted accepted ->
-                    difference(parts.configuration(), accepted.configuration());
+                    difference(site.configuration(), accepted.configuration());
         };
     }
 
