@@ -21,12 +21,12 @@ class GroupsMoveTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'', AS_HEARTBEAT",
+        "'', ALONE",
         "groups_move together, TOGETHER",
         "groups_move alone, ALONE",
         "'groups_move alone\nauto_failback legacy', ALONE",
     })
-    void theGroupsOfANodeMoveTogetherUnlessTheFileSaysOtherwise(String line, GroupMoves moves) {
+    void theFileSaysHowGroupsMove(String line, GroupMoves moves) {
         Configuration configuration = accepted(checked(line));
 
         assertEquals(moves, configuration.policy().moves());
@@ -41,6 +41,21 @@ class GroupsMoveTest {
                                                                 ? "alone"
                                                                 : "together")))
                         .count());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "192.0.2.10/24/eth0 httpd, mysql IPaddr2::192.0.2.11/24/eth0:1, ALONE",
+        "192.0.2.10, httpd, TOGETHER",
+        "mysql, httpd, TOGETHER",
+        "192.0.2.10/24/eth0, 198.51.100.10/24/eth1, TOGETHER"
+    })
+    void withoutAWordLinesThatMayNeedEachOtherStayTogether(
+            String first, String second, GroupMoves moves) {
+        String lines = "primary %s\nprimary %s\n".formatted(first, second);
+
+        assertEquals(
+                moves, accepted(Judged.all(Judged.HA_CF, Judged.AUTHKEYS, lines)).groupMoves());
     }
 
     @Test

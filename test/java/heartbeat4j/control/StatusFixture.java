@@ -194,6 +194,10 @@ public final class StatusFixture {
                 runs ? Status.GroupState.RUNNING : Status.GroupState.STOPPED,
                 runs ? "this node owns it" : "the peer owns it",
                 Optional.empty(),
+                Optional.of(
+                        runs && !preferred.equals(PRIMARY)
+                                ? new Status.Wanted(PRIMARY, "secondary is dead")
+                                : new Status.Wanted(preferred, "it is its own node, and alive")),
                 List.of(new Status.ResourceView(name, "status: OK")));
     }
 

@@ -1,7 +1,5 @@
 package heartbeat4j.core;
 
-import static heartbeat4j.core.Fixture.ALICE;
-import static heartbeat4j.core.Fixture.BOB;
 import static heartbeat4j.core.Fixture.ETH0;
 import static heartbeat4j.core.Fixture.OURS;
 import static heartbeat4j.core.Fixture.OUR_UUID;
@@ -24,28 +22,15 @@ import java.util.Optional;
 
 class CouncilTest {
     private final List<Action> actions = new ArrayList<>();
-    private final Node node = new Node(START, three(), OUR_UUID, OURS, List.of(), FormerLife.NONE);
+    private final Node node =
+            new Node(
+                    START,
+                    Fixture.three(Fixture.GROUPS),
+                    OUR_UUID,
+                    OURS,
+                    List.of(),
+                    FormerLife.NONE);
     private Moment now = START;
-
-    private static Policy three() {
-        Policy pair = Fixture.policy(Failback.OFF);
-        return new Policy(
-                ALICE,
-                List.of(ALICE, BOB, NodeName.of("carol")),
-                pair.links(),
-                pair.groups(),
-                pair.timing(),
-                pair.failback(),
-                pair.limits(),
-                pair.hopfudge(),
-                pair.pings(),
-                Quorum.OF_ALL,
-                FenceRules.NONE,
-                pair.lease(),
-                pair.flaps(),
-                pair.tiebreaker(),
-                HealthRules.NONE);
-    }
 
     private void step(Event event) {
         for (Action action : node.step(now, event)) {

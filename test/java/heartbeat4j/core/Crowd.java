@@ -125,7 +125,9 @@ final class Crowd {
                 new AddressLease.Off(),
                 FlapLimit.OFF,
                 Tiebreaker.NONE,
-                new HealthRules(List.of(disk), monitors, Duration.ZERO, Optional.empty()));
+                new HealthRules(List.of(disk), monitors, Duration.ZERO, Optional.empty()),
+                false,
+                GroupMoves.ALONE);
     }
 
     private String[] line(int group) {

@@ -10,6 +10,7 @@ import java.util.OptionalLong;
 public final class Fixture {
     public static final NodeName ALICE = NodeName.of("alice");
     public static final NodeName BOB = NodeName.of("bob");
+    public static final NodeName CAROL = NodeName.of("carol");
     public static final LinkName ETH0 = new LinkName("eth0");
     public static final LinkName ETH1 = new LinkName("eth1");
     public static final GroupName WEB = new GroupName("ip");
@@ -23,6 +24,8 @@ public final class Fixture {
             new Timing(seconds(1), millis(2500), seconds(5), seconds(10), millis(250));
     public static final ScriptLimits LIMITS =
             new ScriptLimits(seconds(20), seconds(20), seconds(5), 2, seconds(1));
+
+    public static final List<Group> GROUPS = List.of(group(ALICE, "ip", "web"), group(BOB, "mail"));
 
     private Fixture() {}
 
@@ -50,22 +53,43 @@ public final class Fixture {
     }
 
     public static Policy policy(Failback failback, AddressLease lease) {
+        return policy(List.of(ALICE, BOB), GROUPS, failback, lease, FenceRules.NONE);
+    }
+
+    /** With carol. */
+    public static Policy three(List<Group> groups) {
+        return policy(
+                List.of(ALICE, BOB, CAROL),
+                groups,
+                Failback.ON,
+                new AddressLease.Off(),
+                FenceRules.NONE);
+    }
+
+    public static Policy policy(
+            List<NodeName> nodes,
+            List<Group> groups,
+            Failback failback,
+            AddressLease lease,
+            FenceRules fencing) {
         return new Policy(
                 ALICE,
-                List.of(ALICE, BOB),
+                nodes,
                 List.of(ETH0, ETH1),
-                List.of(group(ALICE, "ip", "web"), group(BOB, "mail")),
+                groups,
                 TIMING,
                 failback,
                 LIMITS,
                 1,
                 PingNodes.NONE,
                 Quorum.OF_ALL,
-                FenceRules.NONE,
+                fencing,
                 lease,
                 FlapLimit.OFF,
                 Tiebreaker.NONE,
-                HealthRules.NONE);
+                HealthRules.NONE,
+                false,
+                GroupMoves.TOGETHER);
     }
 
     public static Message fromBob(Generation generation, long sequence, Body body) {

@@ -50,7 +50,9 @@ class IpfailTest {
                 usual.lease(),
                 usual.flaps(),
                 usual.tiebreaker(),
-                HealthRules.NONE);
+                HealthRules.NONE,
+                false,
+                GroupMoves.TOGETHER);
     }
 
     private void step(Event event) {

@@ -4,22 +4,36 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 
 /** What the nodes do when their haresources changes, in whatever order they read it. */
+@ParameterizedClass
+@NullSource
+@EnumSource(GroupMoves.class)
 class ReloadTest {
     private static final List<String> PAIR = List.of("alice", "bob");
 
-    private static ReloadedHosts pair(String... lines) {
-        ReloadedHosts hosts = new ReloadedHosts(1, Failback.OFF, PAIR, lines);
+    /** As ha.cf says, if it does. */
+    private final Optional<GroupMoves> moves;
+
+    ReloadTest(GroupMoves moves) {
+        this.moves = Optional.ofNullable(moves);
+    }
+
+    private ReloadedHosts pair(String... lines) {
+        ReloadedHosts hosts = new ReloadedHosts(1, Failback.OFF, moves, PAIR, lines);
         hosts.run(20);
         hosts.scripts();
         return hosts;
@@ -108,6 +122,35 @@ class ReloadTest {
     }
 
     @Test
+    void aLineThatOneHasDeletedIsNotTakenByTheOther() {
+        ReloadedHosts hosts = pair("alice 192.0.2.1", "alice 192.0.2.2", "alice 192.0.2.3");
+        hosts.host("alice").reload("alice 192.0.2.1", "alice 192.0.2.2");
+        hosts.run(60);
+        assertEquals(List.of("alice stop 192.0.2.3"), hosts.scripts());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"alice", "bob"})
+    void aSecondLineStartsAndNothingElseIsTouched(String first) {
+        ReloadedHosts hosts = pair("alice 192.0.2.1");
+        hosts.host(first).reload("alice 192.0.2.1", "alice 192.0.2.2");
+        hosts.run(60);
+        reloadAll(hosts, "alice 192.0.2.1", "alice 192.0.2.2");
+        assertEquals(List.of("alice start 192.0.2.2"), hosts.scripts());
+    }
+
+    @Test
+    void nodesWhoseFilesPreferEachOtherHandNothingToAndFro() {
+        for (List<String> names : List.of(PAIR, List.of("alice", "bob", "carol"))) {
+            ReloadedHosts hosts = new ReloadedHosts(1, Failback.ON, moves, names, "alice web");
+            hosts.run(20);
+            hosts.host("alice").reload("bob web");
+            hosts.run(60);
+            assertEquals(List.of("alice start web"), hosts.scripts());
+        }
+    }
+
+    @Test
     void aRestartWithAnotherFileIsLikeAReload() {
         ReloadedHosts hosts = pair("alice 192.0.2.1 a 192.0.2.2", "bob mail");
         String[] lines = {"alice 192.0.2.2 b", "bob mail"};
@@ -136,10 +179,10 @@ class ReloadTest {
         }
     }
 
-    private static void play(long seed, List<String> names) {
+    private void play(long seed, List<String> names) {
         Random random = new Random(seed);
         Failback failback = random.nextBoolean() ? Failback.ON : Failback.OFF;
-        ReloadedHosts hosts = new ReloadedHosts(seed, failback, names, file(random, names));
+        ReloadedHosts hosts = new ReloadedHosts(seed, failback, moves, names, file(random, names));
         hosts.run(random.nextInt(30));
         String[] lines = {};
         for (int change = 0; change < 4; change++) {

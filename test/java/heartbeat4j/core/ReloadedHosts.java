@@ -32,10 +32,17 @@ final class ReloadedHosts {
     private final List<String> story = new ArrayList<>();
     private final Random random;
     private final Failback failback;
+    private final Optional<GroupMoves> moves;
     private long now = 1_000_000_000_000L;
     private long numbers;
 
-    ReloadedHosts(long seed, Failback failback, List<String> names, String... lines) {
+    ReloadedHosts(
+            long seed,
+            Failback failback,
+            Optional<GroupMoves> moves,
+            List<String> names,
+            String... lines) {
+        this.moves = moves;
         this.random = new Random(seed);
         this.failback = failback;
         names.forEach(name -> hosts.put(NodeName.of(name), new Host(NodeName.of(name), lines)));
@@ -177,7 +184,9 @@ final class ReloadedHosts {
                     new AddressLease.Off(),
                     FlapLimit.OFF,
                     Tiebreaker.NONE,
-                    HealthRules.NONE);
+                    HealthRules.NONE,
+                    false,
+                    moves.orElseGet(() -> GroupMoves.usual(hosts.size(), groups)));
         }
 
         private void step(Event event) {

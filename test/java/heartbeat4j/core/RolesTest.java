@@ -143,6 +143,8 @@ class RolesTest {
                 policy.lease(),
                 policy.flaps(),
                 policy.tiebreaker(),
-                policy.health());
+                policy.health(),
+                false,
+                GroupMoves.TOGETHER);
     }
 }

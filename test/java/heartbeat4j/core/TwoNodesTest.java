@@ -130,7 +130,7 @@ class TwoNodesTest {
         step(new Event.TimePassed());
 
         assertEquals(
-                List.of(new GroupName("ip")),
+                List.of(new GroupName("ip::")),
                 lastSaid().words().stream().map(Voice.Word::group).toList());
     }
 

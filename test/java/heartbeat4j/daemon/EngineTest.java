@@ -17,6 +17,7 @@ import heartbeat4j.core.FenceId;
 import heartbeat4j.core.FenceRules;
 import heartbeat4j.core.FlapLimit;
 import heartbeat4j.core.Generation;
+import heartbeat4j.core.GroupMoves;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.HealthRules;
 import heartbeat4j.core.LinkName;
@@ -88,7 +89,9 @@ class EngineTest {
                         new AddressLease.Off(),
                         FlapLimit.OFF,
                         Tiebreaker.NONE,
-                        HealthRules.NONE);
+                        HealthRules.NONE,
+                        false,
+                        GroupMoves.TOGETHER);
         return new Setup(policy, KEYRING, Sending.DEFAULT, new NodeUuid(1, 1));
     }
 

@@ -11,7 +11,11 @@ import java.util.List;
 @LabTest
 class GroupsMoveIT {
     private static final String MOVED = "198.51.100.101/24/eth0";
-    private static final String GROUPS = Cluster.RESOURCES + "primary " + MOVED + " Svc::q\n";
+    private static final String GROUPS =
+            Cluster.RESOURCES.replace("secondary", "secondary 198.51.100.102/24/eth0")
+                    + "primary "
+                    + MOVED
+                    + " Svc::q\n";
     private static final String CHECK =
             "track_script look interval=1s fall=1 rise=1 groups=" + MOVED + " /etc/ha.d/look";
 
@@ -28,7 +32,7 @@ class GroupsMoveIT {
 
     @Test
     void anOrderAndACheckMoveOneGroup() {
-        try (Cluster cluster = cluster("groups_move alone", CHECK)) {
+        try (Cluster cluster = cluster(CHECK)) {
             cluster.secondary.command("ha", "move", MOVED, "secondary").mustSucceed();
             cluster.awaitOwner("q", cluster.secondary);
             assertEquals(List.of("primary"), cluster.owners("p"), cluster.lab::diagnostics);
@@ -39,6 +43,9 @@ class GroupsMoveIT {
             cluster.awaitOwner("q", cluster.secondary);
             cluster.awaitHoldings("local", "all");
             assertEquals(List.of("primary"), cluster.owners("p"), cluster.lab::diagnostics);
+
+            String why = cluster.secondary.command("ha", "explain", MOVED).text();
+            assertTrue(why.contains("wanted on     secondary: primary is unfit for it"), why);
 
             cluster.primary.run("rm", "/etc/ha.d/broken").mustSucceed();
             cluster.awaitOwner("q", cluster.primary);

@@ -121,6 +121,9 @@ class VariantsIT {
         assertTrue(cluster.secondary.log("ha-log").contains("Link primary:eth0 up."));
         SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
         for (LabHost host : cluster.lab.hosts()) {
+            cluster.lab.await(
+                    "the tap has caught up",
+                    () -> tap.compressions(host).containsAll(variant.compressions()));
             assertEquals(variant.compressions(), tap.compressions(host), host.name());
             assertIdentity(variant, host, tap.headers(host), begun);
         }

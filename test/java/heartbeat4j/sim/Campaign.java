@@ -81,10 +81,10 @@ final class Campaign {
     }
 
     /**
-     * Of four, one has ping nodes, one moves each group by itself, and every other one of those
-     * sees its programs exchanged; a few have three nodes, which take much longer. A Heartbeat
-     * comes on demand only: under many faults at once it does wrong by itself, and the verifier
-     * cannot yet tell all of that from faults of ours.
+     * Of four, one has ping nodes, one has releases that know only sides, all the time or now and
+     * then; a few have three nodes or many groups, which take much longer. A Heartbeat comes on
+     * demand only: under many faults at once it does wrong by itself, and the verifier cannot yet
+     * tell all of that from faults of ours.
      */
     private long world(long number) {
         if (heartbeat) {
@@ -97,7 +97,9 @@ final class Campaign {
             return council(number / COUNCIL_EVERY, 3);
         }
         return switch ((int) (number % 8)) {
-            case 1 -> Cast.GROUPWISE_FROM + number;
+            case 1 ->
+                    (number % COUNCIL_EVERY == 1 ? Cast.MANY_GROUPS_FROM : Cast.SIDES_FROM)
+                            + number;
             case 5 -> Cast.EXCHANGED_FROM + number;
             case 3, 7 -> -number;
             default -> number;

@@ -35,11 +35,16 @@ record Cast(
     /** Seeds from here on are such worlds where no majority is needed. */
     static final long QUORUM_OFF_FROM = 4_000_000_000_000_000L;
 
-    /** Seeds from here on are pairs in which each group moves by itself. */
-    static final long GROUPWISE_FROM = 5_000_000_000_000_000L;
+    /** Seeds from here on are pairs of releases that know only sides. */
+    static final long SIDES_FROM = 5_000_000_000_000_000L;
 
-    /** Seeds from here on are pairs whose operators exchange the program by one that cannot. */
+    /**
+     * Seeds from here on are pairs whose operators exchange the program by such a one, and back.
+     */
     static final long EXCHANGED_FROM = 6_000_000_000_000_000L;
+
+    /** Seeds from here on are worlds of any size with a dozen groups, each of which moves alone. */
+    static final long MANY_GROUPS_FROM = 7_000_000_000_000_000L;
 
     private static final List<String> NAMES =
             List.of(
@@ -56,28 +61,39 @@ record Cast(
     }
 
     static boolean isCouncil(long seed) {
-        return seed >= COUNCIL_FROM && !isGroupwise(seed);
+        return hasManyGroups(seed) ? seed % 3 > 0 : seed >= COUNCIL_FROM && seed < SIDES_FROM;
     }
 
     static boolean isWatchedCouncil(long seed) {
-        return seed >= WATCHED_COUNCIL_FROM && !isGroupwise(seed);
+        return seed >= WATCHED_COUNCIL_FROM && seed < SIDES_FROM;
     }
 
-    static boolean isGroupwise(long seed) {
-        return seed >= GROUPWISE_FROM;
+    static boolean hasManyGroups(long seed) {
+        return seed >= MANY_GROUPS_FROM;
+    }
+
+    /** What the ha.cf of our nodes wants in that world. */
+    static GroupMoves moves(long seed) {
+        if (seed >= SIDES_FROM && seed < EXCHANGED_FROM) {
+            return GroupMoves.AS_HEARTBEAT;
+        }
+        boolean alone = hasManyGroups(seed) || (!isCouncil(seed) && Math.floorMod(seed, 5) < 2);
+        return alone ? GroupMoves.ALONE : GroupMoves.TOGETHER;
     }
 
     static boolean isExchanged(long seed) {
-        return seed >= EXCHANGED_FROM;
+        return seed >= EXCHANGED_FROM && !hasManyGroups(seed);
     }
 
-    /** One of four such pairs, as of the others. */
+    /** About one of four pairs. */
     static boolean hasPingNodes(long seed) {
-        return seed < 0 || isWatchedCouncil(seed) || (isGroupwise(seed) && seed % 4 == 3);
+        return seed < 0
+                || isWatchedCouncil(seed)
+                || (seed >= SIDES_FROM && !hasManyGroups(seed) && seed % 7 < 2);
     }
 
     static boolean needsQuorum(long seed) {
-        return seed < QUORUM_OFF_FROM;
+        return seed < QUORUM_OFF_FROM || hasManyGroups(seed);
     }
 
     /** The same for every run of this seed, whatever else is drawn. */
@@ -125,7 +141,7 @@ record Cast(
                 Collections.nCopies(machines, failback),
                 witnesses,
                 true,
-                GroupMoves.AS_HEARTBEAT);
+                GroupMoves.TOGETHER);
     }
 
     /**
@@ -139,7 +155,7 @@ record Cast(
         boolean alike = (first == Failback.LEGACY) == (drawn == Failback.LEGACY);
         Failback second = alike ? drawn : first;
         List<Kind> kinds = firstIsC ? List.of(Kind.C, Kind.OURS) : List.of(Kind.OURS, Kind.C);
-        return new Cast(kinds, List.of(first, second), 0, true, GroupMoves.AS_HEARTBEAT);
+        return new Cast(kinds, List.of(first, second), 0, true, GroupMoves.TOGETHER);
     }
 
     /** As with {@code quorum off}. */
@@ -156,7 +172,7 @@ record Cast(
         return kinds.contains(Kind.C);
     }
 
-    /** Majorities decide here; a pair has rules of its own. */
+    /** Majorities decide here. */
     boolean council() {
         return size() > 2;
     }

@@ -127,13 +127,15 @@ final class Liveness {
 
     /** Absent where every one that is there may own it: what operators moved stays there. */
     private Optional<Machine> due(Group group, List<Machine> present) {
+        boolean spread = world.cast().council() && world.groupwise();
         boolean counted = !world.cast().council() && !world.pings().allPlugged();
         return world.failback() == Failback.OFF || world.faults().operatorMean() > 0 || counted
                 ? Optional.empty()
                 : world.order(group).stream()
                         .filter(present::contains)
                         .filter(m -> !world.checks().unfit(m, group))
-                        .min(Comparator.comparingInt(m -> world.checks().points(m, group)));
+                        .min(Comparator.comparingInt(m -> world.checks().points(m, group)))
+                        .filter(m -> !spread || m.name().equals(group.preferred()));
     }
 
     private Optional<String> differentView(Machine machine, List<Machine> present) {

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Sixteen nodes: as many as may be needed, and far more than a story can be read with. */
 class ManyNodesTest {
@@ -34,6 +36,24 @@ class ManyNodesTest {
         List<String> later = played.subList(atTheStart.size(), played.size());
         assertEquals(NODES.size() + 1, taken(atTheStart).size());
         assertEquals(Map.of("service4", "frank", "another", "alice"), taken(later));
+    }
+
+    @Test
+    void whereNoOrderIsNamedEachOfTheOthersTakesAsManyAndNoneGoesOnFromThere() {
+        List<String> story =
+                new ArrayList<>(
+                        List.of("nodes " + String.join(" ", Cast.all(5)), "groups_move alone"));
+        IntStream.range(0, 12).forEach(i -> story.add("group alice service" + i));
+        Cast.all(5).forEach(node -> story.add("> start " + node));
+        story.addAll(List.of("> run 2s", "> kill alice", "> run 60s"));
+
+        List<String> played = Scenario.play(story);
+
+        assertEquals(
+                Map.of("bob", 3L, "carol", 3L, "dave", 3L, "erin", 3L),
+                taken(played).values().stream()
+                        .collect(Collectors.groupingBy(it -> it, Collectors.counting())));
+        assertEquals(24, played.stream().filter(line -> line.contains(TAKING)).count());
     }
 
     /** The last owner of each group that was taken. */

@@ -62,7 +62,7 @@ final class Scenario {
     private List<String> nodes = List.of("alice", "bob");
     private List<String> witnesses = List.of();
     private boolean quorum = true;
-    private GroupMoves moves = GroupMoves.AS_HEARTBEAT;
+    private GroupMoves moves = GroupMoves.TOGETHER;
     private String[] pings = {};
     private boolean asks = true;
     private FlapLimit flaps = FlapLimit.OFF;
@@ -370,12 +370,22 @@ final class Scenario {
         status.groups().stream()
                 .filter(view -> view.name().equals(group))
                 .forEach(
-                        view -> output.add("      %s: %s".formatted(machine.name(), reason(view))));
-    }
-
-    private static String reason(Status.GroupView view) {
-        String more = view.standing().map(Status.Standing::words).orElse("");
-        return view.reason() + (more.isEmpty() ? "" : "; " + more);
+                        view ->
+                                output.add(
+                                        "      %s: %s"
+                                                .formatted(
+                                                        machine.name(),
+                                                        view.reason()
+                                                                + view.wanted()
+                                                                        .map(
+                                                                                it ->
+                                                                                        "  (wanted on %s: %s)"
+                                                                                                .formatted(
+                                                                                                        it
+                                                                                                                .node(),
+                                                                                                        it
+                                                                                                                .because()))
+                                                                        .orElse(""))));
     }
 
     /** What the operator's programs on that machine were told last. */

@@ -32,7 +32,9 @@ class ScenarioTest {
         }
     }
 
-    /** Stories that end otherwise when each group moves by itself, and why that is right. */
+    /**
+     * Stories that end otherwise by the rule book than beside a Heartbeat, and why that is right.
+     */
     private static final Map<String, String> DIFFERENT =
             Map.of(
                     "lost-claims.txt",
@@ -40,7 +42,7 @@ class ScenarioTest {
                     "standby-on-both.txt",
                     "both get what they are asked for: the groups change places");
 
-    /** Two nodes share their groups by the same rules, whether those move together or not. */
+    /** Whether they move alone or together, by the rule book or as beside a Heartbeat. */
     @ParameterizedTest
     @MethodSource("scenarios")
     void groupsThatMoveOtherwiseEndInTheSamePlaces(String name) throws IOException {
@@ -48,19 +50,16 @@ class ScenarioTest {
         boolean pair = written.stream().noneMatch(line -> line.matches(OTHER_KIND));
         assumeTrue(pair && !DIFFERENT.containsKey(name), "no such story");
 
-        for (GroupMoves moves : List.of(GroupMoves.TOGETHER, GroupMoves.ALONE)) {
+        for (GroupMoves moves : List.of(GroupMoves.AS_HEARTBEAT, GroupMoves.ALONE)) {
             List<String> actual = Scenario.play(written, moves);
 
             assertEquals(places(written), places(actual), () -> String.join("\n", actual));
         }
     }
 
-    /** Who runs what, each time that the story asks. */
+    /** Who runs what and says so, each time that the story asks. */
     private static List<String> places(List<String> lines) {
-        return lines.stream()
-                .filter(line -> line.matches(" +\\S+: .*; runs \\[.*"))
-                .map(line -> line.replaceFirst(":.*; runs", " runs"))
-                .toList();
+        return lines.stream().filter(line -> line.matches(" +\\S+: .*; runs \\[.*")).toList();
     }
 
     @ParameterizedTest

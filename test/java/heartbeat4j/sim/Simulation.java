@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * One seed, one world: first anything may fail and nothing wrong may happen, then everything heals
@@ -54,7 +55,8 @@ final class Simulation {
     private final Optional<LeftOut> leftOut;
     private long healedAt;
 
-    private Simulation(long seed, Sabotage sabotage, Consumer<String> transcript) {
+    private Simulation(
+            long seed, GroupMoves moves, Sabotage sabotage, Consumer<String> transcript) {
         this.seed = seed;
         this.transcript = transcript;
         Random random = new Random(seed * 0x9E3779B97F4A7C15L + 1);
@@ -64,8 +66,11 @@ final class Simulation {
         Faults drawn = Faults.drawn(random, timing.deadtime().toNanos());
         boolean calm = mixed && random.nextInt(3) == 0;
         Faults faults = calm ? drawn.calm() : mixed ? drawn.withHonestScripts() : drawn;
-        Cast cast = cast(random, seed);
-        List<Group> groups = council ? Council.groups(random, cast) : groups(random);
+        Cast cast = cast(random, seed).with(moves);
+        List<Group> groups =
+                Cast.hasManyGroups(seed)
+                        ? manyGroups()
+                        : council ? Council.groups(random, cast) : groups(random);
         transcript.accept(
                 "seed %d: %s %s groups %s%n  %s".formatted(seed, timing, cast, groups, faults));
         // Most of the time goes into digests; they need not be in every world.
@@ -100,14 +105,16 @@ final class Simulation {
         if (Cast.isCouncil(seed)) {
             return Council.cast(random, seed);
         }
-        return Cast.isGroupwise(seed)
-                ? Cast.ours(random.nextBoolean() ? Failback.ON : Failback.OFF)
-                        .with(seed % 2 == 0 ? GroupMoves.ALONE : GroupMoves.TOGETHER)
-                : Cast.ours(Failback.values()[random.nextInt(3)]);
+        return Cast.ours(Failback.values()[random.nextInt(3)]);
     }
 
     static Report run(long seed, Sabotage sabotage, Consumer<String> transcript) {
-        Simulation simulation = new Simulation(seed, sabotage, transcript);
+        return run(seed, Cast.moves(seed), sabotage, transcript);
+    }
+
+    /** The same world where groups move otherwise. */
+    static Report run(long seed, GroupMoves moves, Sabotage sabotage, Consumer<String> transcript) {
+        Simulation simulation = new Simulation(seed, moves, sabotage, transcript);
         Optional<String> failure = Optional.empty();
         try {
             simulation.run();
@@ -151,6 +158,13 @@ final class Simulation {
             groups.add(World.group("alice", "floatip::a"));
         }
         return groups;
+    }
+
+    /** So many that heartbeats have them in short. */
+    private static List<Group> manyGroups() {
+        return IntStream.range(0, 12)
+                .mapToObj(i -> World.group(i % 3 == 0 ? "bob" : "alice", "service" + i))
+                .toList();
     }
 
     private void run() {

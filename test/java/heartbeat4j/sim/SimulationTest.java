@@ -2,6 +2,8 @@ package heartbeat4j.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import heartbeat4j.core.GroupMoves;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
@@ -81,6 +83,7 @@ class SimulationTest {
         4000000000000017L, // without quorum, did not reset a node that had taken a group meanwhile
         202496194585521L, // the verifier took a heartbeat sent once more for a sign of life
         -700069L, // held a failback for ever when the other's new count of ping nodes was overtaken
+        93, // the verifier took an address behind a pulled cable for one that is reached
     };
 
     private static final int FIXED = 300;
@@ -89,14 +92,17 @@ class SimulationTest {
     private static final int FIXED_COUNCILS = 24;
     private static final int FIXED_WATCHED_COUNCILS = 8;
     private static final int FIXED_WITHOUT_QUORUM = 12;
-    private static final int FIXED_GROUPWISE = 60;
+    private static final int FIXED_SIDES = 60;
+    private static final int FIXED_MANY_GROUPS = 12;
     private static final int FIXED_EXCHANGED = 60;
 
     @Test
     @EnabledIfSystemProperty(named = "sim.seed", matches = "-?\\d+")
     void oneSeedIsReplayedWithItsTranscript() {
-        Simulation.Report report =
-                Simulation.run(Long.getLong("sim.seed"), Sabotage.NONE, System.out::println);
+        long seed = Long.getLong("sim.seed");
+        GroupMoves moves =
+                Boolean.getBoolean("sim.sides") ? GroupMoves.AS_HEARTBEAT : Cast.moves(seed);
+        Simulation.Report report = Simulation.run(seed, moves, Sabotage.NONE, System.out::println);
 
         assertEquals(Optional.empty(), report.failure(), report::replayLine);
     }
@@ -111,6 +117,37 @@ class SimulationTest {
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
     void fixedSeedsHold() {
         assertEquals(List.of(), Campaign.failures(LongStream.rangeClosed(1, FIXED)));
+    }
+
+    /** Most of their stories are about the rules that hold beside such a release. */
+    @Test
+    @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
+    void keptSeedsOfPairsHoldBySidesToo() {
+        List<String> failures =
+                LongStream.of(KEPT)
+                        .parallel()
+                        .filter(seed -> !Cast.isCouncil(seed))
+                        .mapToObj(
+                                seed ->
+                                        Simulation.run(
+                                                seed,
+                                                GroupMoves.AS_HEARTBEAT,
+                                                Sabotage.NONE,
+                                                World.UNREAD))
+                        .filter(report -> report.failure().isPresent())
+                        .map(report -> report.replayLine() + " -Dsim.sides=true")
+                        .toList();
+
+        assertEquals(List.of(), failures);
+    }
+
+    /** Their heartbeats are in short, and the groups of a dead node are spread. */
+    @Test
+    @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
+    void fixedSeedsOfManyGroupsHold() {
+        LongStream seeds = LongStream.range(0, FIXED_MANY_GROUPS);
+
+        assertEquals(List.of(), Campaign.failures(seeds.map(seed -> Cast.MANY_GROUPS_FROM + seed)));
     }
 
     /** Negative seeds are worlds with ping nodes. */
@@ -157,16 +194,16 @@ class SimulationTest {
         assertEquals(List.of(), Campaign.failures(seeds.map(seed -> Cast.QUORUM_OFF_FROM + seed)));
     }
 
-    /** Two nodes, and each group moves by itself. */
+    /** Two nodes that know only sides. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
-    void fixedSeedsOfGroupsThatMoveAloneHold() {
-        LongStream seeds = LongStream.range(0, FIXED_GROUPWISE);
+    void fixedSeedsOfEarlierReleasesHold() {
+        LongStream seeds = LongStream.range(0, FIXED_SIDES);
 
-        assertEquals(List.of(), Campaign.failures(seeds.map(seed -> Cast.GROUPWISE_FROM + seed)));
+        assertEquals(List.of(), Campaign.failures(seeds.map(seed -> Cast.SIDES_FROM + seed)));
     }
 
-    /** Two nodes, whose operators go to a release that moves groups alone, and back. */
+    /** Two nodes, whose operators go from such a release to this one, and back. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
     void fixedSeedsOfExchangedProgramsHold() {

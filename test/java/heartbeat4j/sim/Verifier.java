@@ -201,7 +201,10 @@ final class Verifier {
         for (Machine other : world.machines()) {
             if (other != machine && answers(other, group, index)) {
                 overlaps++;
-                lease.overlaps(machine, other, group, index);
+                // Behind a pulled cable it answers neither the one who asks for it nor a client.
+                if (reach(machine, other, group)) {
+                    lease.overlaps(machine, other, group, index);
+                }
                 safety.overlaps(machine, other, group, index);
             }
         }

@@ -230,7 +230,7 @@ final class World {
 
     /** Each group moves by itself, also between two machines. */
     boolean groupwise() {
-        return moves[0] == GroupMoves.ALONE && moves[1] == GroupMoves.ALONE;
+        return !cast.mixed() && moves[0] == GroupMoves.ALONE && moves[1] == GroupMoves.ALONE;
     }
 
     /** Before any daemon starts. */

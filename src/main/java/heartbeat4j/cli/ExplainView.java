@@ -73,14 +73,13 @@ record ExplainView(StatusDocument document) {
 
     private void ownGroup(GroupView group, StringJoiner lines) {
         List<String> owners = document.owners(group);
-        Optional<String> wanted =
-                group.claimed()
-                        ? Optional.of(document.self())
-                        : owners.stream().filter(o -> !o.equals(document.self())).findFirst();
-        lines.add(
-                "  wanted on     "
-                        + wanted.map(node -> node + ": " + whyOn(group, node))
-                                .orElse("no node: " + document.phase()));
+        group.wanted()
+                .map(it -> it.node() + ": " + it.because())
+                .or(
+                        () ->
+                                Optional.of("no node: none would take it now")
+                                        .filter(_ -> owners.isEmpty()))
+                .ifPresent(words -> lines.add("  wanted on     " + words));
         lines.add("  runs on       " + (owners.isEmpty() ? "nobody" : String.join(", ", owners)));
         document.fences()
                 .forEach(
@@ -101,22 +100,6 @@ record ExplainView(StatusDocument document) {
                 .map(a -> "    address %s %s: %s".formatted(a.address(), a.state(), a.reason()))
                 .forEach(lines::add);
         HealthView.of(document, group.name()).forEach(lines::add);
-    }
-
-    private String whyOn(GroupView group, String wanted) {
-        if (wanted.equals(group.preferred())) {
-            return "it is its own node, and alive";
-        }
-        String preferredState =
-                document.node(group.preferred()).map(Node::state).orElse("not a node");
-        if (!preferredState.equals("active")) {
-            return group.preferred() + " is " + preferredState;
-        }
-        boolean stays = document.failback().equals("off");
-        return group.preferred()
-                + " was away, or it was moved by hand; auto_failback "
-                + document.failback()
-                + (stays ? ": it stays until it is moved or " + wanted + " fails" : "");
     }
 
     private String node(Node node) {

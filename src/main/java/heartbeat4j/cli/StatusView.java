@@ -140,7 +140,7 @@ record StatusView(StatusDocument document, boolean coloured) {
                             owners.isEmpty() ? "nobody" : String.join(", ", owners),
                             group.preferred(),
                             group.claimed() ? "yes" : "no",
-                            why(group)));
+                            group.reason()));
         }
         table(rows, lines);
     }
@@ -151,11 +151,6 @@ record StatusView(StatusDocument document, boolean coloured) {
             lines.add("");
             table(rows, lines);
         }
-    }
-
-    private static String why(GroupView group) {
-        String words = group.standing().map(StatusDocument.Standing::words).orElse("");
-        return words.isEmpty() ? group.reason() : words;
     }
 
     private void helpers(StringJoiner lines) {

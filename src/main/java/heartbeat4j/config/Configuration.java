@@ -184,11 +184,11 @@ public record Configuration(
         return clients.stream().filter(client -> !client.ipfail()).toList();
     }
 
-    /** How the groups of two nodes move. */
+    /** Whether the groups of a node stay together. */
     public GroupMoves groupMoves() {
         return Optional.ofNullable(parameters.get("groups_move"))
                 .map(word -> GroupMoves.valueOf(word.toUpperCase(Locale.ROOT)))
-                .orElse(GroupMoves.AS_HEARTBEAT);
+                .orElseGet(() -> GroupMoves.usual(nodes.size(), groups));
     }
 
     /** The part of it that the protocol core needs. */

@@ -93,12 +93,7 @@ final class CrossChecks {
         }
     }
 
-    private void groupsMove() {
-        if (draft.parameters.containsKey("groups_move") && draft.nodes.size() != 2) {
-            draft.placeOf("groups_move")
-                    .warn("groups_move does nothing here: it is about two nodes");
-        }
-    }
+    private void groupsMove() {}
 
     private void tiebreaker() {
         if (draft.tiebreakers.isEmpty()) {

@@ -91,7 +91,7 @@ public record Directive(
             address_conflict        list* own - | refuse, take | one outside the cluster (refuse)
             announce_refresh        list* own - | TIME, off | time between announcements (60)
             dual_stack              list* own - | all, any | IPv4 and IPv6 of one group (all)
-            groups_move             list* own -    | together, alone | those of one node of a pair
+            groups_move             list* own -    | together, alone | those of one node
             flap_damping            line  own - | off, MOVES TIME | so often a group moves (4 5m)
             tiebreaker              line  own - | ping ADDRESS ... | decides between two nodes
             monitor                 line  own - | GROUP [interval=5s] ... | asks what runs here

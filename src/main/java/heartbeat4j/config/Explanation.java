@@ -136,15 +136,23 @@ public final class Explanation {
         };
     }
 
-    /** Where there is more than one to speak of. */
+    /** Where a node has more than one. */
     private Optional<String> groupsMove() {
-        if (configuration.nodes().size() != 2 || configuration.groups().size() < 2) {
+        long homes = configuration.groups().stream().map(Group::preferred).distinct().count();
+        if (configuration.nodes().size() < 2 || homes == configuration.groups().size()) {
             return Optional.empty();
         }
+        boolean pair = configuration.nodes().size() == 2;
         return Optional.of(
                 configuration.groupMoves() == GroupMoves.ALONE
-                        ? "groups_move alone: each group moves by itself"
-                        : "groups_move together: all groups of a node move as one");
+                        ? "groups_move alone: "
+                                + (pair
+                                        ? "each group moves by itself"
+                                        : "the groups of a dead node are spread over the others")
+                        : "groups_move together: "
+                                + (pair
+                                        ? "all groups of a node move as one"
+                                        : "the groups of a dead node go to the next one"));
     }
 
     private Optional<String> connectivity() {

@@ -111,7 +111,8 @@ public record StatusDocument(
     /**
      * A resource group as this node sees it; the state is a word such as running.
      *
-     * @param standing present where each group moves by itself
+     * @param standing absent beside a node that speaks of sides only
+     * @param wanted absent while no node would take it, and from an older daemon
      */
     public record GroupView(
             String name,
@@ -120,6 +121,7 @@ public record StatusDocument(
             String state,
             String reason,
             Optional<Standing> standing,
+            Optional<Wanted> wanted,
             List<ResourceView> resources) {
         public GroupView {
             resources = List.copyOf(resources);
@@ -132,6 +134,9 @@ public record StatusDocument(
             owners = List.copyOf(owners);
         }
     }
+
+    /** Where the rules want a group, and why. */
+    public record Wanted(String node, String because) {}
 
     /** Whether a majority hears this node, and the figures in words. */
     public record Quorum(boolean present, String words) {}
@@ -313,6 +318,7 @@ public record StatusDocument(
                 "observed",
                 group.because(),
                 Optional.empty(),
+                Optional.empty(),
                 List.of());
     }
 
@@ -336,6 +342,7 @@ public record StatusDocument(
                 word(group.state()),
                 group.reason(),
                 group.standing().map(StatusDocument::of),
+                group.wanted().map(it -> new Wanted(it.node().text(), it.because())),
                 group.resources().stream()
                         .map(r -> new ResourceView(r.text(), r.lastRun()))
                         .toList());
@@ -369,7 +376,11 @@ public record StatusDocument(
     /** Who runs a group, as far as this node knows, in ha.cf order; more than one is a split. */
     public List<String> owners(GroupView group) {
         if (group.standing().isPresent()) {
-            return group.standing().get().owners();
+            // One of two nodes that owns what does not run there is not said to run it.
+            boolean here = quorum.isPresent() || group.state().equals("running");
+            return group.standing().get().owners().stream()
+                    .filter(owner -> here || !owner.equals(self))
+                    .toList();
         }
         return nodes.stream()
                 .filter(node -> !node.ping() && holds(node, group))

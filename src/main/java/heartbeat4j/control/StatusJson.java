@@ -97,6 +97,7 @@ public final class StatusJson {
         json.addProperty("state", group.state());
         json.addProperty("reason", group.reason());
         group.standing().ifPresent(standing -> json.add("standing", standing(standing)));
+        group.wanted().ifPresent(wanted -> json.add("wanted", wanted(wanted)));
         json.add("resources", array(group.resources(), StatusJson::resource));
         return json;
     }
@@ -121,6 +122,13 @@ public final class StatusJson {
         List<String> idle = new ArrayList<>();
         json.getAsJsonArray("withoutServer").forEach(text -> idle.add(text.getAsString()));
         return new StatusDocument.Balancer(json.get("services").getAsInt(), idle);
+    }
+
+    private static JsonObject wanted(StatusDocument.Wanted wanted) {
+        JsonObject json = new JsonObject();
+        json.addProperty("node", wanted.node());
+        json.addProperty("because", wanted.because());
+        return json;
     }
 
     private static JsonObject standing(StatusDocument.Standing standing) {
@@ -282,6 +290,11 @@ public final class StatusJson {
                 text(json, "state"),
                 text(json, "reason"),
                 Optional.ofNullable(json.getAsJsonObject("standing")).map(StatusJson::readStanding),
+                Optional.ofNullable(json.getAsJsonObject("wanted"))
+                        .map(
+                                it ->
+                                        new StatusDocument.Wanted(
+                                                text(it, "node"), text(it, "because"))),
                 list(
                         json,
                         "resources",

@@ -24,7 +24,7 @@ import java.util.TreeSet;
  * differ, each tells besides which resources may run there and which it wants, and starts none that
  * another one may run, nor any that the others have not heard it wants.
  */
-final class Accord {
+public final class Accord {
     /**
      * What was heard of that node last.
      *
@@ -70,7 +70,7 @@ final class Accord {
     }
 
     /** What belonged to others until now may still run there, where nobody tells. */
-    void setPolicy(Policy changed) {
+    public void setPolicy(Policy changed) {
         Set<String> ownNow = sums(changed, true);
         theirs.retainAll(ownNow);
         sums(policy, false).stream()
@@ -145,10 +145,7 @@ final class Accord {
                 .filter(word -> !word.alike())
                 .map(word -> word.files().sums())
                 .filter(said -> !said.isEmpty())
-                .filter(
-                        said ->
-                                !said.get(Files.GROUPS).equals(sums.get(Files.GROUPS))
-                                        || differs(said, Files.NAMES))
+                .filter(said -> !said.get(Files.GROUPS).equals(sums.get(Files.GROUPS)))
                 .isPresent();
     }
 
@@ -200,7 +197,15 @@ final class Accord {
         return others().stream().noneMatch(peer -> differs(peer) || keepsSilent(peer));
     }
 
-    /** And all they run is as it says: nothing of ours has to wait. */
+    /** There are others, and all their files say what ours say, to programs like this one. */
+    boolean alike() {
+        List<Peer> others = others();
+        return sums.containsKey(Files.MOVES)
+                && !others.isEmpty()
+                && others.stream().allMatch(peer -> said(peer).filter(Heard::alike).isPresent());
+    }
+
+    /** All have read the same haresources, and run what it says: nothing of ours has to wait. */
     boolean complete() {
         return agreed()
                 && others().stream()
@@ -315,11 +320,9 @@ final class Accord {
         files.sums().keySet().stream()
                 .filter(kind -> differs(files.sums(), kind))
                 .forEach(kinds::add);
-        if (kinds.remove(Files.NAMES) && !kinds.contains(Files.GROUPS)) {
-            all.add(
-                    "haresources calls a group otherwise than that of %s: write its first resource"
-                                    .formatted(node)
-                            + " alike");
+        if (kinds.contains(Files.GROUPS)) {
+            // It may follow from haresources.
+            kinds.remove(Files.MOVES);
         }
         // Which lines differ is told with the next heartbeat.
         if (kinds.remove(Files.GROUPS) && files.held().isPresent()) {

@@ -1,7 +1,5 @@
 package heartbeat4j.core;
 
-import static heartbeat4j.core.Notice.Level.INFO;
-
 import heartbeat4j.core.Voice.Handing;
 
 import java.time.Duration;
@@ -17,7 +15,7 @@ final class BetterPlace {
 
     private final Candidacy candidacy;
     private final Electorate electorate;
-    private final Outbox outbox;
+
     private final Stay stay = new Stay();
     private final FlapDamping damping = new FlapDamping();
     private int borne;
@@ -26,10 +24,9 @@ final class BetterPlace {
     private Moment homeWellSince = Moment.NEVER;
     private String keptFor = "";
 
-    BetterPlace(Candidacy candidacy, Electorate electorate, Outbox outbox) {
+    BetterPlace(Candidacy candidacy, Electorate electorate) {
         this.candidacy = candidacy;
         this.electorate = electorate;
-        this.outbox = outbox;
     }
 
     /** The group has come here or gone from here, whoever wanted it. */
@@ -53,8 +50,40 @@ final class BetterPlace {
         homeWellSince = Moment.NEVER;
     }
 
+    /** Its line of haresources names the other one of two nodes now. */
+    void rehomed(NodeName to) {
+        if (to.equals(electorate.self())) {
+            stay.end();
+        } else {
+            stay.expire();
+        }
+    }
+
+    boolean staysByOrder() {
+        return stay.endless();
+    }
+
+    /** Why that owner keeps it although its own node could have it. */
+    Optional<String> whyAway(NodeName owner) {
+        boolean here = owner.equals(electorate.self());
+        if (here && stay.ordered()) {
+            return Optional.of("an operator has moved it there");
+        }
+        return here && electorate.failsBack()
+                ? Optional.of(keptFor).filter(why -> !why.isEmpty())
+                : Optional.of(Placement.stays(electorate.failback(), owner));
+    }
+
+    /** For operators: that it moves too often; may be empty. */
+    String heldWords(Moment now) {
+        return damping.words(now, electorate.flaps());
+    }
+
     /** So many points better is the fittest of the others. */
     private int lead(Moment now) {
+        if (electorate.points(electorate.self(), candidacy) == 0) {
+            return 0;
+        }
         return electorate
                 .bestOther(now, candidacy)
                 .map(other -> electorate.lead(other, candidacy))
@@ -77,8 +106,7 @@ final class BetterPlace {
         Optional<Move> move = lead > borne ? toTheFittest(now, lead) : home(now);
         if (move.isPresent() && !keptFor.isEmpty()) {
             if (keptBefore.isEmpty()) {
-                outbox.decide(
-                        INFO,
+                candidacy.tell(
                         "%s not handed over to %s"
                                 .formatted(candidacy.bundle().are(), move.get().to()),
                         keptFor);

@@ -14,7 +14,7 @@ public sealed interface Body {
      * @param deadtimeMillis after how much silence the sender wants to be judged dead
      * @param protocol 1 unless the sender has switched flow control off
      * @param claim ours only, in a pair: what the sender holds; C nodes ignore it
-     * @param voice ours only: how the sender stands to each group, where they move one by one
+     * @param voice ours only: how the sender stands to each group
      * @param addresses ours only: how long the sender's stay, and how it takes those of others
      * @param fitness ours only: what the sender says of itself to those who would give it a group
      * @param fence ours only: what the sender says of resets
@@ -79,6 +79,19 @@ public sealed interface Body {
         public Status withFitness(Fitness said) {
             return new Status(
                     state, deadtimeMillis, protocol, claim, voice, addresses, said, fence, files);
+        }
+
+        Status withVoice(Voice said) {
+            return new Status(
+                    state,
+                    deadtimeMillis,
+                    protocol,
+                    claim,
+                    Optional.of(said),
+                    addresses,
+                    fitness,
+                    fence,
+                    files);
         }
 
         Status withFence(FenceWords words) {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -45,6 +46,8 @@ final class Candidacy {
     private final BetterPlace better;
     private boolean travels;
     private boolean had;
+    private boolean regrouped;
+    private boolean foundByOrder;
     private boolean leftToOthers;
     private boolean contested;
     private Moment lookAt = Moment.LONG_AGO;
@@ -60,7 +63,7 @@ final class Candidacy {
         this.resources = resources;
         this.outbox = outbox;
         this.since = now;
-        this.better = new BetterPlace(this, electorate, outbox);
+        this.better = new BetterPlace(this, electorate);
     }
 
     Bundle bundle() {
@@ -68,6 +71,11 @@ final class Candidacy {
     }
 
     void redefine(Bundle changed) {
+        if (stance == Stance.OWNING
+                && electorate.onlyOther().isPresent()
+                && !changed.home().equals(bundle.home())) {
+            better.rehomed(changed.home());
+        }
         bundle = changed;
     }
 
@@ -92,15 +100,21 @@ final class Candidacy {
         return stance;
     }
 
-    /** A former daemon left it running here. */
-    void found(Moment now) {
+    /**
+     * A former daemon left it running here, or other rules did.
+     *
+     * @param ordered an operator wanted it here
+     */
+    void found(Moment now, boolean ordered) {
+        foundByOrder = ordered;
         enter(now, Stance.FOUND);
     }
 
     /** What runs here under another name has got this one from a changed haresources. */
     void renamed(Moment now) {
-        if (stance == Stance.IDLE && running()) {
-            found(now);
+        if ((stance == Stance.IDLE || stance == Stance.ASKING) && bundle.any(resources::holds)) {
+            found(now, false);
+            regrouped = true;
         }
     }
 
@@ -113,6 +127,7 @@ final class Candidacy {
             better.moved(now);
         }
         travels |= next == Stance.OWNING;
+        regrouped = false;
         stance = next;
         since = now;
         if (next != Stance.OWNING) {
@@ -161,13 +176,13 @@ final class Candidacy {
         Stance before = stance;
         boolean occupied = electorate.occupiedByOther(now, name());
         travels |= occupied;
-        boolean unowned = !occupied && !stance.occupies();
+        // Before this node takes part, the others have not had their turn either.
+        boolean unowned = electorate.willing() && !occupied && !stance.occupies();
         unownedSince = unowned ? Moment.earlier(unownedSince, now) : Moment.NEVER;
         contested = contested(now);
-        had |= stance.occupies() || takenByOther(now);
+        had = had || stance.occupies() || takenByOther(now);
         settleHanding(now, occupied);
-        Moment supported = supportedUntil(ownVote);
-        boolean majority = !now.reached(supported);
+        boolean majority = inTheRace(stance) && !now.reached(supportedUntil(ownVote));
         switch (stance) {
             case IDLE -> settleIdle(now, occupied, ends);
             case ASKING -> settleAsking(now, occupied, majority, ends);
@@ -210,7 +225,7 @@ final class Candidacy {
 
     /** Another node is heard again, and may have what does not run here. */
     void reconsider(Moment now) {
-        if (notBegun()) {
+        if (notBegun() && !bundle.empty()) {
             enter(now, Stance.IDLE);
         }
     }
@@ -219,6 +234,15 @@ final class Candidacy {
     void lapse(Moment now, boolean ownVote) {
         if (stance == Stance.OWNING && now.reached(supportedUntil(ownVote))) {
             lose(now);
+        }
+    }
+
+    /** A line that is gone here is handed to nobody, though others may still have it. */
+    private void end(Moment now) {
+        if (electorate.willing()) {
+            release(now, Optional.empty(), "haresources has changed");
+        } else {
+            release(now, nextOwner(now, false), "this node leaves");
         }
     }
 
@@ -247,23 +271,29 @@ final class Candidacy {
     private Moment turn(Moment now) {
         int better =
                 had ? electorate.eligibleBefore(now, this) : electorate.expectedBefore(now, this);
+        if (better > 0 && electorate.peerMayLackLines()) {
+            return Moment.NEVER;
+        }
         return unownedSince.plus(Durations.times(electorate.patience(), better));
     }
 
     private void settleIdle(Moment now, boolean occupied, boolean ends) {
         boolean free = !ends && !occupied && now.reached(askAgainFrom);
-        boolean winnable =
-                electorate.votesElsewhere(name()) <= electorate.majority().votesToSpare();
-        if (free && due(now) && winnable && !electorate.betterAsks(now, this)) {
+
+        if (free && due(now) && winnable() && !electorate.betterAsks(now, this)) {
             enter(now, Stance.ASKING);
         }
+    }
+
+    private boolean winnable() {
+        return electorate.votesElsewhere(name()) <= electorate.majority().votesToSpare();
     }
 
     private void settleAsking(Moment now, boolean occupied, boolean majority, boolean ends) {
         if (ends || !electorate.eligible(now, electorate.self(), this)) {
             enter(now, Stance.IDLE);
         } else if (majority && !occupied) {
-            own(now, voters() + " votes for this node");
+            own(now, whyHere(now) + voters());
         } else if (occupied || electorate.betterAsks(now, this)) {
             enter(now, Stance.IDLE);
         } else if (now.reached(since.plus(electorate.patience()))) {
@@ -275,36 +305,43 @@ final class Candidacy {
         }
     }
 
+    private String whyHere(Moment now) {
+        return wanted(now)
+                .filter(it -> it.node().equals(electorate.self()))
+                .map(Status.Wanted::because)
+                .orElse("no better node has taken it");
+    }
+
     private String voters() {
-        return electorate.majority().decides() ? "a majority" : "every node that is heard here";
+        return electorate.majority().decides() ? "; a majority votes for this node" : "";
     }
 
     private void own(Moment now, String because) {
         Optional<Handing> given = electorate.handedToUs(name());
-        outbox.decide(
-                INFO,
+        tell(
                 "Taking " + bundle,
-                given.isPresent()
-                        ? "it is handed over to this node, and %s votes for it".formatted(voters())
-                        : because);
+                given.isPresent() ? "it is handed over to this node" + voters() : because);
         // Whoever was to take it from here did not.
         endHanding();
+        boolean ordered = stance == Stance.FOUND && foundByOrder;
         enter(now, Stance.OWNING);
-        better.begin(now, given);
+        better.begin(
+                now,
+                ordered ? Optional.of(new Handing(electorate.self(), true, Duration.ZERO)) : given);
     }
 
     private void settleOwning(Moment now, boolean majority, boolean ends) {
         Optional<NodeName> rival = electorate.betterOwner(now, this);
         Optional<NodeName> deaf = electorate.deafOwner(now, this);
         if (ends) {
-            release(now, nextOwner(now, false), "this node leaves");
+            end(now);
         } else if (!majority) {
             lose(now);
         } else if (rival.isPresent()) {
-            outbox.announce(ERROR, "Both %s and this node own %s".formatted(rival.get(), bundle));
+            tellDoubled(rival.get());
             release(now, Optional.empty(), rival.get() + " owns it too and is preferred");
         } else if (deaf.isPresent()) {
-            outbox.announce(ERROR, "Both %s and this node own %s".formatted(deaf.get(), bundle));
+            tellDoubled(deaf.get());
             release(now, Optional.empty(), deaf.get() + " does not hear us and has taken it");
         } else if (failedHere()) {
             if (!better.held(now) && electorate.otherEligible(now, this)) {
@@ -317,6 +354,23 @@ final class Candidacy {
                                 Handing to = new Handing(it.to(), false, Duration.ZERO);
                                 release(now, Optional.of(to), it.because());
                             });
+        }
+    }
+
+    /** Between two nodes in Heartbeat's words, which monitoring matches. */
+    private void tellDoubled(NodeName rival) {
+        String whose = bundle.home().equals(electorate.self()) ? "our" : "foreign";
+        outbox.announce(
+                ERROR,
+                electorate.onlyOther().isPresent()
+                        ? "Both machines own %s resources!".formatted(whose)
+                        : "Both %s and this node own %s".formatted(rival, bundle));
+    }
+
+    /** Nothing is said of a side without groups. */
+    void tell(String line, String because) {
+        if (!bundle.empty()) {
+            outbox.decide(INFO, line, because);
         }
     }
 
@@ -335,17 +389,30 @@ final class Candidacy {
 
     private void settleFound(Moment now, boolean occupied, boolean majority, boolean ends) {
         if (ends) {
-            release(now, nextOwner(now, false), "this node leaves");
+            end(now);
         } else if (majority && !occupied) {
-            own(now, voters() + " votes for this node");
+            own(now, "it runs here" + voters());
         } else if (!majority && takenByOther(now)) {
-            release(now, Optional.empty(), "another node has taken it meanwhile");
+            settleFoundTwice(now);
         } else if (now.reached(since.plus(electorate.patience()))) {
             if (electorate.majority().decides()) {
                 lose(now);
             } else if (!occupied) {
                 own(now, "it runs here, and no other node has it");
             }
+        }
+    }
+
+    /** A changed line may have parts on both of two nodes: they go to its own when both know it. */
+    private void settleFoundTwice(Moment now) {
+        boolean inParts = regrouped && electorate.onlyOther().isPresent();
+        if (inParts && electorate.peerMayLackLines()) {
+            return;
+        }
+        if (inParts && bundle.home().equals(electorate.self())) {
+            own(now, "a part of it runs here, on its own node");
+        } else {
+            release(now, Optional.empty(), "another node has taken it meanwhile");
         }
     }
 
@@ -370,8 +437,7 @@ final class Candidacy {
         if (stance == Stance.RELEASING) {
             return;
         }
-        outbox.decide(
-                INFO,
+        tell(
                 "Giving up %s%s".formatted(bundle, to.map(it -> " to " + it.to()).orElse("")),
                 because);
         handing = to;
@@ -466,10 +532,37 @@ final class Candidacy {
         return now.reached(due) ? Moment.NEVER : due;
     }
 
+    boolean staysByOrder() {
+        return (stance == Stance.FOUND && foundByOrder) || better.staysByOrder();
+    }
+
+    /** Adds to what operators see of its groups who owns them, where they belong, and why. */
+    UnaryOperator<Status.GroupView> explanation(Moment now) {
+        String words = words(now);
+        var standing = Optional.of(new Status.Standing(electorate.owners(now, this), words));
+        Optional<Status.Wanted> wanted = wanted(now);
+        return view -> view.because(Words.clauses(view.reason(), words)).placed(standing, wanted);
+    }
+
+    private Optional<Status.Wanted> wanted(Moment now) {
+        return electorate
+                .handing(this)
+                .map(it -> new Status.Wanted(it.to(), "it is being handed over"))
+                .or(
+                        () ->
+                                electorate
+                                        .verdict(now, this, better::whyAway)
+                                        .map(Placement.Verdict::wanted));
+    }
+
     /** For operators: a sentence; empty when there is nothing to say. */
     String words(Moment now) {
         return switch (stance) {
-            case IDLE -> electorate.votesInTheWay(now, this);
+            case IDLE ->
+                    Words.clauses(
+                            electorate.against(this),
+                            electorate.votesInTheWay(now, this),
+                            better.heldWords(now));
             case OWNING -> better.words(now);
             case ASKING ->
                     "asks for it: %d of %d votes"

@@ -4,7 +4,6 @@ import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 
 import heartbeat4j.core.Voice.Stance;
-import heartbeat4j.core.heartbeat3.Requests;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * Decides which groups this node holds, each by itself: those for which a majority of all members
@@ -35,6 +34,7 @@ final class Council implements Takeover {
     private final Electorate electorate;
     private final Voter voter;
     private final Moves moves;
+    private final Sides sides;
     private final Resets resets;
     private final Tiebreak tiebreak;
     private final Review review = new Review();
@@ -43,7 +43,7 @@ final class Council implements Takeover {
     private final Map<GroupName, Candidacy> candidacies = new LinkedHashMap<>();
 
     /** As haresources has them now. */
-    private final Map<GroupName, Bundle> bundles = new TreeMap<>();
+    private final Map<GroupName, Bundle> bundles = new LinkedHashMap<>();
 
     /** The bundle of each group. */
     private final Map<GroupName, GroupName> homes = new LinkedHashMap<>();
@@ -53,8 +53,7 @@ final class Council implements Takeover {
     private Moment now;
     private boolean wasQuorate;
 
-    /** Of two nodes: this one has given its side away, in which there is no group. */
-    private boolean gaveNothing;
+    private long revision = -1;
 
     private List<Voice.Word> said = List.of();
 
@@ -64,6 +63,7 @@ final class Council implements Takeover {
             Outbox outbox,
             ResourceTable resources,
             Collection<Peer> peers,
+            Accord accord,
             Footing footing,
             Stage stage,
             Moment now) {
@@ -73,10 +73,19 @@ final class Council implements Takeover {
         this.resources = resources;
         this.now = now;
         this.stage = stage;
-        this.electorate = new Electorate(policy, peers, transmitter, footing);
+        this.electorate = new Electorate(policy, peers, accord, transmitter, footing);
+        this.sides = new Sides(electorate, candidacies.values(), resources, outbox);
         this.voter = new Voter(electorate, now);
         this.moves = new Moves(electorate, this::of, transmitter, outbox);
-        this.resets = new Resets(policy, electorate, footing.health(), transmitter, outbox, now);
+        this.resets =
+                new Resets(
+                        policy,
+                        electorate,
+                        this::stakes,
+                        footing.health(),
+                        transmitter,
+                        outbox,
+                        now);
         Optional<Member> other = electorate.onlyOther();
         this.tiebreak =
                 new Tiebreak(
@@ -86,7 +95,22 @@ final class Council implements Takeover {
                         footing.tiebreaker(),
                         outbox,
                         now);
-        Bundle.of(policy).forEach(this::add);
+        bundle();
+    }
+
+    /** Follows haresources. */
+    private void bundle() {
+        if (revision != resources.revision()) {
+            revision = resources.revision();
+            bundles.clear();
+            homes.clear();
+            Bundle.of(policy, resources.lines()).forEach(this::add);
+            // What has got another name is not waited for under its old one.
+            candidacies.values().stream()
+                    .filter(each -> !configured(each))
+                    .forEach(each -> each.redefine(each.bundle().without(homes::containsKey)));
+            review.all();
+        }
     }
 
     private void add(Bundle bundle) {
@@ -99,8 +123,9 @@ final class Council implements Takeover {
                 .redefine(bundle);
     }
 
+    /** By the name of a group, or by its own. */
     private Optional<Candidacy> of(GroupName group) {
-        return Optional.ofNullable(homes.get(group)).map(candidacies::get);
+        return Optional.ofNullable(candidacies.get(homes.getOrDefault(group, group)));
     }
 
     /** The groups of haresources in what another node calls by these names. */
@@ -118,9 +143,7 @@ final class Council implements Takeover {
         electorate.setPolicy(changed);
         resets.setPolicy(changed);
         tiebreak.setPolicy(changed);
-        bundles.clear();
-        homes.clear();
-        Bundle.of(changed).forEach(this::add);
+        bundle();
     }
 
     @Override
@@ -143,8 +166,9 @@ final class Council implements Takeover {
     }
 
     @Override
-    public void retire() {
+    public boolean retire() {
         resets.end();
+        return sides.within(Holdings.FOREIGN).stream().anyMatch(Candidacy::staysByOrder);
     }
 
     // ---- what happened ----
@@ -154,6 +178,9 @@ final class Council implements Takeover {
         // What follows from a silence is derived from the silence.
         if (!leaving()) {
             electorate.onlyOther().ifPresent(resets::died);
+        }
+        if (electorate.onlyOther().filter(Member::left).isPresent()) {
+            outbox.announce(INFO, "Dead node %s gave up resources.".formatted(peer.name()));
         }
     }
 
@@ -181,7 +208,11 @@ final class Council implements Takeover {
     @Override
     public List<GroupName> inheritance(Peer silent) {
         return candidacies.values().stream()
-                .filter(each -> electorate.inherits(now, each, silent.name()))
+                .filter(
+                        each ->
+                                concerns(silent)
+                                        && !leaving()
+                                        && electorate.inherits(now, each, silent.name()))
                 .flatMap(each -> each.bundle().names().stream())
                 .toList();
     }
@@ -237,24 +268,26 @@ final class Council implements Takeover {
             }
             return;
         }
-        status.claim().ifPresent(claim -> member.keepsOwnSide(claim.holdings().local()));
+        if (sequence == member.peer().lastStatusSequence()) {
+            status.claim().ifPresent(sides::claimed);
+        }
         Voice voice = status.voice().get();
-        // It has yet to read, or to hear, that groups move otherwise now.
+        // It has yet to read, or to hear, that groups are others or move otherwise now.
         boolean understood =
                 electorate.onlyOther().isEmpty()
                         || voice.words().stream()
                                 .allMatch(word -> Bundle.called(policy, word.group()));
-        if (understood) {
+        if (understood && voice.runs().isEmpty()) {
             review.of(member.told(sequence, voice, policy.self(), transmitter));
         }
     }
 
     /** Among more than two nodes each group is asked for by its name. */
     private void otherWants(String scope) {
-        Optional<Holdings> theirs = Requests.scopeOf(scope);
+        Optional<Holdings> theirs = Holdings.asked(scope);
         if (theirs.isPresent() && electorate.onlyOther().isPresent()) {
-            moves.otherWants(now, phase(), within(theirs.get().swapped()));
-            gaveNothing |= theirs.get().foreign();
+            moves.otherWants(now, phase(), sides.within(theirs.get().swapped()));
+
             review.all();
         }
     }
@@ -271,10 +304,11 @@ final class Council implements Takeover {
 
     @Override
     public Optional<String> begin(Holdings scope, Motive motive, String because) {
-        Optional<String> refusal =
-                moves.giveAway(now, phase(), within(scope), motive == Motive.ORDER, because);
-        gaveNothing |= refusal.isEmpty() && scope.local();
-        return refusal;
+        review.all();
+        return scope == Holdings.NONE
+                ? Optional.of(Moves.NOTHING)
+                : moves.giveAway(
+                        now, phase(), sides.within(scope), motive == Motive.ORDER, because);
     }
 
     @Override
@@ -283,35 +317,25 @@ final class Council implements Takeover {
                 .onlyOther()
                 .flatMap(
                         other ->
-                                within(scope).stream()
+                                sides.within(scope).stream()
                                         .flatMap(it -> it.heldBack(now, other.name()).stream())
                                         .findFirst());
     }
 
     @Override
     public Optional<String> askForTakeover(String scope) {
-        Optional<Holdings> wanted = Requests.scopeOf(scope);
-        if (wanted.isEmpty()) {
-            return Optional.of(
-                    "unknown resources \"%s\": say all, local, foreign or failback"
-                            .formatted(scope));
-        }
-        List<Candidacy> groups = within(wanted.get());
-        gaveNothing &= !wanted.get().local();
-        return electorate.onlyOther().isPresent()
-                ? moves.fetch(now, phase(), scope, groups)
-                : moves.fetch(phase(), groups);
+        List<Candidacy> groups = sides.within(Holdings.asked(scope).orElse(Holdings.NONE));
+        return Moves.unknown(scope)
+                .or(
+                        () ->
+                                policy.nodes().size() <= 2
+                                        ? moves.fetch(now, phase(), scope, groups)
+                                        : moves.fetch(phase(), groups));
     }
 
     @Override
     public Optional<String> move(Event.Order.Move order) {
         return moves.order(now, phase(), order);
-    }
-
-    private List<Candidacy> within(Holdings scope) {
-        return candidacies.values().stream()
-                .filter(each -> each.bundle().any(group -> resources.within(group, scope)))
-                .toList();
     }
 
     @Override
@@ -346,18 +370,23 @@ final class Council implements Takeover {
 
     @Override
     public void settle(boolean communicationUp) {
+        bundle();
         settlePhase(communicationUp);
         electorate.lookAtSelf(willing());
         settleTiebreak();
         resets.settle(now, tiebreak.undecided(now));
-        gaveNothing &= electorate.onlyOther().filter(it -> !it.gone(now)).isPresent();
+        Optional<Member> partner = electorate.onlyOther().filter(_ -> phase().stable());
+        partner.ifPresent(other -> sides.tellLoss(now, other));
         tellQuorum();
         judge();
         want();
+        partner.ifPresent(other -> sides.tellHandOver(other, this::settledHere));
         resources.settle(now);
         candidacies.values().removeIf(each -> !configured(each) && each.released());
         switch (phase()) {
-            case Phase.Leaving leaving -> stage.settleLeaving(now, leaving, true);
+            case Phase.Leaving leaving ->
+                    stage.settleLeaving(
+                            now, leaving, electorate.members().stream().anyMatch(Member::present));
             case Phase.Left left -> stage.settleLeft(now, left);
             case Phase.Init _, Phase.Starting _, Phase.Yielding _, Phase.Stable _ -> {}
         }
@@ -375,7 +404,8 @@ final class Council implements Takeover {
     /** A start that has failed would be tried again. */
     private boolean holdsAnything() {
         return resources.runs(Holdings.ALL)
-                || candidacies.values().stream().anyMatch(it -> it.stance() == Stance.OWNING);
+                || candidacies.values().stream()
+                        .anyMatch(it -> it.stance() == Stance.OWNING && !it.bundle().empty());
     }
 
     /** Votes, and stands for votes, where something may have changed. */
@@ -409,6 +439,11 @@ final class Council implements Takeover {
         }
     }
 
+    private Resets.Stakes stakes(Member member) {
+        return new Resets.Stakes(
+                member, member.mayHaveTaken(), () -> groupsOf(member.occupied()).size());
+    }
+
     private void tellResets() {
         List<GroupName> held =
                 said.stream()
@@ -417,7 +452,7 @@ final class Council implements Takeover {
                         .toList();
         boolean all =
                 candidacies.values().stream().allMatch(each -> each.stance() == Stance.OWNING);
-        resets.holds(now, held, all);
+        resets.holds(now, groupsOf(held), all);
     }
 
     /** This node takes groups, once it has a majority. */
@@ -429,7 +464,7 @@ final class Council implements Takeover {
         if (phase().joined() || leaving()) {
             // A node that leaves stops all that runs here, whoever owned it.
             candidacies.values().stream()
-                    .filter(each -> !leaving() && configured(each))
+                    .filter(each -> !leaving() && !policy.pair() && configured(each))
                     .forEach(each -> each.renamed(now));
             resources.wantEach(group -> of(group).orElseThrow().wish());
         }
@@ -441,7 +476,7 @@ final class Council implements Takeover {
     }
 
     private boolean configured(Candidacy candidacy) {
-        return candidacy.bundle().equals(bundles.get(candidacy.name()));
+        return bundles.containsKey(candidacy.name());
     }
 
     private boolean ownVote(Candidacy candidacy) {
@@ -454,6 +489,7 @@ final class Council implements Takeover {
             return List.of();
         }
         List<Wait> waits = new ArrayList<>(GroupWaits.of(now, electorate, candidacies.values()));
+        waits.addAll(resets.waits(now));
         electorate
                 .onlyOther()
                 .map(other -> "Groups of %s are not taken".formatted(other.name()))
@@ -468,7 +504,7 @@ final class Council implements Takeover {
         }
         candidacies.values().stream()
                 .filter(candidacy -> !candidacy.released())
-                .forEach(candidacy -> candidacy.found(now));
+                .forEach(candidacy -> candidacy.found(now, stage.keepsByOrder()));
         stage.joins(new Phase.Stable());
     }
 
@@ -499,7 +535,7 @@ final class Council implements Takeover {
 
     @Override
     public Duration gathers() {
-        return GATHERING;
+        return policy.nodes().size() > 2 ? GATHERING : Duration.ZERO;
     }
 
     @Override
@@ -508,27 +544,13 @@ final class Council implements Takeover {
                 state,
                 OptionalLong.of(deadtime.toMillis()),
                 true,
-                speaks().flatMap(_ -> claim()),
+                speaks().flatMap(_ -> sides.claim(settledHere())),
                 speaks().map(_ -> voice()));
     }
 
     /** Before the scripts have been asked, nothing true can be said. */
     private Optional<Phase> speaks() {
         return phase().joined() || resources.probed() ? Optional.of(phase()) : Optional.empty();
-    }
-
-    /** For a node that speaks only of all groups of a node: it takes none of a side of ours. */
-    private Optional<Body.Claim> claim() {
-        return electorate
-                .onlyOther()
-                .map(Member::peer)
-                .map(
-                        peer ->
-                                new Body.Claim(
-                                        mine().plus(resources.held()),
-                                        settled(),
-                                        peer.alive() ? peer.generation() : Generation.UNKNOWN,
-                                        peer.alive() ? peer.lastStatusSequence() : 0));
     }
 
     private Voice voice() {
@@ -557,7 +579,7 @@ final class Council implements Takeover {
                 words.add(word);
             }
         }
-        return words;
+        return words.equals(said) ? said : List.copyOf(words);
     }
 
     /** Before this node has joined, what it found may still have to be stopped. */
@@ -566,8 +588,13 @@ final class Council implements Takeover {
         if (found) {
             return Stance.FOUND;
         }
-        boolean missed = electorate.members().stream().noneMatch(Member::present);
-        return missed && candidacy.unstarted() ? Stance.UNFIT : candidacy.stance();
+        if (candidacy.stance() == Stance.IDLE && policy.pair() && !candidacy.released()) {
+            // A changed haresources has given a group that runs here to the other side.
+            return Stance.RELEASING;
+        }
+        return candidacy.unstarted() && electorate.members().stream().noneMatch(Member::present)
+                ? Stance.UNFIT
+                : candidacy.stance();
     }
 
     @Override
@@ -590,49 +617,22 @@ final class Council implements Takeover {
         return tiebreak.words(now);
     }
 
-    /** Of two nodes, each holds its own side as long as that has no groups. */
     @Override
     public Holdings mine() {
-        if (!phase().joined()) {
-            return Holdings.NONE;
-        }
-        Optional<Member> other = electorate.onlyOther();
-        return policy.nodes().size() > 2 || leaving()
-                ? resources.held()
-                : sides(resources.held(), other.filter(it -> !it.gone(now)));
-    }
-
-    private Holdings sides(Holdings held, Optional<Member> other) {
-        boolean keeps = other.isEmpty() || !gaveNothing;
-        boolean given = !other.map(Member::keepsOwnSide).orElse(false);
-        return Holdings.of(
-                held.local() || (keeps && resources.names(Holdings.LOCAL).isEmpty()),
-                held.foreign() || (given && resources.names(Holdings.FOREIGN).isEmpty()));
+        return sides.mine(phase());
     }
 
     @Override
     public Optional<Holdings> heldBy(Peer peer) {
-        return electorate
-                .onlyOther()
-                .filter(other -> other.peer() == peer && other.informed())
-                .map(
-                        other -> {
-                            boolean local = holds(other, Holdings.FOREIGN);
-                            boolean none = resources.names(Holdings.FOREIGN).isEmpty();
-                            boolean ours = resources.names(Holdings.LOCAL).isEmpty() && gaveNothing;
-                            return Holdings.of(
-                                    local || (none && other.keepsOwnSide()),
-                                    ours || holds(other, Holdings.LOCAL));
-                        });
-    }
-
-    private boolean holds(Member other, Holdings asOurs) {
-        return resources.names(asOurs).stream()
-                .anyMatch(group -> other.stance(now, homes.get(group)).occupies());
+        return sides.heldBy(now, peer);
     }
 
     @Override
     public boolean settled() {
+        return settledHere() && sides.peerSettled(now);
+    }
+
+    private boolean settledHere() {
         return phase().stable() && handOverIdle() && resources.settled(Holdings.ALL);
     }
 
@@ -651,10 +651,12 @@ final class Council implements Takeover {
     }
 
     @Override
-    public Status.GroupView withStanding(Status.GroupView view) {
-        return of(view.name())
-                .map(it -> view.standing(electorate.owners(now, it), it.words(now)))
-                .orElse(view);
+    public List<Status.GroupView> explained(List<Status.GroupView> views) {
+        Map<GroupName, UnaryOperator<Status.GroupView>> words = new LinkedHashMap<>();
+        candidacies.forEach((name, each) -> words.put(name, each.explanation(now)));
+        return views.stream()
+                .map(view -> words.getOrDefault(homes.get(view.name()), it -> it).apply(view))
+                .toList();
     }
 
     @Override
@@ -668,7 +670,7 @@ final class Council implements Takeover {
     }
 
     @Override
-    public Resetter resetter() {
+    public Resets resetter() {
         return resets;
     }
 }

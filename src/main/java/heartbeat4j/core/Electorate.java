@@ -4,33 +4,44 @@ import heartbeat4j.core.Voice.Handing;
 import heartbeat4j.core.Voice.Stance;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** All members of the cluster, as this node sees them now. */
-final class Electorate {
+public final class Electorate {
     /** After a cut both need a moment to hear each other again. */
     private static final int DEAF_BEATS = 3;
 
     private final Map<NodeName, Member> members = new LinkedHashMap<>();
     private final Transmitter transmitter;
+    private final Accord accord;
     private final VoteTerm term;
     private final Majority majority;
     private Policy policy;
     private boolean willing;
+    private boolean spreads;
+    private boolean agreed;
     private Points own = Points.NONE;
     private boolean homeAllowed = true;
     private boolean awayAllowed = true;
     private final Footing footing;
 
-    Electorate(Policy policy, Collection<Peer> peers, Transmitter transmitter, Footing footing) {
+    public Electorate(
+            Policy policy,
+            Collection<Peer> peers,
+            Accord accord,
+            Transmitter transmitter,
+            Footing footing) {
         this.footing = footing;
+        this.accord = accord;
         this.policy = policy;
         this.transmitter = transmitter;
         this.term = new VoteTerm(policy);
@@ -46,10 +57,14 @@ final class Electorate {
      */
     private static Duration untold(Peer peer, Policy policy) {
         Duration silence = peer.known() ? peer.deadtime() : policy.timing().initdead();
+        OptionalInt lease = policy.lease().seconds(policy.timing());
+        if (!peer.known() && !policy.asks() && lease.isPresent()) {
+            silence = Durations.longer(silence, AddressLease.gone(lease.getAsInt()));
+        }
         return Durations.longer(VoteTerm.waitOf(policy), silence);
     }
 
-    void setPolicy(Policy changed) {
+    public void setPolicy(Policy changed) {
         policy = changed;
         majority.setPolicy(changed);
         members.values().forEach(member -> member.setPolicy(changed));
@@ -57,9 +72,11 @@ final class Electorate {
     }
 
     /** Whether this node takes groups, apart from its majority, and how well it is for them. */
-    void lookAtSelf(boolean isWilling) {
+    public void lookAtSelf(boolean isWilling) {
         willing = isWilling;
         own = footing.checks().points();
+        spreads = accord.alike();
+        agreed = accord.agreed();
     }
 
     /** What the ping nodes allow; see {@link Takeover#heedPings}. */
@@ -76,7 +93,7 @@ final class Electorate {
     }
 
     /** The only other member, where there is but one. */
-    Optional<Member> onlyOther() {
+    public Optional<Member> onlyOther() {
         return members.size() == 1
                 ? Optional.of(members.values().iterator().next())
                 : Optional.empty();
@@ -91,6 +108,10 @@ final class Electorate {
                 chooses,
                 own,
                 members.values().stream().map(member -> member.standing(now)).toList());
+    }
+
+    boolean willing() {
+        return willing;
     }
 
     NodeName self() {
@@ -150,7 +171,7 @@ final class Electorate {
         return majority.quorate(now);
     }
 
-    Moment wakeAt(Moment now) {
+    public Moment wakeAt(Moment now) {
         Moment wake = quorate(now) ? majority.quorateUntil() : Moment.NEVER;
         for (Member member : members.values()) {
             if (member.peer().dead() && !member.gone(now)) {
@@ -211,7 +232,7 @@ final class Electorate {
     }
 
     /** A member is in the way until it was reset. */
-    boolean awaitsReset() {
+    public boolean awaitsReset() {
         return members.values().stream().anyMatch(Member::awaitsReset);
     }
 
@@ -249,7 +270,7 @@ final class Electorate {
     }
 
     List<NodeName> candidates(Candidacy candidacy) {
-        return policy.candidates(candidacy.bundle().groups().getFirst());
+        return candidacy.bundle().order();
     }
 
     boolean mayOwn(NodeName node, Candidacy candidacy) {
@@ -258,30 +279,56 @@ final class Electorate {
 
     /** That node would take the group if it could. */
     boolean eligible(Moment now, NodeName node, Candidacy candidacy) {
-        if (!mayOwn(node, candidacy)) {
-            return false;
+        return mayOwn(node, candidacy) && unable(now, node, candidacy).isEmpty();
+    }
+
+    private Optional<String> unable(Moment now, NodeName node, Candidacy candidacy) {
+        Optional<String> unready =
+                node.equals(self())
+                        ? Member.unready(willing, quorate(now))
+                        : members.get(node).unready();
+        return unready.isEmpty() && stance(now, node, candidacy) == Stance.UNFIT
+                ? Optional.of("could not start it lately")
+                : unready;
+    }
+
+    private Placement placement(Moment now, Candidacy candidacy) {
+        List<Placement.Place> places = new ArrayList<>();
+        for (NodeName node : candidates(candidacy)) {
+            boolean owns = stance(now, node, candidacy) == Stance.OWNING;
+            places.add(
+                    new Placement.Place(
+                            node, owns, unable(now, node, candidacy), points(node, candidacy)));
         }
-        if (node.equals(self())) {
-            return willing && quorate(now) && candidacy.stance() != Stance.UNFIT;
-        }
-        Member member = members.get(node);
-        return member.ready() && member.stance(now, candidacy.name()) != Stance.UNFIT;
+        return new Placement(places);
+    }
+
+    /** See {@link Placement#verdict}. */
+    Optional<Placement.Verdict> verdict(
+            Moment now, Candidacy candidacy, Function<NodeName, Optional<String>> stays) {
+        return placement(now, candidacy).verdict(heirs(candidacy), stays);
+    }
+
+    /** Groups are spread only while all nodes would spread them alike. */
+    private List<NodeName> heirs(Candidacy candidacy) {
+        return spreads ? candidacy.bundle().spread() : candidates(candidacy);
+    }
+
+    /** The other one of two has another haresources: what it does not take, it may not know. */
+    boolean peerMayLackLines() {
+        return members.size() == 1 && !policy.pair() && !agreed;
     }
 
     int place(Candidacy candidacy) {
         return candidates(candidacy).indexOf(self());
     }
 
-    /** The fittest first; those that are alike as haresources orders them. */
-    private List<NodeName> byFitness(Candidacy candidacy) {
-        List<NodeName> order = candidates(candidacy);
-        order.sort(Comparator.comparingInt(node -> points(node, candidacy)));
-        return order;
-    }
-
-    private int points(NodeName node, Candidacy candidacy) {
+    /** What speaks against that node; the worst of the groups counts. */
+    int points(NodeName node, Candidacy candidacy) {
         Points points = node.equals(self()) ? own : members.get(node).peer().fitness().points();
-        return candidacy.bundle().names().stream().mapToInt(points::of).max().orElseThrow();
+        return points.none()
+                ? 0
+                : candidacy.bundle().names().stream().mapToInt(points::of).max().orElse(0);
     }
 
     /** By how much that node is a better place for the group than this one. */
@@ -291,6 +338,9 @@ final class Electorate {
 
     /** What speaks against this node, a clause; may be empty. */
     String against(Candidacy candidacy) {
+        if (own.none()) {
+            return "";
+        }
         return candidacy.bundle().names().stream()
                 .map(footing.checks()::against)
                 .filter(why -> !why.isEmpty())
@@ -310,16 +360,22 @@ final class Electorate {
 
     /** The node to which the group is being handed comes before all others. */
     private List<NodeName> order(Candidacy candidacy) {
-        List<NodeName> order = byFitness(candidacy);
-        Optional<Handing> own = candidacy.handing();
-        Optional<Handing> handing =
-                own.isPresent()
-                        ? own
-                        : members.values().stream()
-                                .flatMap(member -> member.handing(candidacy.name()).stream())
-                                .findFirst();
-        handing.map(Handing::to).filter(order::remove).ifPresent(order::addFirst);
+        List<NodeName> order =
+                Placement.byFitness(heirs(candidacy), node -> points(node, candidacy));
+        handing(candidacy).map(Handing::to).filter(order::remove).ifPresent(order::addFirst);
         return order;
+    }
+
+    /** By this node, or by another one. */
+    Optional<Handing> handing(Candidacy candidacy) {
+        return candidacy
+                .handing()
+                .or(
+                        () ->
+                                members.values().stream()
+                                        .flatMap(
+                                                member -> member.handing(candidacy.name()).stream())
+                                        .findFirst());
     }
 
     /** The nodes that may own a group; all when haresources here does not name it. */
@@ -344,8 +400,9 @@ final class Electorate {
      * to it.
      */
     int expectedBefore(Moment now, Candidacy candidacy) {
-        List<NodeName> home = before(candidates(candidacy));
-        List<NodeName> order = before(order(candidacy));
+        List<NodeName> home = before(heirs(candidacy));
+        // Two would wait for each other: its own node takes it, and hands it on if that is better.
+        List<NodeName> order = members.size() == 1 ? home : before(order(candidacy));
         return (int)
                 candidates(candidacy).stream()
                         .filter(node -> home.contains(node) || order.contains(node))
@@ -355,6 +412,9 @@ final class Electorate {
 
     /** That node owns the group, and this one is the next that would take it. */
     boolean inherits(Moment now, Candidacy candidacy, NodeName owner) {
+        if (onlyOther().isPresent()) {
+            return !candidacy.stance().occupies();
+        }
         return owners(now, candidacy).equals(List.of(owner))
                 && eligible(now, self(), candidacy)
                 && before(order(candidacy)).stream()
@@ -371,13 +431,11 @@ final class Electorate {
                                                 == Stance.ASKING);
     }
 
-    /** A node that is preferred to this one owns the group too; one that is unfit comes last. */
+    /** Another node owns the group too, and keeps it. */
     Optional<NodeName> betterOwner(Moment now, Candidacy candidacy) {
-        List<NodeName> order = candidates(candidacy);
-        order.sort(Comparator.comparing(node -> points(node, candidacy) == Points.UNFIT));
-        return before(order).stream()
-                .filter(node -> stance(now, node, candidacy) == Stance.OWNING)
-                .findFirst();
+        return occupiedByOther(now, candidacy.name())
+                ? placement(now, candidacy).keeper().filter(node -> !node.equals(self()))
+                : Optional.empty();
     }
 
     /** Somebody else is there who may own the group, perhaps later. */
@@ -406,19 +464,20 @@ final class Electorate {
     }
 
     Optional<NodeName> bestOther(Moment now, Candidacy candidacy) {
-        return byFitness(candidacy).stream()
-                .filter(node -> !node.equals(self()) && eligible(now, node, candidacy))
+        return placement(now, candidacy)
+                .takers(heirs(candidacy))
+                .filter(node -> !node.equals(self()))
                 .findFirst();
     }
 
-    /** The node to which the group goes home from here. */
+    /** The node to which the group goes home from here; one that is spread has but one home. */
     Optional<NodeName> bestBefore(Moment now, Candidacy candidacy) {
-        List<NodeName> order = candidates(candidacy);
-        return before(order).stream()
-                .filter(node -> eligible(now, node, candidacy))
-                .filter(node -> points(node, candidacy) < Points.UNFIT)
-                .filter(node -> lead(node, candidacy) >= 0)
-                .findFirst();
+        Bundle bundle = candidacy.bundle();
+        return bundle.home().equals(self())
+                ? Optional.empty()
+                : placement(now, candidacy)
+                        .home(self())
+                        .filter(node -> bundle.turn().isEmpty() || node.equals(bundle.home()));
     }
 
     /** Why that node may not take the group now, by what it says itself. */
@@ -452,6 +511,10 @@ final class Electorate {
     /** How often a group may move before moves that nobody needs are held. */
     FlapLimit flaps() {
         return policy.flaps();
+    }
+
+    Failback failback() {
+        return policy.failback();
     }
 
     boolean failsBack() {

@@ -41,21 +41,11 @@ final class FileSums {
         } else {
             sums.put("tiebreaker", sum(policy.tiebreaker().toString()));
         }
-        if (policy.nodes().size() == 2 && policy.moves() != GroupMoves.AS_HEARTBEAT) {
+        if (policy.moves() != GroupMoves.AS_HEARTBEAT) {
             sums.put(Files.MOVES, sum(policy.moves().name()));
         }
-        if (policy.nodes().size() == 2 && policy.moves() == GroupMoves.ALONE) {
-            sums.put(Files.NAMES, sum(names(policy).toString()));
-        }
-        return sums;
-    }
 
-    /** How the groups are called, which counts only where nodes speak of single ones. */
-    private static List<String> names(Policy policy) {
-        return policy.groups().stream()
-                .map(group -> group.name() + " " + line(policy, group))
-                .sorted()
-                .toList();
+        return sums;
     }
 
     private static List<String> lines(Policy policy) {

@@ -22,13 +22,8 @@ public record Files(SortedMap<String, String> sums, Optional<Held> held) {
     /** The name of the sum over the groups. */
     public static final String GROUPS = "haresources";
 
-    /** The name of the sum over how the groups of two nodes move; an older program has none. */
+    /** The name of the sum over how groups move; an older program has none. */
     public static final String MOVES = "groups_move";
-
-    /**
-     * The name of the sum over what the groups are called, where two nodes speak of single ones.
-     */
-    public static final String NAMES = "names";
 
     public Files {
         sums = Collections.unmodifiableSortedMap(new TreeMap<>(sums));

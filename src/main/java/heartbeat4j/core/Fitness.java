@@ -22,7 +22,7 @@ public record Fitness(
             new Fitness(0, Holdings.NONE, Optional.empty(), Points.NONE, false);
 
     /** The worst that a node can say of its health. */
-    public static final int HEALTH_MAX = LocalHealth.WORST;
+    public static final int HEALTH_MAX = 4;
 
     /** A node on which a group did not start is not offered it again for so long. */
     public static final Duration UNFIT_FOR = Duration.ofMinutes(5);

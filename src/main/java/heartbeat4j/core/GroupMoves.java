@@ -1,13 +1,42 @@
 package heartbeat4j.core;
 
-/** How the groups of two nodes move; of two words the first one holds. */
+import java.util.List;
+
+/** Whether the groups of a node stay together; where two nodes differ, the first word holds. */
 public enum GroupMoves {
-    /** Those of a node together, as a Heartbeat has it: by its rules and in its words. */
+    /** Together, by the rules and in the words of a Heartbeat: the other node knows no others. */
     AS_HEARTBEAT,
-    /** Those of a node together, by the rules of larger clusters. */
+    /** Of two nodes they move as one; among more, the same node is the next for all of them. */
     TOGETHER,
-    /** Each by itself. */
+    /** Each by itself; among more than two nodes they are spread. */
     ALONE;
+
+    /** One of two nodes that hears nobody names each in its heartbeats: more stay together. */
+    private static final int ALONE_IN_A_PAIR_MAX = 250;
+
+    /**
+     * Where ha.cf says nothing. Files for Heartbeat rely on the lines of a node staying together: a
+     * service in one needs the address in another, a router its addresses on both sides. So lines
+     * part only where each has an address, and all on the same interfaces.
+     */
+    public static GroupMoves usual(int nodes, List<Group> groups) {
+        boolean several = groups.stream().map(Group::preferred).distinct().count() < groups.size();
+        boolean few = nodes > 2 || groups.size() <= ALONE_IN_A_PAIR_MAX;
+        if (!several || !few) {
+            return TOGETHER;
+        }
+        List<List<String>> kinds = groups.stream().map(GroupMoves::interfaces).distinct().toList();
+        return kinds.size() == 1 && !kinds.getFirst().isEmpty() ? ALONE : TOGETHER;
+    }
+
+    private static List<String> interfaces(Group group) {
+        return group.resources().stream()
+                .flatMap(resource -> AddressArgument.of(resource).stream())
+                .map(AddressArgument::interfaceName)
+                .distinct()
+                .sorted()
+                .toList();
+    }
 
     GroupMoves and(GroupMoves other) {
         return compareTo(other) < 0 ? this : other;

@@ -2,6 +2,8 @@ package heartbeat4j.core;
 
 import static heartbeat4j.core.Invariants.check;
 
+import java.util.Collection;
+
 /** The key of a resource group: the first resource of its haresources line, as written. */
 public record GroupName(String text) implements Comparable<GroupName> {
     public GroupName {
@@ -27,5 +29,10 @@ public record GroupName(String text) implements Comparable<GroupName> {
     @Override
     public String toString() {
         return text;
+    }
+
+    /** For an operator who has named a group that haresources lacks. */
+    String notAmong(Collection<GroupName> groups) {
+        return "there is no group %s; haresources has %s".formatted(this, groups);
     }
 }

@@ -404,6 +404,7 @@ final class GroupRunner {
                         ? CUT_OFF
                         : services.unfit().filter(_ -> mayRun()).orElse(standing.reason()),
                 Optional.empty(),
+                Optional.empty(),
                 scripts.views(group()));
     }
 }

@@ -20,7 +20,7 @@ final class GroupWaits {
         // Nearly always there is nothing to look at.
         boolean missed = electorate.members().stream().anyMatch(each -> each.missed(now));
         return candidacies.stream()
-                .filter(each -> missed || !each.settled())
+                .filter(each -> !each.bundle().empty() && (missed || !each.settled()))
                 .flatMap(each -> waits.of(each).stream())
                 .toList();
     }

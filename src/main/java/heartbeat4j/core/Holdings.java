@@ -67,4 +67,11 @@ public enum Holdings {
     public String word() {
         return word;
     }
+
+    /** What hb_takeover asks for, from the taker's viewpoint; failback means its own groups. */
+    public static Optional<Holdings> asked(String word) {
+        return word.equals("failback")
+                ? Optional.of(LOCAL)
+                : parse(word).filter(scope -> scope != NONE);
+    }
 }

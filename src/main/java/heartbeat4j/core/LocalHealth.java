@@ -15,7 +15,7 @@ public final class LocalHealth {
     /**
      * On reaching it further signs change nothing: others are judged after three times deadtime.
      */
-    static final int WORST = 4;
+    static final int WORST = Fitness.HEALTH_MAX;
 
     /** So many times deadtime without a sign take one step back. */
     private static final int CLEAN_DEADTIMES = 5;

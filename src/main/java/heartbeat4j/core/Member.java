@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** What another node has told of each group, and whether it hears us. */
-final class Member implements OtherNode {
+public final class Member implements OtherNode {
     private static final Map<GroupName, Voice.Word> NOTHING = new LinkedHashMap<>();
 
     /** All that concerns every group alike, for comparing it with what was known before. */
@@ -59,7 +59,6 @@ final class Member implements OtherNode {
     private Moment heardUsAt = Moment.LONG_AGO;
     private Policy policy;
     private Duration patience;
-    private boolean keepsOwnSide = true;
 
     Member(Peer peer, Policy policy, Duration patience) {
         this.peer = peer;
@@ -67,7 +66,7 @@ final class Member implements OtherNode {
         this.patience = patience;
     }
 
-    void setPolicy(Policy changed) {
+    public void setPolicy(Policy changed) {
         policy = changed;
     }
 
@@ -145,7 +144,7 @@ final class Member implements OtherNode {
         awaitsReset = needed;
     }
 
-    boolean awaitsReset() {
+    public boolean awaitsReset() {
         return awaitsReset;
     }
 
@@ -155,7 +154,7 @@ final class Member implements OtherNode {
     }
 
     /** It was reset, and has not been heard since. */
-    boolean off() {
+    public boolean off() {
         return off;
     }
 
@@ -217,7 +216,7 @@ final class Member implements OtherNode {
     }
 
     /** Its life began: what it said in a former one is void, but not what we owe it. */
-    void beginLife() {
+    public void beginLife() {
         forgetWords();
         life++;
         left = false;
@@ -227,7 +226,7 @@ final class Member implements OtherNode {
         heardBeat = 0;
     }
 
-    void leave() {
+    public void leave() {
         left = true;
         forgetWords();
     }
@@ -239,15 +238,6 @@ final class Member implements OtherNode {
         informed = false;
         believed = false;
         speaksSince = Moment.NEVER;
-    }
-
-    /** Of two nodes: it holds its own side, which may have no groups. */
-    void keepsOwnSide(boolean keeps) {
-        keepsOwnSide = keeps;
-    }
-
-    boolean keepsOwnSide() {
-        return keepsOwnSide;
     }
 
     void heardPlain() {
@@ -371,9 +361,12 @@ final class Member implements OtherNode {
         }
     }
 
-    /** So many groups it has, or stops, by its last word. */
-    int occupied() {
-        return (int) words.values().stream().filter(word -> word.stance().occupies()).count();
+    /** What it has, or stops, by its last word. */
+    List<GroupName> occupied() {
+        return words.values().stream()
+                .filter(word -> word.stance().occupies())
+                .map(Voice.Word::group)
+                .toList();
     }
 
     /** It has told this life of ours that it has the group, or that it stops it. */
@@ -410,6 +403,26 @@ final class Member implements OtherNode {
 
     /** It would take a group: it told so, and it has a majority itself. */
     boolean ready() {
-        return voice().filter(said -> said.ready() && said.quorate()).isPresent();
+        return unready().isEmpty();
+    }
+
+    /** Why it would not, as in "bob is dead". */
+    Optional<String> unready() {
+        if (!informed()) {
+            return Optional.of(
+                    peer.dead() || off
+                            ? "is dead"
+                            : left
+                                    ? "has left"
+                                    : peer.alive() ? "does not hear this node" : "is not heard");
+        }
+        return unready(voice.orElseThrow().ready(), voice.orElseThrow().quorate());
+    }
+
+    /** The same of any node that says so of itself. */
+    static Optional<String> unready(boolean ready, boolean quorate) {
+        return ready && quorate
+                ? Optional.empty()
+                : Optional.of(ready ? "has no quorum" : "is starting or stopping");
     }
 }

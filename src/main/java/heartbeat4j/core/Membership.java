@@ -191,52 +191,44 @@ public final class Membership {
         if (header.sequence() == 0) {
             return new Arrival.Accepted(peer, byName, LifeChange.NONE);
         }
-        if (header.generation().compareTo(peer.generation()) < 0) {
-            outbox.announce(
-                    WARN,
-                    "should_drop_message: attempted replay attack [%s]? [gen = %s, curgen = %s]"
-                            .formatted(peer.name(), header.generation(), peer.generation()));
-            return new Arrival.Ignored("of an older life");
+        String state = peer.state();
+        Duration silence = now.since(peer.lastStatus());
+        Peer.Heard heard = peer.hear(now, message, link, policy.timing().retransmitDelay());
+        if (heard.change() == LifeChange.RESTARTED) {
+            outbox.announce(INFO, "Heartbeat restart on node " + peer.name());
         }
-        return inItsLife(now, message, link, peer, byName);
+        if (heard.linkCameUp()) {
+            outbox.announce(INFO, "Link %s:%s up.".formatted(peer.name(), link));
+            outbox.add(new Action.TellLink(peer.name(), link, true));
+        }
+        if (heard.worth() == Peer.Worth.HEARTBEAT) {
+            tellSilence(peer, silence, heard.change());
+            tellState(peer, state, message);
+        }
+        return switch (heard.worth()) {
+            case HEARTBEAT, NEWS -> accept(peer, message, toUs(header, byName), heard.change());
+            case OF_AN_OLDER_LIFE -> replayed(peer, header);
+            case BEFORE_A_HEARTBEAT ->
+                    new Arrival.Ignored("before the first heartbeat of its life");
+            case ARRIVED_BEFORE -> new Arrival.Ignored("arrived before");
+            case ARRIVED_ELSEWHERE -> new Arrival.Ignored("arrived over another link");
+        };
     }
 
-    private Arrival inItsLife(
-            Moment now, Message message, LinkName link, Peer peer, boolean byName) {
-        Message.Header header = message.header();
-        boolean heartbeat = message.body() instanceof Body.Status;
-        boolean newLife = header.generation().compareTo(peer.generation()) > 0;
-        if (!heartbeat && (newLife || peer.dead())) {
-            return new Arrival.Ignored("before the first heartbeat of its life");
-        }
-        LifeChange change = LifeChange.NONE;
-        if (newLife) {
-            change = beginLife(peer, header.generation());
-        }
-        ReceiveWindow.Verdict verdict =
-                peer.window().accept(now, header.sequence(), policy.timing().retransmitDelay());
-        switch (verdict) {
-            case OLD -> {
-                return new Arrival.Ignored("arrived before");
-            }
-            case DUPLICATE -> {
-                refreshLink(now, peer, link);
-                return new Arrival.Ignored("arrived over another link");
-            }
-            case LATE, NEW -> refreshLink(now, peer, link);
-        }
-        peer.identify(header.uuid());
-        acknowledge(peer, header.sequence());
-        // A heartbeat that other messages have overtaken is still news.
-        if (message.body() instanceof Body.Status status
-                && header.sequence() > peer.lastStatusSequence()) {
-            change = heartbeat(now, peer, message, status, change);
-        }
-        boolean toUs = toUs(header, byName);
+    private Arrival accept(Peer peer, Message message, boolean toUs, LifeChange change) {
+        acknowledge(peer, message.header().sequence());
         if (toUs && message.body() instanceof Body.ShutdownDone && peer.leave()) {
             tellGone(peer);
         }
         return new Arrival.Accepted(peer, toUs, change);
+    }
+
+    private Arrival replayed(Peer peer, Message.Header header) {
+        outbox.announce(
+                WARN,
+                "should_drop_message: attempted replay attack [%s]? [gen = %s, curgen = %s]"
+                        .formatted(peer.name(), header.generation(), peer.generation()));
+        return new Arrival.Ignored("of an older life");
     }
 
     private Arrival stranger(NodeName name) {
@@ -257,21 +249,6 @@ public final class Membership {
                 : byName;
     }
 
-    private LifeChange beginLife(Peer peer, Generation generation) {
-        boolean first = peer.beginLife(generation);
-        if (!first) {
-            outbox.announce(INFO, "Heartbeat restart on node " + peer.name());
-        }
-        return first ? LifeChange.FIRST_HEARD : LifeChange.RESTARTED;
-    }
-
-    private void refreshLink(Moment now, Peer peer, LinkName link) {
-        if (peer.heardOn(link, now)) {
-            outbox.announce(INFO, "Link %s:%s up.".formatted(peer.name(), link));
-            outbox.add(new Action.TellLink(peer.name(), link, true));
-        }
-    }
-
     private void acknowledge(Peer peer, long sequence) {
         if (sequence % ackEvery == transmitter.generation().number() % ackEvery) {
             peer.window()
@@ -280,47 +257,30 @@ public final class Membership {
         }
     }
 
-    private LifeChange heartbeat(
-            Moment now, Peer peer, Message message, Body.Status status, LifeChange soFar) {
-        LifeChange change = soFar;
-        if (peer.dead() && change == LifeChange.NONE) {
-            change = LifeChange.RETURNED;
+    private void tellSilence(Peer peer, Duration silence, LifeChange change) {
+        if (change == LifeChange.RETURNED) {
             outbox.decide(
                     CRIT,
                     "Cluster node %s returning after partition.".formatted(peer.name()),
                     "it was silent for %s, but it is the same life as before"
-                            .formatted(Words.seconds(now.since(peer.lastStatus()))));
-        }
-        warnIfLate(now, peer, change);
-        peer.setHeard();
-        peer.heartbeat(now, message.header().sequence());
-        peer.orders(status);
-        enter(peer, status.state(), message);
-        return change;
-    }
-
-    private void warnIfLate(Moment now, Peer peer, LifeChange change) {
-        Duration interval = now.since(peer.lastStatus());
-        if (change == LifeChange.NONE
-                && interval.compareTo(health.widened(policy.timing().warntime())) > 0) {
+                            .formatted(Words.seconds(silence)));
+        } else if (change == LifeChange.NONE
+                && silence.compareTo(health.widened(policy.timing().warntime())) > 0) {
             outbox.announce(
                     WARN,
                     "Late heartbeat: Node %s: interval %d ms"
-                            .formatted(peer.name(), interval.toMillis()));
+                            .formatted(peer.name(), silence.toMillis()));
         }
     }
 
-    /** The one way in which a peer changes its state. */
-    private void enter(Peer peer, String state, Message heartbeat) {
-        if (peer.state().equals(state)) {
-            return;
+    private void tellState(Peer peer, String before, Message heartbeat) {
+        if (!peer.state().equals(before)) {
+            outbox.decide(
+                    INFO,
+                    "Status update for node %s: status %s".formatted(peer.name(), peer.state()),
+                    "its heartbeat says so");
+            outbox.add(new Action.RunHandler("status", heartbeat));
         }
-        peer.setState(state);
-        outbox.decide(
-                INFO,
-                "Status update for node %s: status %s".formatted(peer.name(), state),
-                "its heartbeat says so");
-        outbox.add(new Action.RunHandler("status", heartbeat));
     }
 
     /** Declares dead whom silence has proved dead; called when no input is waiting. */

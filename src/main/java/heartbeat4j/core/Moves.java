@@ -4,7 +4,6 @@ import static heartbeat4j.core.Notice.Level.WARN;
 
 import heartbeat4j.core.Voice.Handing;
 import heartbeat4j.core.Voice.Stance;
-import heartbeat4j.core.heartbeat3.Requests;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,10 +12,12 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Judges and carries out what operators want to have moved, group by group. */
-final class Moves {
+public final class Moves {
     /** Why a single group is not moved; the reason is to be added. */
-    static final String TOGETHER =
+    public static final String TOGETHER =
             "the groups of a node move together here: %s; say hb_standby or hb_takeover";
+
+    public static final String NOTHING = "nothing is asked for: say all, local or foreign";
 
     private final Electorate electorate;
     private final Function<GroupName, Optional<Candidacy>> candidacies;
@@ -47,11 +48,14 @@ final class Moves {
             return Optional.of("this node is " + phase.word());
         }
         Optional<Member> other = electorate.onlyOther();
+        if (electorate.members().isEmpty()) {
+            return Optional.of("there is no other node to take over");
+        }
         if (other.filter(it -> !it.present()).isPresent()) {
             return Optional.of(
                     "node %s is not there to take over".formatted(other.orElseThrow().name()));
         }
-        if (other.isPresent() && groups.stream().anyMatch(it -> it.stance() == Stance.RELEASING)) {
+        if (other.isPresent() && groups.stream().anyMatch(this::changesHands)) {
             return Optional.of("a hand-over is going on");
         }
         if (owned.isEmpty()) {
@@ -86,8 +90,14 @@ final class Moves {
             return Optional.of("this node is in transition: " + phase.word());
         }
         groups.forEach(each -> each.tryAgain(now));
-        Requests.sendTakeover(transmitter, outbox, scope);
+        sendTakeover(transmitter, outbox, scope);
         return Optional.empty();
+    }
+
+    private boolean changesHands(Candidacy candidacy) {
+        return candidacy.stance() == Stance.RELEASING
+                || (candidacy.stance() != Stance.OWNING
+                        && electorate.handedToUs(candidacy.name()).isPresent());
     }
 
     /** The only other node asks for these groups. */
@@ -118,7 +128,7 @@ final class Moves {
                 each ->
                         transmitter.send(
                                 new Body.MoveRequest(
-                                        each.bundle().names().getFirst(),
+                                        each.name(),
                                         electorate.self(),
                                         Duration.ZERO,
                                         "hb_takeover")));
@@ -129,9 +139,7 @@ final class Moves {
     Optional<String> order(Moment now, Phase phase, Event.Order.Move order) {
         Candidacy candidacy = candidacies.apply(order.group()).orElse(null);
         if (candidacy == null) {
-            return Optional.of(
-                    "there is no group %s; haresources has %s"
-                            .formatted(order.group(), electorate.groups()));
+            return Optional.of(order.group().notAmong(electorate.groups()));
         }
         Optional<String> refusal = refusal(now, phase, candidacy, order.to());
         if (refusal.isPresent()) {
@@ -141,7 +149,8 @@ final class Moves {
             handOver(now, candidacy, order.to(), order.left(), order.reason());
         } else {
             transmitter.send(
-                    new Body.MoveRequest(order.group(), order.to(), order.left(), order.reason()));
+                    new Body.MoveRequest(
+                            candidacy.name(), order.to(), order.left(), order.reason()));
         }
         return Optional.empty();
     }
@@ -150,7 +159,7 @@ final class Moves {
         if (!phase.stable()) {
             return Optional.of("this node is " + phase.word());
         }
-        if (candidacy.bundle().groups().size() > 1) {
+        if (candidacy.bundle().groups().size() != 1) {
             return Optional.of(TOGETHER.formatted("groups_move alone in ha.cf ends that"));
         }
         GroupName group = candidacy.bundle().names().getFirst();
@@ -195,5 +204,25 @@ final class Moves {
             Moment now, Candidacy candidacy, NodeName to, Duration left, String reason) {
         String because = "an operator wants it there" + (reason.isEmpty() ? "" : ": " + reason);
         candidacy.release(now, Optional.of(new Handing(to, true, left)), because);
+    }
+
+    /** To the other node, and to the programs of this one that are called for it. */
+    public static void sendTakeover(Transmitter transmitter, Outbox outbox, String scope) {
+        Message sent =
+                transmitter.sendForScript(
+                        new Body.TakeoverRequest(scope),
+                        Optional.empty(),
+                        NodeUuid.UNKNOWN,
+                        List.of());
+        outbox.add(new Action.RunHandler("hb_takeover", sent));
+    }
+
+    /** Why hb_takeover cannot ask for that, if not. */
+    public static Optional<String> unknown(String scope) {
+        return Holdings.asked(scope).isPresent()
+                ? Optional.empty()
+                : Optional.of(
+                        "unknown resources \"%s\": say all, local, foreign or failback"
+                                .formatted(scope));
     }
 }

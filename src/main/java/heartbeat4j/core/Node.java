@@ -37,7 +37,7 @@ public final class Node {
     private final PlannedRestart restart;
     private final OwnWords words;
     private final ScriptMessages scripts;
-    private final Delivery delivery;
+    private final Shorthand shorthand;
     private final Roles roles;
     private final Foresight foresight;
     private final Waits waits = new Waits(outbox);
@@ -78,9 +78,8 @@ public final class Node {
         this.stopFailures = new StopFailures(policy, resources, membership.peers(), outbox);
         this.footing = Footing.of(now, policy, pulse.health(), resources, outbox);
         this.isolation = new Isolation(membership.peers(), footing.checks());
-        this.takeover =
-                Takeover.of(
-                        policy, transmitter, outbox, resources, membership, accord, footing, now);
+        this.takeover = rules(now);
+        this.shorthand = new Shorthand(policy);
         this.ipfail = new Ipfail(policy, transmitter, outbox, pings, takeover);
         this.clients = new ClientPrograms(outbox);
         this.restart = new PlannedRestart(policy, takeover, transmitter, outbox);
@@ -97,13 +96,30 @@ public final class Node {
                         resources,
                         takeover,
                         ipfail);
-        this.delivery =
-                new Delivery(transmitter, outbox, roster, takeover, ipfail, clients, scripts);
+
         this.foresight = new Foresight(membership, outbox);
         this.roles = new Roles(policy, resources, footing.checks()::unfit, outbox);
         this.nextBeat = now;
         this.wake = now;
         pulse.expect(now);
+    }
+
+    private Takeover rules(Moment now) {
+        List<Peer> peers = membership.peers();
+        Stage stage = new Stage(transmitter, resources, outbox);
+        return peers.size() == 1
+                ? new TwoNodes(
+                        policy,
+                        transmitter,
+                        outbox,
+                        resources,
+                        peers.getFirst(),
+                        accord,
+                        footing,
+                        stage,
+                        now)
+                : new Council(
+                        policy, transmitter, outbox, resources, peers, accord, footing, stage, now);
     }
 
     /** Takes one event; times must not go back. */
@@ -224,16 +240,17 @@ public final class Node {
         membership.askForMissing(now);
     }
 
-    private void arrived(Moment now, Message message, LinkName link) {
+    private void arrived(Moment now, Message asSent, LinkName link) {
         if (takeover.silent()) {
             return;
         }
-        switch (membership.arrived(now, message, link)) {
+        switch (membership.arrived(now, asSent, link)) {
             case Membership.Arrival.Ignored _ -> {}
             case Membership.Arrival.Accepted(
                             Peer peer,
                             boolean toUs,
                             Membership.LifeChange change) -> {
+                Message message = shorthand.writeOut(asSent);
                 accord.heard(peer, message);
                 if (takeover.concerns(peer)) {
                     takeover.peerChangedLife(peer, change);
@@ -241,11 +258,50 @@ public final class Node {
                 }
                 if (toUs) {
                     ipfail.arrived(now, message);
-                    delivery.hand(now, peer, message);
-                    clients.heard(message);
+                    deliver(now, peer, message);
+                    clients.heard(asSent);
                     foresight.heard(takeover);
                 }
             }
+        }
+    }
+
+    /** To those parts that it concerns. */
+    private void deliver(Moment now, Peer peer, Message message) {
+        switch (message.body()) {
+            case Body.Ack(long sequence) -> peer.acknowledge(sequence, transmitter.lastSent());
+            case Body.Retransmit request -> {
+                transmitter.repeat(now, peer, request);
+                tellRules(peer, message);
+            }
+            case Body.CannotRetransmit(long sequence, _) -> peer.window().giveUp(sequence);
+            case Body.RequestNodes _ -> transmitter.sendTo(peer, roster.reply());
+            case Body.ClientQuery query -> transmitter.sendTo(peer, ipfail.answer(query, clients));
+            case Body.Status _,
+                    Body.Starting _,
+                    Body.ResourceReport _,
+                    Body.AskResources _,
+                    Body.MoveRequest _,
+                    Body.ShutdownDone _ ->
+                    tellRules(peer, message);
+            case Body.TakeoverRequest _ -> tellHandler("hb_takeover", peer, message);
+            case Body.FenceReport _ -> tellHandler("stonith", peer, message);
+            case Body.GroupRequest _ -> tellHandler("ip-request", peer, message);
+            case Body.GroupRequestAnswer _ -> tellHandler("ip-request-resp", peer, message);
+            case Body.Custom(String type) -> scripts.heard(now, type, message);
+            case Body.ReplyNodes _, Body.PingStatus _, Body.ClientAnswer _, Body.Unreadable _ -> {}
+        }
+    }
+
+    private void tellHandler(String handler, Peer peer, Message message) {
+        outbox.add(new Action.RunHandler(handler, message));
+        tellRules(peer, message);
+    }
+
+    /** A node that ha.cf does not name has no say. */
+    private void tellRules(Peer peer, Message message) {
+        if (takeover.concerns(peer)) {
+            takeover.arrived(message);
         }
     }
 
@@ -280,6 +336,7 @@ public final class Node {
         membership.setPolicy(changed);
         pings.setPolicy(now, changed.pings());
         accord.setPolicy(ordered);
+        shorthand.setPolicy(ordered);
         resources.setPolicy(changed);
         stopFailures.setPolicy(changed);
         takeover.setPolicy(changed);
@@ -314,7 +371,7 @@ public final class Node {
 
     private void send(Moment now, Body.Status beat) {
         lastBeat = Optional.of(beat);
-        transmitter.beat(now, beat);
+        transmitter.beat(now, accord.alike() ? shorthand.shorten(beat) : beat);
         words.sent(policy);
         accord.sent(beat.files(), transmitter.lastSent());
         pulse.beatSent(now);

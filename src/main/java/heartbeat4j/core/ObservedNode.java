@@ -91,45 +91,25 @@ final class ObservedNode {
     }
 
     Worth hear(Moment now, Message message, LinkName link, Duration retransmitDelay) {
-        Message.Header header = message.header();
-        boolean heartbeat = message.body() instanceof Body.Status;
-        boolean newLife = header.generation().compareTo(peer.generation()) > 0;
-        boolean deaf = life == Life.DEAD || newLife;
-        if (header.sequence() == 0
-                || header.generation().compareTo(peer.generation()) < 0
-                || (deaf && !heartbeat)) {
+        if (message.header().sequence() == 0) {
             return Worth.NOTHING;
         }
-        if (newLife) {
-            peer.beginLife(header.generation());
-        }
-        switch (peer.window().accept(now, header.sequence(), retransmitDelay)) {
-            case OLD -> {
-                return Worth.NOTHING;
-            }
-            case DUPLICATE -> {
-                peer.heardOn(link, now);
-                return Worth.NOTHING;
-            }
-            case LATE, NEW -> peer.heardOn(link, now);
-        }
         Life before = life;
-        if (message.body() instanceof Body.Status status
-                && header.sequence() > peer.lastStatusSequence()) {
-            heartbeat(now, header.sequence(), status, newLife);
+        boolean wasJoined = joined();
+        Peer.Heard heard = peer.hear(now, message, link, retransmitDelay);
+        if (heard.worth() != Peer.Worth.HEARTBEAT
+                || !(message.body() instanceof Body.Status status)) {
+            return heard.worth() == Peer.Worth.NEWS ? Worth.NEWS : Worth.NOTHING;
         }
-        if (newLife) {
-            return Worth.NEW_LIFE;
-        }
-        return before == Life.DEAD ? Worth.RETURNED : Worth.NEWS;
+        boolean newLife =
+                heard.change() == Membership.LifeChange.FIRST_HEARD
+                        || heard.change() == Membership.LifeChange.RESTARTED;
+        heartbeat(now, status, newLife, wasJoined);
+        return newLife ? Worth.NEW_LIFE : before == Life.DEAD ? Worth.RETURNED : Worth.NEWS;
     }
 
-    private void heartbeat(Moment now, long sequence, Body.Status status, boolean newLife) {
-        peer.setHeard();
-        peer.heartbeat(now, sequence);
-        peer.orders(status);
-        boolean wasJoined = joined();
-        peer.setState(status.state());
+    private void heartbeat(Moment now, Body.Status status, boolean newLife, boolean wasJoined) {
+        long sequence = peer.lastStatusSequence();
         if (newLife) {
             forget();
         }
@@ -167,8 +147,7 @@ final class ObservedNode {
     void missed(Moment now) {
         forget();
         enter(now, Life.UNHEARD);
-        peer.window().forgetGaps(now);
-        peer.heartbeat(now, peer.lastStatusSequence());
+        peer.listenAnew(now);
     }
 
     /** A daemon that starts holds nothing, unless it has told otherwise. */

@@ -26,7 +26,7 @@ public final class Observer {
     private final Outbox outbox = new Outbox();
     private final Map<NodeName, ObservedNode> nodes = new TreeMap<>();
     private final ObservedHandOver handOver = new ObservedHandOver();
-    private final ObservedRules rules;
+    private final Expectations expectations;
     private final List<ObservedSide> sides = new ArrayList<>();
     private final TreeSet<NodeName> owedFailbacks = new TreeSet<>();
     private final TreeSet<NodeName> otherDeadtimes = new TreeSet<>();
@@ -40,7 +40,7 @@ public final class Observer {
     public Observer(Moment now, Policy policy) {
         check(policy.nodes().size() == 2, "not two nodes: %s", policy.nodes());
         this.policy = policy;
-        this.rules = new ObservedRules(policy.failback(), handOver);
+        this.expectations = new Expectations(policy.failback(), handOver);
         this.pulse = new OwnPulse(now);
         this.judgeAgain = now;
         for (NodeName name : policy.nodes()) {
@@ -368,7 +368,7 @@ public final class Observer {
                 holders.add(other.name());
             }
             boolean owed = owedFailbacks.contains(preferred.name());
-            Expected expected = rules.expected(now, side, preferred, other, owed);
+            Expected expected = expectations.expected(now, side, preferred, other, owed);
             boolean known =
                     expected.owner()
                             .map(owner -> nodes.get(owner).holdings().isPresent())

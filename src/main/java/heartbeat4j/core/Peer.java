@@ -1,5 +1,7 @@
 package heartbeat4j.core;
 
+import heartbeat4j.core.Membership.LifeChange;
+
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,6 +17,19 @@ public final class Peer {
 
     /** Half of what can be repeated; from here on client programs wait, as with Heartbeat. */
     static final int UNACKNOWLEDGED_MAX = Transmitter.HISTORY_MAX / 2;
+
+    /** What a message is worth; only the first two are acted on. */
+    enum Worth {
+        HEARTBEAT,
+        NEWS,
+        OF_AN_OLDER_LIFE,
+        BEFORE_A_HEARTBEAT,
+        ARRIVED_BEFORE,
+        ARRIVED_ELSEWHERE
+    }
+
+    /** What a message has changed. */
+    record Heard(Worth worth, LifeChange change, boolean linkCameUp) {}
 
     /** A link of the peer, as heard from here. */
     static final class LinkHearing {
@@ -214,14 +229,55 @@ public final class Peer {
         return links;
     }
 
-    void identify(NodeUuid seen) {
-        if (seen.known()) {
-            uuid = seen;
+    /** The one way in for its numbered messages: each of each life counts once. */
+    Heard hear(Moment now, Message message, LinkName link, Duration retransmitDelay) {
+        Message.Header header = message.header();
+        int life = header.generation().compareTo(generation);
+        if (life < 0 || (!(message.body() instanceof Body.Status) && (life > 0 || dead()))) {
+            return new Heard(
+                    life < 0 ? Worth.OF_AN_OLDER_LIFE : Worth.BEFORE_A_HEARTBEAT,
+                    LifeChange.NONE,
+                    false);
         }
+        LifeChange change = LifeChange.NONE;
+        if (life > 0) {
+            change = beginLife(header.generation()) ? LifeChange.FIRST_HEARD : LifeChange.RESTARTED;
+        }
+        ReceiveWindow.Verdict verdict = window.accept(now, header.sequence(), retransmitDelay);
+        if (verdict == ReceiveWindow.Verdict.OLD) {
+            return new Heard(Worth.ARRIVED_BEFORE, change, false);
+        }
+        boolean linkCameUp = heardOn(link, now);
+        if (verdict == ReceiveWindow.Verdict.DUPLICATE) {
+            return new Heard(Worth.ARRIVED_ELSEWHERE, change, linkCameUp);
+        }
+        uuid = header.uuid().known() ? header.uuid() : uuid;
+        // A heartbeat that other messages have overtaken is still news.
+        if (message.body() instanceof Body.Status status
+                && header.sequence() > lastStatusSequence) {
+            boolean returned = dead() && change == LifeChange.NONE;
+            heartbeat(now, header.sequence(), status);
+            return new Heard(Worth.HEARTBEAT, returned ? LifeChange.RETURNED : change, linkCameUp);
+        }
+        return new Heard(Worth.NEWS, change, linkCameUp);
     }
 
-    void setHeard() {
+    private void heartbeat(Moment now, long sequence, Body.Status status) {
         heard = true;
+        departed = false;
+        lastStatus = now;
+        lastStatusSequence = sequence;
+        state = status.state();
+        status.deadtimeMillis().ifPresent(millis -> deadtime = Duration.ofMillis(millis));
+        addresses = status.addresses();
+        fence = status.fence();
+        fitness = status.fitness();
+    }
+
+    /** Its silence so far proves nothing: nobody was heard. */
+    void listenAnew(Moment now) {
+        window.forgetGaps(now);
+        lastStatus = now;
     }
 
     /** It is alive and does not keep up with what is said. */
@@ -239,7 +295,7 @@ public final class Peer {
      * A higher generation: everything known of the former life is void. Returns true when it is the
      * first one that is heard here.
      */
-    boolean beginLife(Generation next) {
+    private boolean beginLife(Generation next) {
         boolean first = generation.equals(Generation.UNKNOWN);
         if (first) {
             window.meet();
@@ -255,24 +311,6 @@ public final class Peer {
         return first;
     }
 
-    void heartbeat(Moment now, long sequence) {
-        lastStatus = now;
-        lastStatusSequence = sequence;
-        departed = false;
-    }
-
-    /** Takes what it orders about itself. */
-    void orders(Body.Status status) {
-        status.deadtimeMillis().ifPresent(millis -> deadtime = Duration.ofMillis(millis));
-        addresses = status.addresses();
-        fence = status.fence();
-        fitness = status.fitness();
-    }
-
-    void setState(String next) {
-        state = next;
-    }
-
     /** Returns true when it had said that it stops. */
     boolean die(Moment now) {
         boolean said = left;
@@ -285,7 +323,7 @@ public final class Peer {
     }
 
     /** Returns true when the link was not up before. */
-    boolean heardOn(LinkName link, Moment now) {
+    private boolean heardOn(LinkName link, Moment now) {
         LinkHearing hearing = links.computeIfAbsent(link, _ -> new LinkHearing(now));
         hearing.lastHeard = now;
         boolean wasUp = hearing.up;

@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param tiebreaker decides between two nodes that miss each other
  * @param health what makes a node fit for groups
  * @param asks before an address is taken, it is made sure that no other host answers for it
- * @param moves of two nodes
+ * @param moves whether the groups of a node stay together
  */
 public record Policy(
         NodeName self,
@@ -56,43 +56,6 @@ public record Policy(
                 groups.stream().map(Group::name).distinct().count() == groups.size(),
                 "duplicate group in %s",
                 groups);
-    }
-
-    /** Of a node that takes addresses unasked, and of two that move groups as a Heartbeat does. */
-    public Policy(
-            NodeName self,
-            List<NodeName> nodes,
-            List<LinkName> links,
-            List<Group> groups,
-            Timing timing,
-            Failback failback,
-            ScriptLimits limits,
-            int hopfudge,
-            PingNodes pings,
-            Quorum quorum,
-            FenceRules fencing,
-            AddressLease lease,
-            FlapLimit flaps,
-            Tiebreaker tiebreaker,
-            HealthRules health) {
-        this(
-                self,
-                nodes,
-                links,
-                groups,
-                timing,
-                failback,
-                limits,
-                hopfudge,
-                pings,
-                quorum,
-                fencing,
-                lease,
-                flaps,
-                tiebreaker,
-                health,
-                false,
-                GroupMoves.AS_HEARTBEAT);
     }
 
     /** Resets dead nodes. */

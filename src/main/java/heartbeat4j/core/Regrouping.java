@@ -33,6 +33,7 @@ final class Regrouping {
     private Policy policy;
     private boolean unfinished;
     private boolean keeps;
+    private long revision;
 
     Regrouping(Policy policy, Map<GroupName, GroupRunner> runners, Accord accord) {
         this.policy = policy;
@@ -42,6 +43,7 @@ final class Regrouping {
 
     void setPolicy(Policy changed) {
         policy = changed;
+        revision++;
         lines.clear();
         homes.clear();
         for (Group group : changed.groups()) {
@@ -78,6 +80,11 @@ final class Regrouping {
     /** Why the group, or what its line has more than runs, is not started; a sentence. */
     Optional<String> heldBack(GroupName group) {
         return Optional.ofNullable(heldBack.get(group));
+    }
+
+    /** Counts the changes of haresources, and of the nodes of a group. */
+    long revision() {
+        return revision;
     }
 
     /** Comes after every event. */
@@ -166,18 +173,21 @@ final class Regrouping {
             barred.add(line.name());
         }
         List<NodeName> order = stays ? runner.group().order() : line.order();
+        if (!order.equals(runner.group().order())) {
+            revision++;
+        }
         Group wanted = new Group(line.name(), order, now.isEmpty() ? line.resources() : now);
         runner.redefine(wanted, policy.limits(), monitors.getOrDefault(line.name(), List.of()));
     }
 
     /**
-     * Two nodes tell each other only whose groups they hold. A group that goes to the other one's
-     * runs on as ours until that one has read the file, too.
+     * A group whose line names other nodes runs on as before until all have read the file: they
+     * would hand it to and fro.
      */
     private boolean staysWhereItIs(GroupRunner runner, Group line) {
         boolean changes = !runner.group().order().equals(line.order());
         boolean open = runner.change().holds() ? !accord.agreed() : accord.silence();
-        return policy.pair() && changes && open;
+        return changes && open && (policy.nodes().size() <= 2 || runner.change().holds());
     }
 
     private Optional<String> obstacle(GroupName group, Resource resource) {

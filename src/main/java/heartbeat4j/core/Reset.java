@@ -74,7 +74,7 @@ public final class Reset {
         this.waitsFor = waitsFor;
         provenOtherwise = false;
         ordered = false;
-        state = new State.Due(from);
+        enter(new State.Due(from));
     }
 
     /** At once, whatever is heard of it: it asks for it itself. */
@@ -102,18 +102,23 @@ public final class Reset {
 
     /** It is not wanted any more; what was confirmed is void. */
     public void end() {
-        endAttempt();
-        state = new State.Idle();
+        enter(new State.Idle());
     }
 
-    private void endAttempt() {
-        underWay.ifPresent(attempt -> outbox.add(new Action.EndFence(attempt)));
+    /** The one way in which the state changes; an attempt that is left behind is ended. */
+    private void enter(State next) {
+        if (running()) {
+            underWay.ifPresent(attempt -> outbox.add(new Action.EndFence(attempt)));
+        }
+        if (next instanceof State.Running(FenceId attempt)) {
+            underWay = Optional.of(attempt);
+        }
+        state = next;
     }
 
     /** Somebody vouches for the node being off. */
     public void confirm() {
-        endAttempt();
-        state = new State.Confirmed();
+        enter(new State.Confirmed());
     }
 
     /** Returns true when the attempt was one that counts. */
@@ -127,7 +132,7 @@ public final class Reset {
         switch (result.verdict()) {
             case OK -> {
                 outbox.decide(INFO, "Resource reset of node %s confirmed".formatted(victim), "");
-                state = new State.Confirmed();
+                enter(new State.Confirmed());
             }
             case BAD, BAD_HOST -> {
                 Duration pause = pauseAfter(failures);
@@ -143,7 +148,7 @@ public final class Reset {
                         ("%s; again in %s; nothing of it is taken; if it is off for sure:"
                                         + " ha fence-confirm %s")
                                 .formatted(result.reason(), Words.seconds(pause), victim));
-                state = new State.Due(now.plus(pause));
+                enter(new State.Due(now.plus(pause)));
             }
         }
         return true;
@@ -166,8 +171,8 @@ public final class Reset {
             return;
         }
         FenceId attempt = numbers.get();
-        underWay = Optional.of(attempt);
-        state = new State.Running(attempt);
+
+        enter(new State.Running(attempt));
         outbox.add(new Action.Fence(attempt, victim, reason, device.limit()));
     }
 

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -17,8 +19,17 @@ import java.util.stream.Stream;
  * ready and has quorum; the others wait for its word, which stands in its heartbeats, and which all
  * repeat. Of two nodes each could reset the other one: there {@link FenceTurn} says who goes first.
  */
-final class Resets implements Resetter {
+public final class Resets {
+    /**
+     * What hangs on a peer, by its last words.
+     *
+     * @param mayHold it did not tell this life of ours that it runs nothing
+     * @param groups so many it has
+     */
+    public record Stakes(OtherNode peer, boolean mayHold, IntSupplier groups) {}
+
     private final Electorate electorate;
+    private final Function<Member, Stakes> stakes;
     private final Transmitter transmitter;
     private final Outbox outbox;
     private final Map<NodeName, Reset> resets = new TreeMap<>();
@@ -31,9 +42,10 @@ final class Resets implements Resetter {
     private long attempts;
     private boolean silent;
 
-    Resets(
+    public Resets(
             Policy policy,
             Electorate electorate,
+            Function<Member, Stakes> stakes,
             LocalHealth health,
             Transmitter transmitter,
             Outbox outbox,
@@ -42,22 +54,29 @@ final class Resets implements Resetter {
         this.turn = electorate.onlyOther().map(_ -> new FenceTurn(first, health, now));
         this.policy = policy;
         this.electorate = electorate;
+        this.stakes = stakes;
         this.transmitter = transmitter;
         this.outbox = outbox;
     }
 
-    void setPolicy(Policy changed) {
+    public void setPolicy(Policy changed) {
         policy = changed;
         if (changed.fence().isEmpty()) {
             // Whoever takes the device away wants to go on without it.
-            resets.values().forEach(Reset::end);
+            resets.values().stream()
+                    .filter(it -> it.pending() && !silent)
+                    .forEach(it -> FenceOrder.unprotected(transmitter, outbox, it.victim()));
+            end();
         }
     }
 
     /** The other one of two nodes has died; a reset that follows tells its own result. */
-    void died(Member member) {
-        boolean nothing = member.left() || (certain(member) && !delays());
-        if (nothing) {
+    public void died(Member member) {
+        if (member.off()) {
+            // It was heard when its reset began; its silence is what was to be expected.
+            return;
+        }
+        if (member.left() || certain(member)) {
             FenceOrder.report(transmitter, outbox, member.name(), "unneeded");
         } else if (policy.fence().isEmpty()) {
             FenceOrder.unprotected(transmitter, outbox, member.name());
@@ -65,17 +84,21 @@ final class Resets implements Resetter {
     }
 
     /** Nobody is reset by these rules any more. */
-    void end() {
+    public void end() {
         resets.values().forEach(Reset::end);
     }
 
-    void beginStep(OwnPulse pulse) {
+    public void beginStep(OwnPulse pulse) {
         punctualSince = pulse.punctualSince();
     }
 
     /** This life says nothing any more, whatever still ends in it. */
     void fallSilent() {
         silent = true;
+        if (turn.isPresent()) {
+            // The other one of two is about to take over.
+            end();
+        }
     }
 
     // ---- what follows ----
@@ -85,7 +108,7 @@ final class Resets implements Resetter {
      *
      * @param all that is every group that there is
      */
-    void holds(Moment now, List<GroupName> groups, boolean all) {
+    public void holds(Moment now, List<GroupName> groups, boolean all) {
         holdsAll = all;
         if (!groups.equals(held)) {
             held = groups;
@@ -94,8 +117,8 @@ final class Resets implements Resetter {
     }
 
     /** Whatever its silence means, it runs nothing: it was reset, or had told so. */
-    boolean certain(Member member) {
-        return member.off() || (holdsAll && !member.mayHaveTaken());
+    public boolean certain(Member member) {
+        return member.off() || (holdsAll && !delays() && !stakes.apply(member).mayHold());
     }
 
     /**
@@ -103,7 +126,7 @@ final class Resets implements Resetter {
      *
      * @param undecided this node may be the one that is cut off: it resets nobody
      */
-    void settle(Moment now, boolean undecided) {
+    public void settle(Moment now, boolean undecided) {
         for (Member member : electorate.members()) {
             learn(member);
             boolean needed = policy.fence().isPresent() && needsReset(member);
@@ -153,7 +176,7 @@ final class Resets implements Resetter {
         // Where no majority decides it may have taken something since its last word; and one that
         // holds nothing may be about to reset this node.
         boolean open = !electorate.majority().decides() && (!holdsAll || delays());
-        return lost && (open || member.mayHaveTaken() || wantedElsewhere(member));
+        return lost && (open || stakes.apply(member).mayHold() || wantedElsewhere(member));
     }
 
     private boolean delays() {
@@ -221,8 +244,15 @@ final class Resets implements Resetter {
             reset.ask(now, FenceOrder.ASKS);
             return;
         }
+        Stakes theirs = stakes.apply(member);
         Duration wait =
-                turn.map(it -> it.wait(device, member, held.size(), member.occupied()))
+                turn.map(
+                                it ->
+                                        it.wait(
+                                                device,
+                                                theirs.peer(),
+                                                held.size(),
+                                                theirs.groups().getAsInt()))
                         .orElse(Duration.ZERO);
         FenceOrder.beginsAfter(outbox, device, member.name(), wait);
         reset.want(now.plus(wait), FenceOrder.DEAD, FenceOrder.goesFirst(wait));
@@ -244,12 +274,11 @@ final class Resets implements Resetter {
     // ---- what happened ----
 
     /** Among more than two nodes votes decide who resets, whoever judges first. */
-    @Override
     public void tells(Moment now, Duration deadtime) {
         turn.ifPresent(it -> it.tells(now, deadtime));
     }
 
-    @Override
+    /** An attempt has ended. */
     public void finished(Moment now, FenceId attempt, FenceResult result) {
         for (Reset reset : resets.values()) {
             if (reset.finished(now, attempt, result)) {
@@ -270,7 +299,7 @@ final class Resets implements Resetter {
         }
     }
 
-    @Override
+    /** An operator vouches for the node being off; returns why that changes nothing, if so. */
     public Optional<String> confirm(NodeName node) {
         Optional<Member> member = electorate.member(node).filter(Member::awaitsReset);
         if (member.isEmpty()) {
@@ -283,7 +312,7 @@ final class Resets implements Resetter {
         return Optional.empty();
     }
 
-    @Override
+    /** An operator wants it reset, whatever is heard of it; returns why not, if not. */
     public Optional<String> order(Moment now, NodeName node) {
         Optional<String> refusal = FenceOrder.refusal(policy, node);
         if (refusal.isEmpty()) {
@@ -293,11 +322,14 @@ final class Resets implements Resetter {
         return refusal;
     }
 
-    @Override
+    /** Whether that node would be reset without an order now, and why not; a sentence. */
     public String advice(Moment now, NodeName node) {
         Member member = electorate.member(node).orElseThrow();
         if (member.off()) {
             return "no: it was reset and has not been heard since";
+        }
+        if (member.peer().dead() && turn.isPresent() && certain(member)) {
+            return "no: it is known to run nothing";
         }
         if (member.peer().dead() && electorate.heardElsewhere(member)) {
             return "no: another node hears it";
@@ -315,7 +347,12 @@ final class Resets implements Resetter {
                 : FenceOrder.advice(now, member.peer(), member.left(), evidence(member));
     }
 
-    Moment wakeAt() {
+    /** Those that do not begin, since this node may have been deaf itself. */
+    public List<Wait> waits(Moment now) {
+        return resets.values().stream().flatMap(it -> it.waits(now).stream()).toList();
+    }
+
+    public Moment wakeAt() {
         Moment wake = Moment.NEVER;
         for (Reset reset : resets.values()) {
             wake = Moment.earlier(wake, reset.wakeAt());
@@ -326,7 +363,6 @@ final class Resets implements Resetter {
     // ---- what others may know ----
 
     /** Of the members that this node does not hear, that are reset, or that have left. */
-    @Override
     public List<FenceWords.Silent> words() {
         List<FenceWords.Silent> words = new ArrayList<>();
         for (Member member : electorate.members()) {
@@ -339,7 +375,7 @@ final class Resets implements Resetter {
         return words;
     }
 
-    @Override
+    /** Those that are waited for. */
     public List<Status.Fence> view(Moment now) {
         List<Status.Fence> views = new ArrayList<>();
         for (Member member : electorate.members()) {

@@ -84,6 +84,23 @@ public final class ResourceTable {
         return regrouping.changing();
     }
 
+    /** The lines of haresources; one that goes to another node has its old one until then. */
+    List<Group> lines() {
+        return policy.groups().stream()
+                .map(
+                        it ->
+                                new Group(
+                                        it.name(),
+                                        runners.get(it.name()).group().order(),
+                                        it.resources()))
+                .toList();
+    }
+
+    /** Grows whenever {@link #lines} may have changed. */
+    long revision() {
+        return regrouping.revision();
+    }
+
     /** What may be running here. */
     public List<Resource> running() {
         return runners.values().stream()
@@ -194,9 +211,7 @@ public final class ResourceTable {
         find(name).ifPresent(GroupRunner::clear);
         return runners.containsKey(name)
                 ? Optional.empty()
-                : Optional.of(
-                        "there is no group %s; haresources has %s"
-                                .formatted(name, runners.keySet()));
+                : Optional.of(name.notAmong(runners.keySet()));
     }
 
     /** That has happened since it was started here last. */
@@ -294,6 +309,12 @@ public final class ResourceTable {
 
     public boolean blocked(GroupName name) {
         return in(name, GroupState.BLOCKED);
+    }
+
+    /** Something of it was started or found here, and is not stopped yet. */
+    boolean holds(GroupName name) {
+        GroupRunner runner = runners.get(name);
+        return runner != null && runner.change().holds();
     }
 
     /** Its last start failed. */

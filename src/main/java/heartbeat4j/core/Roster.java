@@ -63,16 +63,22 @@ final class Roster {
             case "addnode" -> add(now, names(type, texts));
             case "delnode" -> delete(names(type, texts));
             case "setweight" ->
-                    known(texts).ifPresent(node -> weigh(node, text(texts, "weight").orElse("")));
+                    known(texts)
+                            .ifPresent(
+                                    node -> weigh(node, Message.text(texts, "weight").orElse("")));
             case "setsite" ->
-                    known(texts).ifPresent(node -> sites.put(node, text(texts, "site").orElse("")));
+                    known(texts)
+                            .ifPresent(
+                                    node ->
+                                            sites.put(
+                                                    node, Message.text(texts, "site").orElse("")));
             default -> throw new IllegalArgumentException(type);
         }
     }
 
     private List<NodeName> names(String type, List<Message.Text> texts) {
         List<NodeName> names = new ArrayList<>();
-        for (String word : text(texts, "nodelist").orElse("").split("[ \t]+")) {
+        for (String word : Message.text(texts, "nodelist").orElse("").split("[ \t]+")) {
             if (NodeName.isValid(word)) {
                 names.add(NodeName.of(word));
             } else if (!word.isEmpty()) {
@@ -137,7 +143,7 @@ final class Roster {
     }
 
     private Optional<NodeName> known(List<Message.Text> texts) {
-        String word = text(texts, "node").orElse("");
+        String word = Message.text(texts, "node").orElse("");
         Optional<NodeName> node =
                 Optional.of(word)
                         .filter(NodeName::isValid)
@@ -155,12 +161,5 @@ final class Roster {
         } else {
             outbox.announce(ERROR, "weight \"%s\" of node %s is no number".formatted(word, node));
         }
-    }
-
-    private static Optional<String> text(List<Message.Text> texts, String name) {
-        return texts.stream()
-                .filter(field -> field.name().equals(name))
-                .map(Message.Text::value)
-                .findFirst();
     }
 }

@@ -3,8 +3,6 @@ package heartbeat4j.core;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.heartbeat3.Requests;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +47,7 @@ final class ScriptMessages {
         Optional<String> refusal =
                 switch (type) {
                     case "ask_resources" ->
-                            Requests.scopeOf(Message.text(texts, "rsc_hold").orElse("all"))
+                            Holdings.asked(Message.text(texts, "rsc_hold").orElse("all"))
                                     .map(scope -> standbyByScript(scope, texts))
                                     .orElse(Optional.of("unknown resources"));
                     case "hb_takeover" ->

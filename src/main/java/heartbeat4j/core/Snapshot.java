@@ -47,10 +47,8 @@ final class Snapshot {
                 policy.failback(),
                 transmitter.generation(),
                 nodes,
-                resources.views().stream()
-                        .map(stopFailures::explained)
-                        .map(takeover::withStanding)
-                        .toList(),
+                takeover.explained(
+                        resources.views().stream().map(stopFailures::explained).toList()),
                 ipfail.words(),
                 takeover.quorum(),
                 takeover.resetter().view(now),

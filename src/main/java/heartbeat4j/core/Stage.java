@@ -14,6 +14,7 @@ public final class Stage {
     private final Outbox outbox;
     private Phase phase = new Phase.Init();
     private boolean member;
+    private boolean keepsByOrder;
 
     Stage(Transmitter transmitter, ResourceTable resources, Outbox outbox) {
         this.transmitter = transmitter;
@@ -31,8 +32,14 @@ public final class Stage {
     }
 
     /** The node is a member as before, and asks anew what it should hold. */
-    void beginAnew() {
-        phase = new Phase.Init();
+    void beginAnew(boolean ordered) {
+        keepsByOrder = ordered;
+        enter(new Phase.Init(), "");
+    }
+
+    /** What is found here of another node came by an operator's order, under the rules before. */
+    public boolean keepsByOrder() {
+        return keepsByOrder;
     }
 
     /** This life has become a member. */

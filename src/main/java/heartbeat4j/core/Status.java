@@ -92,7 +92,8 @@ public record Status(
      *
      * @param claimed this node is the one that should run it
      * @param reason why it is in this state, a sentence
-     * @param standing who owns it; absent where groups move together
+     * @param standing who owns it; absent beside a node that speaks of sides only
+     * @param wanted absent while no node would take it
      */
     public record GroupView(
             GroupName name,
@@ -101,6 +102,7 @@ public record Status(
             GroupState state,
             String reason,
             Optional<Standing> standing,
+            Optional<Wanted> wanted,
             List<ResourceView> resources) {
         public GroupView {
             resources = List.copyOf(resources);
@@ -113,17 +115,20 @@ public record Status(
         }
 
         public GroupView because(String words) {
-            return new GroupView(name, preferred, claimed, state, words, standing, resources);
+            return new GroupView(
+                    name, preferred, claimed, state, words, standing, wanted, resources);
         }
 
-        public GroupView standing(List<NodeName> owners, String words) {
-            Optional<Standing> told = Optional.of(new Standing(owners, words));
-            return new GroupView(name, preferred, claimed, state, reason, told, resources);
+        public GroupView placed(Optional<Standing> told, Optional<Wanted> where) {
+            return new GroupView(name, preferred, claimed, state, reason, told, where, resources);
         }
     }
 
+    /** Where the rules want a group, and why, a sentence. */
+    public record Wanted(NodeName node, String because) {}
+
     /**
-     * Who owns a group that moves by itself, as far as the nodes told.
+     * Who owns a group, as far as the nodes told.
      *
      * @param words what this node is about to do with it, and its votes; may be empty
      */

@@ -31,6 +31,21 @@ final class Stay {
         return stays;
     }
 
+    boolean ordered() {
+        return stays;
+    }
+
+    /** An operator wants it here for ever. */
+    boolean endless() {
+        return stays && until.equals(Moment.NEVER);
+    }
+
+    /** It goes home now, however it came here. */
+    void expire() {
+        end();
+        goesHome = true;
+    }
+
     /** Its time here is over: it goes home whatever auto_failback says. */
     boolean over() {
         return goesHome;

@@ -1,7 +1,5 @@
 package heartbeat4j.core;
 
-import heartbeat4j.core.heartbeat3.Pair;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -11,47 +9,12 @@ import java.util.Optional;
  * what is known, so that nothing depends on one message having arrived.
  */
 public interface Takeover {
-    /** The rules for as many nodes as ha.cf names. */
-    static Takeover of(
-            Policy policy,
-            Transmitter transmitter,
-            Outbox outbox,
-            ResourceTable resources,
-            Membership membership,
-            Accord accord,
-            Footing footing,
-            Moment now) {
-        List<Peer> peers = membership.peers();
-        Stage stage = new Stage(transmitter, resources, outbox);
-        return switch (policy.nodes().size()) {
-            case 1 ->
-                    new Pair(
-                            policy,
-                            transmitter,
-                            outbox,
-                            resources,
-                            Optional.empty(),
-                            footing,
-                            stage,
-                            now);
-            case 2 ->
-                    new TwoNodes(
-                            policy,
-                            transmitter,
-                            outbox,
-                            resources,
-                            peers.getFirst(),
-                            accord,
-                            footing,
-                            stage,
-                            now);
-            default ->
-                    new Council(policy, transmitter, outbox, resources, peers, footing, stage, now);
-        };
-    }
-
-    /** Other rules follow: what these have begun with other nodes ends. */
-    void retire();
+    /**
+     * Other rules follow: what these have begun with other nodes ends.
+     *
+     * @return whether groups of another node are here by an operator's order
+     */
+    boolean retire();
 
     /** A changed configuration as these rules need it. */
     default Policy adapt(Policy changed) {
@@ -169,15 +132,15 @@ public interface Takeover {
     /** What another node holds as a whole, where two tell each other. */
     Optional<Holdings> heldBy(Peer peer);
 
-    Resetter resetter();
+    Resets resetter();
 
     /** Among more than two nodes only. */
     default Optional<Status.Quorate> quorum() {
         return Optional.empty();
     }
 
-    /** Adds who owns the group, where nodes agree on single ones, and why it stays here. */
-    Status.GroupView withStanding(Status.GroupView view);
+    /** Adds who owns each group, where it belongs, and why it stays here. */
+    List<Status.GroupView> explained(List<Status.GroupView> views);
 
     default boolean leaving() {
         return phase() instanceof Phase.Leaving || phase() instanceof Phase.Left;

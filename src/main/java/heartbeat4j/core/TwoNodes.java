@@ -57,16 +57,17 @@ final class TwoNodes implements Takeover {
     private Takeover rules() {
         return moves == GroupMoves.AS_HEARTBEAT
                 ? new Pair(
+                        policy, transmitter, outbox, resources, peer, accord, footing, stage, now)
+                : new Council(
                         policy,
                         transmitter,
                         outbox,
                         resources,
-                        Optional.of(peer),
+                        List.of(peer),
+                        accord,
                         footing,
                         stage,
-                        now)
-                : new Council(
-                        policy, transmitter, outbox, resources, List.of(peer), footing, stage, now);
+                        now);
     }
 
     // ---- which rules hold ----
@@ -90,10 +91,10 @@ final class TwoNodes implements Takeover {
                     case ALONE -> "Each group moves by itself.";
                 },
                 because(theirs));
-        rules.retire();
+        boolean ordered = rules.retire();
         policy = policy.with(moves);
         resources.setPolicy(policy);
-        stage.beginAnew();
+        stage.beginAnew(ordered);
         rules = rules();
         pulse.ifPresent(it -> rules.beginStep(now, it, event));
         if (peer.heard()) {
@@ -175,8 +176,8 @@ final class TwoNodes implements Takeover {
     // ---- as those rules say ----
 
     @Override
-    public void retire() {
-        rules.retire();
+    public boolean retire() {
+        return rules.retire();
     }
 
     @Override
@@ -221,11 +222,7 @@ final class TwoNodes implements Takeover {
 
     @Override
     public Optional<String> move(Event.Order.Move order) {
-        return moves == GroupMoves.AS_HEARTBEAT
-                ? Optional.of(
-                        Moves.TOGETHER.formatted(
-                                peer.name() + " runs Heartbeat 3, or an older heartbeat4j"))
-                : rules.move(order);
+        return rules.move(order);
     }
 
     @Override
@@ -315,7 +312,7 @@ final class TwoNodes implements Takeover {
     }
 
     @Override
-    public Resetter resetter() {
+    public Resets resetter() {
         return rules.resetter();
     }
 
@@ -325,7 +322,7 @@ final class TwoNodes implements Takeover {
     }
 
     @Override
-    public Status.GroupView withStanding(Status.GroupView view) {
-        return rules.withStanding(view);
+    public List<Status.GroupView> explained(List<Status.GroupView> views) {
+        return rules.explained(views);
     }
 }

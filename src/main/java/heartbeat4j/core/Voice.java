@@ -7,17 +7,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node says in each heartbeat where groups move one by one: how it stands to every group,
- * whom it votes for, and which heartbeats of the others it has heard.
+ * What a node says in each heartbeat: how it stands to every group, whom it votes for, and which
+ * heartbeats of the others it has heard.
  *
  * @param ready it takes groups: joined, not leaving, no witness
  * @param quorate a majority hears it and is heard by it
  * @param patience so long after the last heartbeat that a voter has heard of it, it relies on no
  *     vote any more and has had half of that time to stop its groups; only then the vote is free
  * @param words one for each group of which there is anything to say
+ * @param runs in place of the words, on the way to nodes that have the same list of groups
  */
 public record Voice(
-        boolean ready, boolean quorate, Duration patience, List<Echo> heard, List<Word> words) {
+        boolean ready,
+        boolean quorate,
+        Duration patience,
+        List<Echo> heard,
+        List<Word> words,
+        Optional<Runs> runs) {
     /** On reaching it the rest is left unsaid, and unread. */
     public static final int WORDS_MAX = 1000;
 
@@ -26,6 +32,40 @@ public record Voice(
         words = List.copyOf(words);
         check(patience.isPositive(), "patience %s", patience);
         check(words.size() <= WORDS_MAX, "%d words", words.size());
+    }
+
+    /** With its words written out. */
+    public Voice(
+            boolean ready, boolean quorate, Duration patience, List<Echo> heard, List<Word> words) {
+        this(ready, quorate, patience, heard, words, Optional.empty());
+    }
+
+    /**
+     * A word for each group of a list, in its order.
+     *
+     * @param list the sum over it
+     */
+    public record Runs(String list, List<Run> all) {
+        public Runs {
+            all = List.copyOf(all);
+            check(all.size() <= WORDS_MAX, "%d runs", all.size());
+        }
+
+        int groups() {
+            return all.stream().mapToInt(Run::groups).sum();
+        }
+    }
+
+    /** The same {@link Word} for so many groups in a row. */
+    public record Run(
+            int groups, Stance stance, Optional<NodeName> vote, Optional<Handing> handing) {
+        public Run {
+            check(0 < groups && groups <= WORDS_MAX, "a run of %d groups", groups);
+        }
+
+        Word of(GroupName group) {
+            return new Word(group, stance, vote, handing);
+        }
     }
 
     /** The newest heartbeat of that life of that node. */
@@ -40,6 +80,10 @@ public record Voice(
      */
     public record Word(
             GroupName group, Stance stance, Optional<NodeName> vote, Optional<Handing> handing) {
+        static Word nothing(GroupName group) {
+            return new Word(group, Stance.IDLE, Optional.empty(), Optional.empty());
+        }
+
         /** There is nothing to say. */
         boolean empty() {
             return stance == Stance.IDLE && vote.isEmpty() && handing.isEmpty();
@@ -89,20 +133,19 @@ public record Voice(
 
     /** The same from a node that is waited for so long at least. */
     Voice silentFor(Duration silence) {
-        return new Voice(ready, quorate, Durations.longer(silence, patience), heard, words);
+        return new Voice(ready, quorate, Durations.longer(silence, patience), heard, words, runs);
+    }
+
+    Voice saying(Runs inShort) {
+        return new Voice(ready, quorate, patience, heard, List.of(), Optional.of(inShort));
+    }
+
+    Voice saying(List<Word> writtenOut) {
+        return new Voice(ready, quorate, patience, heard, writtenOut);
     }
 
     /** The echo of others' heartbeats changes all the time and is no news. */
     Voice withoutEcho() {
-        return new Voice(
-                ready, quorate, patience, List.of(), words.stream().map(Voice::still).toList());
-    }
-
-    private static Word still(Word word) {
-        return new Word(
-                word.group(),
-                word.stance(),
-                word.vote(),
-                word.handing().map(to -> new Handing(to.to(), to.moved(), Duration.ZERO)));
+        return new Voice(ready, quorate, patience, List.of(), words, runs);
     }
 }

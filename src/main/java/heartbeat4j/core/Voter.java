@@ -3,13 +3,13 @@ package heartbeat4j.core;
 import heartbeat4j.core.Voice.Stance;
 
 import java.util.Collection;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * The one vote of this node for each group. It stays with a node until that node has said that it
@@ -19,7 +19,7 @@ import java.util.TreeSet;
 final class Voter {
     private final Electorate electorate;
     private final Moment born;
-    private final Map<GroupName, NodeName> votes = new TreeMap<>();
+    private final Map<GroupName, NodeName> votes = new LinkedHashMap<>();
 
     Voter(Electorate electorate, Moment born) {
         this.electorate = electorate;
@@ -53,8 +53,8 @@ final class Voter {
     }
 
     /** Groups of haresources, and others that some node asks for: its file may be newer. */
-    SortedSet<GroupName> named(Map<GroupName, Candidacy> own) {
-        TreeSet<GroupName> names = new TreeSet<>(own.keySet());
+    Set<GroupName> named(Map<GroupName, Candidacy> own) {
+        Set<GroupName> names = new LinkedHashSet<>(own.keySet());
         names.addAll(votes.keySet());
         for (Member member : electorate.members()) {
             member.voice().ifPresent(said -> said.words().forEach(word -> names.add(word.group())));
@@ -101,24 +101,16 @@ final class Voter {
      */
     private Optional<NodeName> choose(
             Moment now, GroupName group, Optional<Candidacy> own, boolean free) {
-        List<NodeName> owners = with(now, group, own, Stance.OWNING);
-        if (!owners.isEmpty() || !free) {
-            return owners.stream().findFirst();
+        // Where there are several, the first in the order in which they should own the group.
+        Map<Stance, NodeName> first = new TreeMap<>();
+        for (NodeName node : electorate.order(own)) {
+            first.putIfAbsent(stance(now, node, group, own), node);
         }
-        List<NodeName> found = with(now, group, own, Stance.FOUND);
-        boolean released = with(now, group, own, Stance.RELEASING).isEmpty();
-        if (!found.isEmpty() || !released) {
-            return found.stream().findFirst();
+        if (first.containsKey(Stance.OWNING) || !free) {
+            return Optional.ofNullable(first.get(Stance.OWNING));
         }
-        return with(now, group, own, Stance.ASKING).stream().findFirst();
-    }
-
-    /** The nodes with that stance, in the order in which they should own the group. */
-    private List<NodeName> with(
-            Moment now, GroupName group, Optional<Candidacy> own, Stance stance) {
-        return electorate.order(own).stream()
-                .filter(node -> stance(now, node, group, own) == stance)
-                .toList();
+        boolean runs = first.containsKey(Stance.FOUND) || first.containsKey(Stance.RELEASING);
+        return Optional.ofNullable(first.get(runs ? Stance.FOUND : Stance.ASKING));
     }
 
     /** A vote is of no use to a node that does not hear it; an owner may hear it later. */

@@ -2,6 +2,8 @@ package heartbeat4j.core;
 
 import java.time.Duration;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Writes values as operators read them. */
 public final class Words {
@@ -44,5 +46,13 @@ public final class Words {
     static String round(Duration duration) {
         long seconds = duration.toSeconds();
         return seconds >= 60 && seconds % 60 == 0 ? seconds / 60 + " min" : seconds(duration);
+    }
+
+    /** One after the other; those that are empty or were said already are left out. */
+    public static String clauses(String... clauses) {
+        return Stream.of(clauses)
+                .filter(it -> !it.isEmpty())
+                .distinct()
+                .collect(Collectors.joining("; "));
     }
 }

@@ -16,12 +16,14 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * The fields of a heartbeat in which a node whose groups move one by one tells how it stands to the
- * groups. The lists hold words with a blank between them:
+ * The fields of a heartbeat in which a node of ours tells how it stands to the groups. The lists
+ * hold words with a blank between them:
  *
  * <pre>
  * h4j_echo    NODE GENERATION BEAT ...                  numbers in hexadecimal
  * h4j_groups  GROUP STANCE VOTE TO MOVED-MILLISECONDS   "-" for none; MOVED only after "m"
+ * h4j_list    SUM                                       these two in place of h4j_groups:
+ * h4j_short   COUNT STANCE VOTE TO MOVED-MILLISECONDS   the same for so many groups of that list
  * </pre>
  */
 final class VoiceFields {
@@ -46,13 +48,27 @@ final class VoiceFields {
         add(fields, "h4j_echo", echoes.toString());
         StringBuilder groups = new StringBuilder();
         for (Voice.Word word : voice.words()) {
-            append(groups, word.group().text());
-            append(groups, word(word.stance()));
-            append(groups, word.vote().map(NodeName::text).orElse(NONE));
-            append(groups, word.handing().map(it -> it.to().text()).orElse(NONE));
-            append(groups, word.handing().map(VoiceFields::moved).orElse(NONE));
+            row(groups, word.group().text(), word.stance(), word.vote(), word.handing());
         }
-        add(fields, "h4j_groups", groups.toString());
+        for (Voice.Run run : voice.runs().map(Voice.Runs::all).orElse(List.of())) {
+            row(groups, Integer.toHexString(run.groups()), run.stance(), run.vote(), run.handing());
+        }
+        voice.runs().ifPresent(runs -> add(fields, "h4j_list", runs.list()));
+        // Under another name: a release that does not know runs must not take them for groups.
+        add(fields, voice.runs().isPresent() ? "h4j_short" : "h4j_groups", groups.toString());
+    }
+
+    private static void row(
+            StringBuilder text,
+            String which,
+            Stance stance,
+            Optional<NodeName> vote,
+            Optional<Voice.Handing> handing) {
+        append(text, which);
+        append(text, word(stance));
+        append(text, vote.map(NodeName::text).orElse(NONE));
+        append(text, handing.map(it -> it.to().text()).orElse(NONE));
+        append(text, handing.map(VoiceFields::moved).orElse(NONE));
     }
 
     private static void add(List<Field> fields, String name, String value) {
@@ -69,7 +85,8 @@ final class VoiceFields {
 
     /** Empty when the message has no such fields. */
     static Optional<Voice> read(FieldMap map) {
-        if (!map.has("h4j_groups")) {
+        boolean inShort = map.has("h4j_short");
+        if (!inShort && !map.has("h4j_groups")) {
             return Optional.empty();
         }
         map.required("h4j_ready");
@@ -80,7 +97,9 @@ final class VoiceFields {
         List<Optional<Voice.Echo>> echoes =
                 rows(map.required("h4j_echo"), ECHO_WORDS, VoiceFields::echo);
         List<Optional<Voice.Word>> words =
-                rows(map.required("h4j_groups"), GROUP_WORDS, VoiceFields::word);
+                inShort
+                        ? List.of()
+                        : rows(map.required("h4j_groups"), GROUP_WORDS, VoiceFields::word);
         boolean bounded = echoes.size() <= NODES_MAX && words.size() <= Voice.WORDS_MAX;
         if (patience <= 0 || !bounded || !whole(echoes) || !whole(words)) {
             map.fail("h4j_patience, h4j_echo or h4j_groups cannot be understood");
@@ -92,7 +111,28 @@ final class VoiceFields {
                         quorate,
                         Duration.ofMillis(patience),
                         echoes.stream().flatMap(Optional::stream).toList(),
-                        words.stream().flatMap(Optional::stream).toList()));
+                        words.stream().flatMap(Optional::stream).toList(),
+                        inShort ? runs(map) : Optional.empty()));
+    }
+
+    private static Optional<Voice.Runs> runs(FieldMap map) {
+        List<Optional<Voice.Run>> runs =
+                rows(map.required("h4j_short"), GROUP_WORDS, VoiceFields::run);
+        if (runs.size() > Voice.WORDS_MAX || !whole(runs)) {
+            map.fail("h4j_short cannot be understood");
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Voice.Runs(
+                        map.required("h4j_list"),
+                        runs.stream().flatMap(Optional::stream).toList()));
+    }
+
+    private static Optional<Voice.Run> run(List<String> words) {
+        long count = isHex(words.getFirst()) ? hex(words.getFirst()) : 0;
+        return word(words)
+                .filter(_ -> 0 < count && count <= Voice.WORDS_MAX)
+                .map(it -> new Voice.Run((int) count, it.stance(), it.vote(), it.handing()));
     }
 
     private static boolean whole(List<? extends Optional<?>> rows) {

@@ -95,7 +95,7 @@ final class Conversation {
             case Body.AskResources words -> said(now, phase, message, words);
             case Body.TakeoverRequest(String scope) -> {
                 if (other.speaksToUs(sequence)) {
-                    requests.otherWants(now, phase, other, scope);
+                    requests.otherWants(now, phase, scope);
                 }
             }
             case Body.ShutdownDone _ -> {
@@ -159,8 +159,7 @@ final class Conversation {
         boolean step = words.step() != Step.NOT;
         boolean heard = step ? other.nextWord(sequence) : other.speaksToUs(sequence);
         if (heard) {
-            boolean followed =
-                    standby.said(now, other, message, words, ready, requests.weYieldTo(other));
+            boolean followed = standby.said(now, other, message, words, ready, requests.weYield());
             if (step && followed) {
                 other.followed(sequence);
             }

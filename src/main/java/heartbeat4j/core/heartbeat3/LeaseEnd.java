@@ -17,7 +17,7 @@ import java.util.Optional;
  * without a lease gives nothing to wait for; nor has to wait who asks for each address.
  */
 final class LeaseEnd {
-    private final Optional<Counterpart> counterpart;
+    private final Counterpart other;
     private final Fencing fencing;
     private final Moment began;
     private Policy policy;
@@ -27,9 +27,9 @@ final class LeaseEnd {
      *
      * @param began a node that was never heard may have refreshed its addresses until then
      */
-    LeaseEnd(Policy policy, Optional<Counterpart> counterpart, Fencing fencing, Moment began) {
+    LeaseEnd(Policy policy, Counterpart other, Fencing fencing, Moment began) {
         this.policy = policy;
-        this.counterpart = counterpart;
+        this.other = other;
         this.fencing = fencing;
         this.began = began;
     }
@@ -45,10 +45,9 @@ final class LeaseEnd {
 
     /** The moment from which they may be; absent when there is nothing to wait for. */
     private Optional<Moment> end() {
-        if (counterpart.isEmpty() || fencing.certain()) {
+        if (fencing.certain()) {
             return Optional.empty();
         }
-        Counterpart other = counterpart.get();
         Peer peer = other.peer();
         if (!peer.dead() || other.gone()) {
             return Optional.empty();
@@ -86,6 +85,6 @@ final class LeaseEnd {
                                         end,
                                         what,
                                         "the addresses of %s are gone for sure"
-                                                .formatted(counterpart.orElseThrow().name())));
+                                                .formatted(other.name())));
     }
 }

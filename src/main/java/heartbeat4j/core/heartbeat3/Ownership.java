@@ -2,14 +2,12 @@ package heartbeat4j.core.heartbeat3;
 
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Phase;
 import heartbeat4j.core.Policy;
 import heartbeat4j.core.ResourceTable;
 import heartbeat4j.core.Tiebreak;
 import heartbeat4j.core.Wait;
 
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -19,8 +17,8 @@ import java.util.stream.Stream;
 /** What this node of a pair holds, and what of that may be started now. */
 final class Ownership implements Standby.Hands {
     private final ResourceTable resources;
-    private final Optional<Counterpart> counterpart;
-    private final Optional<BesideHeartbeat> beside;
+    private final Counterpart other;
+    private final BesideHeartbeat beside;
     private final Fencing fencing;
     private final LeaseEnd leaseEnd;
     private final Tiebreak tiebreak;
@@ -34,22 +32,22 @@ final class Ownership implements Standby.Hands {
     Ownership(
             Policy policy,
             ResourceTable resources,
-            Optional<Counterpart> counterpart,
-            Optional<BesideHeartbeat> beside,
+            Counterpart other,
+            BesideHeartbeat beside,
             Fencing fencing,
             Tiebreak tiebreak,
             Consumer<String> reporter,
             Moment now) {
         this.policy = policy;
         this.resources = resources;
-        this.counterpart = counterpart;
+        this.other = other;
         this.beside = beside;
         this.fencing = fencing;
         this.tiebreak = tiebreak;
         this.reporter = reporter;
         this.now = now;
         this.askedAnew = now;
-        this.leaseEnd = new LeaseEnd(policy, counterpart, fencing, now);
+        this.leaseEnd = new LeaseEnd(policy, other, fencing, now);
     }
 
     void setPolicy(Policy changed) {
@@ -95,7 +93,7 @@ final class Ownership implements Standby.Hands {
     }
 
     boolean otherAbsent() {
-        return counterpart.map(Counterpart::absent).orElse(true);
+        return other.absent();
     }
 
     /**
@@ -107,15 +105,15 @@ final class Ownership implements Standby.Hands {
     }
 
     Moment wakeAt() {
-        return Moment.earlier(fencing.wakeAt(), leaseEnd.wakeAt(now));
+        return Moment.earlier(fencing.resets().wakeAt(), leaseEnd.wakeAt(now));
     }
 
     /** What keeps this node from taking what it should have. */
     List<Wait> waits(Phase phase) {
-        if (counterpart.isEmpty() || !phase.joined()) {
+        if (!phase.joined()) {
             return List.of();
         }
-        NodeName other = counterpart.get().name();
+
         if (!otherAbsent()) {
             boolean asks = phase instanceof Phase.Starting && !groupwise();
             return asks
@@ -123,14 +121,14 @@ final class Ownership implements Standby.Hands {
                             Wait.atMostUntil(
                                     Moment.NEVER,
                                     "Groups are not taken",
-                                    other + " has not told this node what it holds"))
+                                    other.name() + " has not told this node what it holds"))
                     : List.of();
         }
-        Optional<Wait> listening = fencing.waits(now);
-        if (listening.isPresent() || resources.names(Holdings.ALL.minus(mine)).isEmpty()) {
-            return listening.stream().toList();
+        List<Wait> listening = fencing.resets().waits(now);
+        if (!listening.isEmpty() || resources.names(Holdings.ALL.minus(mine)).isEmpty()) {
+            return listening;
         }
-        String what = "Groups of %s are not taken".formatted(other);
+        String what = "Groups of %s are not taken".formatted(other.name());
         return Stream.of(leaseEnd.waits(now, what), tiebreak.waits(now, what))
                 .flatMap(Optional::stream)
                 .max(Comparator.comparing(Wait::until))
@@ -143,7 +141,6 @@ final class Ownership implements Standby.Hands {
      * again since we were last late.
      */
     boolean mayTake() {
-        Counterpart other = counterpart.orElseThrow();
         return punctual
                 && other.informed()
                 && other.hearsUs(now, policy.timing().deadtime())
@@ -152,15 +149,12 @@ final class Ownership implements Standby.Hands {
 
     /** The other node speaks of single groups only. */
     boolean groupwise() {
-        return beside.filter(BesideHeartbeat::groupwise).isPresent();
+        return beside.groupwise();
     }
 
     /** Lets the scripts work towards what is held now. */
     void want() {
-        resources.want(
-                mine,
-                contested(),
-                beside.map(BesideHeartbeat::awaited).orElseGet(Collections::emptySet));
+        resources.want(mine, contested(), beside.awaited());
     }
 
     /**
@@ -172,10 +166,10 @@ final class Ownership implements Standby.Hands {
             return awaitsTheDead() ? Holdings.ALL : Holdings.NONE;
         }
         if (groupwise()) {
-            boolean known = punctual && !counterpart.get().doubted();
+            boolean known = punctual && !other.doubted();
             return known ? Holdings.NONE : Holdings.ALL;
         }
-        return mayTake() ? counterpart.get().holdings().swapped() : Holdings.ALL;
+        return mayTake() ? other.holdings().swapped() : Holdings.ALL;
     }
 
     @Override

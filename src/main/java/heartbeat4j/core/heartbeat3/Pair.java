@@ -2,9 +2,12 @@ package heartbeat4j.core.heartbeat3;
 
 import static heartbeat4j.core.Notice.Level.WARN;
 
+import heartbeat4j.core.Accord;
 import heartbeat4j.core.Action;
 import heartbeat4j.core.Body;
+import heartbeat4j.core.Electorate;
 import heartbeat4j.core.Event;
+import heartbeat4j.core.Failback;
 import heartbeat4j.core.Fitness;
 import heartbeat4j.core.Footing;
 import heartbeat4j.core.GroupName;
@@ -14,46 +17,55 @@ import heartbeat4j.core.Membership;
 import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Motive;
+import heartbeat4j.core.Moves;
+import heartbeat4j.core.NodeName;
 import heartbeat4j.core.OtherNode;
 import heartbeat4j.core.Outbox;
 import heartbeat4j.core.OwnPulse;
 import heartbeat4j.core.Peer;
 import heartbeat4j.core.Phase;
+import heartbeat4j.core.Placement;
 import heartbeat4j.core.Policy;
-import heartbeat4j.core.Resetter;
+import heartbeat4j.core.Resets;
 import heartbeat4j.core.ResourceTable;
 import heartbeat4j.core.Stage;
 import heartbeat4j.core.Status;
 import heartbeat4j.core.Takeover;
+import heartbeat4j.core.Tiebreak;
 import heartbeat4j.core.Transmitter;
 import heartbeat4j.core.Wait;
+import heartbeat4j.core.Words;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Decides which side of the groups this node of a pair holds. After every event the wanted holdings
- * are derived anew from what is known, so that nothing depends on one message having arrived.
+ * Decides which side of the groups this node holds beside one that knows only sides. After every
+ * event the wanted holdings are derived anew from what is known, so that nothing depends on one
+ * message having arrived.
  */
 public final class Pair implements Takeover {
     private final Transmitter transmitter;
     private final Outbox outbox;
     private final ResourceTable resources;
-    private final Optional<Counterpart> counterpart;
+    private final Counterpart other;
     private final Ownership ownership;
     private final Standby standby;
     private final PairRules rules;
     private final Requests requests;
     private final Telling telling;
-    private final Optional<BesideHeartbeat> beside;
-    private final Optional<Conversation> conversation;
+    private final BesideHeartbeat beside;
+    private final Conversation conversation;
     private final Fencing fencing;
-    private final Prudence prudence;
+    private final Tiebreak tiebreak;
+    private final SideHealth sides;
+    private final VoluntaryMoves moves;
     private Policy policy;
     private final Stage stage;
-    private final Protection protection;
+
     private Moment now;
     private Optional<String> leaveLater = Optional.empty();
 
@@ -62,7 +74,8 @@ public final class Pair implements Takeover {
             Transmitter transmitter,
             Outbox outbox,
             ResourceTable resources,
-            Optional<Peer> peer,
+            Peer peer,
+            Accord accord,
             Footing footing,
             Stage stage,
             Moment now) {
@@ -72,38 +85,39 @@ public final class Pair implements Takeover {
         this.outbox = outbox;
         this.resources = resources;
         this.stage = stage;
-        this.counterpart = peer.map(Counterpart::new);
-        this.telling = new Telling(transmitter, resources, counterpart);
-        this.fencing = new Fencing(policy.fence(), transmitter, outbox);
-        this.protection =
-                new Protection(policy, counterpart, fencing, resources, footing.health(), now);
-        this.beside =
-                counterpart.map(
-                        other ->
-                                new BesideHeartbeat(
-                                        policy, other, transmitter, telling, resources, outbox));
-        this.prudence = new Prudence(policy, counterpart, fencing, resources, footing, outbox, now);
+        this.other = new Counterpart(peer);
+        this.telling = new Telling(transmitter, resources, other);
+        Electorate electorate = new Electorate(policy, List.of(peer), accord, transmitter, footing);
+        this.fencing =
+                new Fencing(
+                        policy,
+                        other,
+                        electorate,
+                        resources,
+                        footing.health(),
+                        transmitter,
+                        outbox,
+                        now);
+        this.beside = new BesideHeartbeat(policy, other, transmitter, telling, resources, outbox);
+        this.tiebreak =
+                new Tiebreak(
+                        policy,
+                        Optional.of(other),
+                        fencing::certain,
+                        footing.tiebreaker(),
+                        outbox,
+                        now);
+        this.sides = new SideHealth(footing, resources, other, now);
+        this.moves = new VoluntaryMoves(policy, resources, footing.health(), sides, outbox);
         this.ownership =
                 new Ownership(
-                        policy,
-                        resources,
-                        counterpart,
-                        beside,
-                        fencing,
-                        prudence.tiebreak(),
-                        this::report,
-                        now);
+                        policy, resources, other, beside, fencing, tiebreak, this::report, now);
         this.standby = new Standby(ownership, transmitter, outbox);
-        this.rules = new PairRules(policy, outbox, resources, prudence);
-        this.requests =
-                new Requests(policy, transmitter, outbox, counterpart, standby, prudence.sides());
-        this.conversation = beside.map(this::conversation);
-    }
-
-    private Conversation conversation(BesideHeartbeat heartbeat) {
-        Counterpart other = counterpart.orElseThrow();
-        return new Conversation(
-                other, standby, requests, rules, telling, transmitter, outbox, heartbeat);
+        this.rules = new PairRules(policy, outbox, resources, sides, moves);
+        this.requests = new Requests(policy, transmitter, outbox, other, standby, sides);
+        this.conversation =
+                new Conversation(
+                        other, standby, requests, rules, telling, transmitter, outbox, beside);
     }
 
     @Override
@@ -111,28 +125,30 @@ public final class Pair implements Takeover {
         policy = changed;
         ownership.setPolicy(changed);
         rules.setPolicy(changed);
-        prudence.setPolicy(changed);
-        beside.ifPresent(heartbeat -> heartbeat.setPolicy(changed));
-        protection.setPolicy(changed);
+        tiebreak.setPolicy(changed);
+        moves.setPolicy(changed);
+        beside.setPolicy(changed);
+        fencing.setPolicy(changed);
     }
 
     @Override
     public void beginStep(Moment moment, OwnPulse pulse, Event event) {
         now = moment;
-        prudence.beginStep(moment);
-        protection.beginStep(pulse);
+        moves.beginStep();
+        fencing.resets().beginStep(pulse);
         ownership.beginStep(moment, moment.reached(pulse.judgeFrom()));
     }
 
     @Override
     public boolean concerns(Peer peer) {
-        return counterpart.filter(other -> other.peer() == peer).isPresent();
+        return other.peer() == peer;
     }
 
     @Override
-    public void retire() {
-        standby.cancel("groups move one by one from now on");
-        fencing.forget();
+    public boolean retire() {
+        standby.cancel("other rules hold from now on");
+        fencing.resets().end();
+        return mine().foreign() && !rules.owesFailback();
     }
 
     // ---- what happened ----
@@ -143,9 +159,9 @@ public final class Pair implements Takeover {
             // What we do not hold it may have begun to run after its last word, and in the
             // middle of a hand-over nobody can tell at all.
             boolean open = !standby.idle() || mine() != Holdings.ALL;
-            protection.died(now, open);
+            fencing.died(now, open);
         }
-        conversation.ifPresent(talk -> talk.peerDied(peer));
+        conversation.peerDied(peer);
     }
 
     @Override
@@ -154,7 +170,7 @@ public final class Pair implements Takeover {
             fencing.heard();
             ownership.forgetUnstarted();
         }
-        conversation.ifPresent(talk -> talk.peerChangedLife(now, change));
+        conversation.peerChangedLife(now, change);
     }
 
     @Override
@@ -178,7 +194,7 @@ public final class Pair implements Takeover {
 
     @Override
     public void arrived(Message message) {
-        conversation.ifPresent(talk -> talk.arrived(now, phase(), message));
+        conversation.arrived(now, phase(), message);
     }
 
     // ---- what operators want ----
@@ -199,14 +215,14 @@ public final class Pair implements Takeover {
         if (stage.leavesOpenly()) {
             return;
         }
-        if (standby.binds(counterpart)) {
+        if (standby.binds(other)) {
             standby.delaysShutdown();
             leaveLater = Optional.of(why);
             return;
         }
         leaveLater = Optional.empty();
         standby.cancel("this node stops");
-        fencing.forget();
+        fencing.resets().end();
         stage.enter(new Phase.Leaving(false, phase().joined(), why), why);
         ownership.release(Holdings.ALL);
         report("shutdown");
@@ -218,7 +234,7 @@ public final class Pair implements Takeover {
             return;
         }
         standby.cancel(why);
-        fencing.forget();
+        fencing.resets().end();
         stage.enter(new Phase.Leaving(true, phase().joined(), why), why);
         outbox.add(new Action.DropAddresses());
         ownership.release(Holdings.ALL);
@@ -238,17 +254,18 @@ public final class Pair implements Takeover {
 
     @Override
     public void settle(boolean communicationUp) {
-        prudence.sides().compare(now);
-        counterpart.ifPresent(other -> standby.settle(now, other));
-        beside.flatMap(heartbeat -> heartbeat.settle(now, phase(), mine()))
-                .ifPresent(this::assumeTakenOver);
-        if (!standby.binds(counterpart)) {
+        sides.compare(now);
+        standby.settle(now, other);
+        beside.settle(now, phase(), mine()).ifPresent(this::assumeTakenOver);
+        if (!standby.binds(other)) {
             leaveLater.ifPresent(this::leave);
         }
-        prudence.isolation(mine()).ifPresent(this::assumeTakenOver);
-        protection.settle(now, prudence.tiebreak());
-        if (protection.endedLife()) {
-            conversation.ifPresent(Conversation::reset);
+        if (tiebreak.isolated(now) && holdsAnything()) {
+            assumeTakenOver(tiebreak.isolation());
+        }
+        fencing.settle(now, leaving(), tiebreak.undecided(now));
+        if (fencing.endedLife()) {
+            conversation.reset();
         }
         Phase before;
         do {
@@ -259,11 +276,17 @@ public final class Pair implements Takeover {
             ownership.want();
         }
         resources.settle(now);
-        prudence.settle(mine(), phase());
+        tiebreak.settle(now);
+        moves.settle(now, mine(), phase().stable());
         if (reports()) {
             telling.settle(now, mine(), phase(), standby.idle());
         }
-        protection.tells(now, mine().plus(resources.held()));
+        fencing.tells(now, mine().plus(resources.held()));
+    }
+
+    /** A start that has failed would be tried again. */
+    private boolean holdsAnything() {
+        return !resources.names(mine()).isEmpty() || resources.runs(Holdings.ALL);
     }
 
     private void settlePhase(boolean communicationUp) {
@@ -284,13 +307,13 @@ public final class Pair implements Takeover {
         }
         Holdings found = resources.held();
         ownership.set(found);
-        if (found.foreign()) {
+        if (found.foreign() && !stage.keepsByOrder()) {
             rules.oweFailback();
         }
         stage.joins(new Phase.Starting());
         if (!ownership.otherAbsent() && tells()) {
             transmitter.send(new Body.Starting());
-            counterpart.get().asked();
+            other.asked();
         }
     }
 
@@ -300,10 +323,9 @@ public final class Pair implements Takeover {
                 takeEverything();
             }
         } else if (ownership.groupwise()) {
-            ownership.set(beside.get().firstHoldings(mine()));
+            ownership.set(beside.firstHoldings(mine()));
             stage.enter(new Phase.Stable(), "the other node speaks of single groups only");
-        } else if (ownership.mayTake() && counterpart.get().frank()) {
-            Counterpart other = counterpart.get();
+        } else if (ownership.mayTake() && other.frank()) {
             Holdings taken = rules.takenMeanwhile(mine(), other);
             if (taken == Holdings.NONE || ownership.blocked(taken)) {
                 ownership.set(rules.firstHoldings(mine(), other));
@@ -327,11 +349,11 @@ public final class Pair implements Takeover {
     }
 
     private void takeEverything() {
-        if (counterpart.isPresent() && !mine().foreign()) {
+        if (!mine().foreign()) {
             outbox.decide(
                     WARN,
-                    "Resources being acquired from %s.".formatted(counterpart.get().name()),
-                    counterpart.get().gone() ? "it has left" : "it is dead");
+                    "Resources being acquired from %s.".formatted(other.name()),
+                    other.gone() ? "it has left" : "it is dead");
             rules.oweFailback();
         }
         ownership.take(Holdings.ALL);
@@ -348,10 +370,9 @@ public final class Pair implements Takeover {
             return;
         }
         if (ownership.groupwise()) {
-            ownership.set(beside.get().holdings(mine()));
+            ownership.set(beside.holdings(mine()));
             return;
         }
-        Counterpart other = counterpart.get();
         boolean mayTake = standby.idle() && ownership.mayTake();
         ownership.set(rules.holdings(now, mine(), other, mayTake));
         boolean told = !other.plain() || telling.toldStable();
@@ -376,7 +397,7 @@ public final class Pair implements Takeover {
     }
 
     private boolean tells() {
-        return beside.filter(BesideHeartbeat::tells).isPresent();
+        return beside.tells();
     }
 
     @Override
@@ -390,7 +411,9 @@ public final class Pair implements Takeover {
 
     @Override
     public Optional<String> move(Event.Order.Move order) {
-        return Optional.of("there is no other node to take it");
+        return Optional.of(
+                Moves.TOGETHER.formatted(
+                        other.name() + " runs Heartbeat 3, or an older heartbeat4j"));
     }
 
     @Override
@@ -405,14 +428,14 @@ public final class Pair implements Takeover {
 
     @Override
     public Optional<OtherNode> other() {
-        return counterpart.map(it -> it);
+        return Optional.of(other);
     }
 
     @Override
     public Optional<Holdings> heldBy(Peer peer) {
-        return counterpart
-                .filter(other -> other.peer() == peer && other.informed())
-                .map(Counterpart::holdings);
+        return concerns(peer) && other.informed()
+                ? Optional.of(other.holdings())
+                : Optional.empty();
     }
 
     @Override
@@ -420,8 +443,7 @@ public final class Pair implements Takeover {
         boolean otherSettled =
                 ownership.otherAbsent()
                         ? !ownership.awaitsTheDead()
-                        : counterpart.get().ready()
-                                || beside.filter(BesideHeartbeat::settled).isPresent();
+                        : other.ready() || beside.settled();
         return phase().stable()
                 && standby.idle()
                 && otherSettled
@@ -430,35 +452,59 @@ public final class Pair implements Takeover {
 
     @Override
     public Listeners listeners() {
-        return counterpart
-                .filter(it -> !it.absent())
-                .map(Counterpart::listener)
-                .orElse(Listeners.NONE);
+        return other.absent() ? Listeners.NONE : other.listener();
     }
 
     @Override
-    public Resetter resetter() {
-        return protection;
+    public Resets resetter() {
+        return fencing.resets();
     }
 
     @Override
     public Optional<String> holdsBack(Holdings scope, Motive motive) {
-        return prudence.holdsBack(scope, motive);
+        return moves.refusal(now, scope, other, motive);
     }
 
     @Override
     public Fitness fitness(Fitness alone) {
-        return prudence.fitness(alone);
+        return new Fitness(
+                alone.health(),
+                moves.unfit(now),
+                tiebreak.patience(),
+                alone.points(),
+                alone.undecided());
     }
 
     @Override
     public String tiebreakers() {
-        return prudence.words();
+        return tiebreak.words(now);
     }
 
     @Override
-    public Status.GroupView withStanding(Status.GroupView view) {
-        return prudence.withHold(view);
+    public List<Status.GroupView> explained(List<Status.GroupView> views) {
+        Optional<Status.Wanted> local = wanted(Holdings.LOCAL);
+        Optional<Status.Wanted> foreign = wanted(Holdings.FOREIGN);
+        List<Status.GroupView> all = new ArrayList<>();
+        for (Status.GroupView view : views) {
+            String reason =
+                    Words.clauses(view.reason(), sides.words(view), moves.words(now, view.name()));
+            boolean own = view.preferred().equals(policy.self());
+            all.add(view.because(reason).placed(Optional.empty(), own ? local : foreign));
+        }
+        return all;
+    }
+
+    private Optional<Status.Wanted> wanted(Holdings side) {
+        return sides.placement(side, policy.self(), mine(), phase())
+                .verdict(this::whyAway)
+                .map(Placement.Verdict::wanted);
+    }
+
+    private Optional<String> whyAway(NodeName owner) {
+        if (policy.failback() == Failback.OFF || !owner.equals(policy.self())) {
+            return Optional.of(Placement.stays(policy.failback(), owner));
+        }
+        return rules.owesFailback() ? Optional.empty() : Optional.of("it was handed over to it");
     }
 
     @Override
@@ -469,9 +515,14 @@ public final class Pair implements Takeover {
     @Override
     public Moment wakeAt() {
         Moment wake = Moment.earlier(standby.wakeAt(), resources.wakeAt());
-        wake = Moment.earlier(wake, beside.map(BesideHeartbeat::wakeAt).orElse(Moment.NEVER));
+        wake = Moment.earlier(wake, beside.wakeAt());
         wake = Moment.earlier(wake, ownership.wakeAt());
-        wake = Moment.earlier(wake, leaving() ? Moment.NEVER : prudence.wakeAt());
+        if (!leaving()) {
+            wake = Moment.earlier(wake, Moment.earlier(moves.wakeAt(now), sides.wakeAt()));
+            wake =
+                    Moment.earlier(
+                            wake, tiebreak.wakeAt(now, tiebreak.inForce() && holdsAnything()));
+        }
         wake = reports() ? Moment.earlier(wake, telling.wakeAt()) : wake;
         return Moment.earlier(wake, stage.wakeAt());
     }

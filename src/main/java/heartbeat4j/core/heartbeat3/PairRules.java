@@ -44,7 +44,8 @@ final class PairRules {
 
     private final Outbox outbox;
     private final ResourceTable resources;
-    private final Prudence prudence;
+    private final SideHealth sides;
+    private final VoluntaryMoves moves;
     private final Map<GroupName, Moment> offeredAfterFailure = new TreeMap<>();
     private Policy policy;
     private Moment orphanedSince = Moment.NEVER;
@@ -55,11 +56,17 @@ final class PairRules {
     private boolean lent;
     private Moment offerFrom = new Moment(0);
 
-    PairRules(Policy policy, Outbox outbox, ResourceTable resources, Prudence prudence) {
+    PairRules(
+            Policy policy,
+            Outbox outbox,
+            ResourceTable resources,
+            SideHealth sides,
+            VoluntaryMoves moves) {
         this.policy = policy;
         this.outbox = outbox;
         this.resources = resources;
-        this.prudence = prudence;
+        this.sides = sides;
+        this.moves = moves;
     }
 
     void setPolicy(Policy changed) {
@@ -70,6 +77,10 @@ final class PairRules {
     void oweFailback() {
         failbackDue = true;
         homeIs = "back";
+    }
+
+    boolean owesFailback() {
+        return failbackDue;
     }
 
     /** False while the other node is known, or may turn out, to reach less of the network. */
@@ -88,7 +99,7 @@ final class PairRules {
         // A Heartbeat does not say; but by itself it gives back no more than our own groups.
         boolean ordered = other.plain() && scope.local() && !Ipfail.sent(message);
         if (word.equals(Optional.of(HandOverWord.ORDER)) || ordered) {
-            prudence.sides().ordered(scope.swapped());
+            sides.ordered(scope.swapped());
         }
     }
 
@@ -176,9 +187,7 @@ final class PairRules {
 
     /** A Heartbeat knows nothing of it. */
     private Optional<NodeName> fitter(Holdings side, Counterpart other) {
-        return other.claims()
-                ? prudence.sides().onlyFit(side, policy.self(), other)
-                : Optional.empty();
+        return other.claims() ? sides.onlyFit(side, policy.self()) : Optional.empty();
     }
 
     /** A Heartbeat never yields what it took from a node that it believed dead. */
@@ -219,24 +228,26 @@ final class PairRules {
         failbackDue &= mine.foreign();
         lent &= !mine.local();
         if (!now.reached(offerFrom)) {
-            return offerFailed(now, mine);
+            return offerFailed(now, mine, other);
         }
-        Optional<Offer> offer = toTheFitter(mine).or(() -> failback(other));
+        Optional<Offer> offer = toTheFitter(now, mine, other).or(() -> failback(now, other));
         if (offer.isPresent()) {
             offerFrom = now.plus(OFFER_PAUSE);
             return offer;
         }
-        return offerFailed(now, mine);
+        return offerFailed(now, mine, other);
     }
 
     /** What speaks against this node speaks less against the other one. */
-    private Optional<Offer> toTheFitter(Holdings mine) {
+    private Optional<Offer> toTheFitter(Moment now, Holdings mine, Counterpart other) {
         Optional<Offer> offer = Optional.empty();
         for (Holdings side : List.of(Holdings.LOCAL, Holdings.FOREIGN)) {
-            Optional<Motive> motive = prudence.sides().better(side);
+            Optional<Motive> motive = sides.better(side);
             boolean may = awayAllowed && !side.disjoint(mine) && resources.blocked(side).isEmpty();
-            if (may && motive.isPresent() && prudence.holdsBack(side, motive.get()).isEmpty()) {
-                Offer found = new Offer(side, motive.get(), prudence.sides().because(side));
+            if (may
+                    && motive.isPresent()
+                    && moves.refusal(now, side, other, motive.get()).isEmpty()) {
+                Offer found = new Offer(side, motive.get(), sides.because(side));
                 offer = Optional.of(offer.map(found::with).orElse(found));
             }
         }
@@ -244,12 +255,12 @@ final class PairRules {
         return offer;
     }
 
-    private Optional<Offer> failback(Counterpart other) {
+    private Optional<Offer> failback(Moment now, Counterpart other) {
         boolean begin =
                 failbackDue
                         && homeAllowed
                         && policy.failback() != Failback.OFF
-                        && prudence.holdsBack(Holdings.FOREIGN, Motive.FAILBACK).isEmpty();
+                        && moves.refusal(now, Holdings.FOREIGN, other, Motive.FAILBACK).isEmpty();
         return begin
                 ? Optional.of(
                         new Offer(
@@ -272,7 +283,7 @@ final class PairRules {
                         && awayAllowed
                         && policy.failback() == Failback.ON
                         && now.reached(offerFrom)
-                        && prudence.sides().awayFromHome(Holdings.LOCAL, policy.self()).isEmpty();
+                        && sides.awayFromHome(Holdings.LOCAL, policy.self()).isEmpty();
         if (asks) {
             offerFrom = now.plus(Standby.ANSWER_LIMIT);
         }
@@ -280,13 +291,13 @@ final class PairRules {
     }
 
     /** A group that does not start here is offered to the other node, and again much later. */
-    private Optional<Offer> offerFailed(Moment now, Holdings mine) {
+    private Optional<Offer> offerFailed(Moment now, Holdings mine, Counterpart other) {
         offeredAfterFailure.keySet().removeIf(resources::running);
         for (Holdings side : List.of(Holdings.LOCAL, Holdings.FOREIGN)) {
             Optional<GroupName> failed = resources.failed(side);
             boolean held = !side.disjoint(mine);
             boolean due = held && failed.isPresent() && mayOffer(now, failed.get());
-            if (due && prudence.holdsBack(side, Motive.FAILED_START).isEmpty()) {
+            if (due && moves.refusal(now, side, other, Motive.FAILED_START).isEmpty()) {
                 offeredAfterFailure.put(failed.get(), now);
                 return Optional.of(
                         new Offer(

@@ -3,24 +3,20 @@ package heartbeat4j.core.heartbeat3;
 import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
 import heartbeat4j.core.Failback;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Motive;
-import heartbeat4j.core.NodeUuid;
+import heartbeat4j.core.Moves;
 import heartbeat4j.core.Outbox;
 import heartbeat4j.core.Phase;
 import heartbeat4j.core.Policy;
 import heartbeat4j.core.Transmitter;
 
-import java.util.List;
 import java.util.Optional;
 
 /** Judges who may begin a hand-over now, whether an operator, a script or the other node asks. */
-public final class Requests {
+final class Requests {
     /** As Heartbeat refuses it, and what to do. */
     static final String LEGACY =
             "Standby mode only implemented when nice_failback on:"
@@ -29,7 +25,7 @@ public final class Requests {
     private final Policy policy;
     private final Transmitter transmitter;
     private final Outbox outbox;
-    private final Optional<Counterpart> counterpart;
+    private final Counterpart other;
     private final Standby standby;
     private final SideHealth sides;
 
@@ -37,13 +33,13 @@ public final class Requests {
             Policy policy,
             Transmitter transmitter,
             Outbox outbox,
-            Optional<Counterpart> counterpart,
+            Counterpart other,
             Standby standby,
             SideHealth sides) {
         this.policy = policy;
         this.transmitter = transmitter;
         this.outbox = outbox;
-        this.counterpart = counterpart;
+        this.other = other;
         this.standby = standby;
         this.sides = sides;
     }
@@ -51,12 +47,9 @@ public final class Requests {
     /** Returns why not, if not; the scope is from this node's viewpoint. */
     Optional<String> begin(Moment now, Phase phase, Holdings scope, Motive motive, String because) {
         if (scope == Holdings.NONE) {
-            return Optional.of("nothing is asked for: say all, local or foreign");
+            return Optional.of(Moves.NOTHING);
         }
-        if (counterpart.isEmpty()) {
-            return Optional.of("there is no other node to take over");
-        }
-        Counterpart other = counterpart.get();
+
         if (other.absent()) {
             return Optional.of("node %s is not there to take over".formatted(other.name()));
         }
@@ -89,12 +82,10 @@ public final class Requests {
 
     /** Returns why not, if not. */
     Optional<String> askForTakeover(Phase phase, String scope) {
-        if (scopeOf(scope).isEmpty()) {
-            return Optional.of(
-                    "unknown resources \"%s\": say all, local, foreign or failback"
-                            .formatted(scope));
+        if (Holdings.asked(scope).isEmpty()) {
+            return Moves.unknown(scope);
         }
-        if (counterpart.isEmpty() || counterpart.get().absent()) {
+        if (other.absent()) {
             return Optional.of("there is no other node to take over from");
         }
         if (!phase.stable() || !standby.idle()) {
@@ -102,24 +93,13 @@ public final class Requests {
                     "this node is in transition: "
                             + (phase.stable() ? standby.word() : phase.word()));
         }
-        sendTakeover(transmitter, outbox, scope);
+        Moves.sendTakeover(transmitter, outbox, scope);
         return Optional.empty();
     }
 
-    /** To the other node, and to the programs of this one that are called for it. */
-    public static void sendTakeover(Transmitter transmitter, Outbox outbox, String scope) {
-        Message sent =
-                transmitter.sendForScript(
-                        new Body.TakeoverRequest(scope),
-                        Optional.empty(),
-                        NodeUuid.UNKNOWN,
-                        List.of());
-        outbox.add(new Action.RunHandler("hb_takeover", sent));
-    }
-
     /** The other node asks us to hand over. */
-    void otherWants(Moment now, Phase phase, Counterpart other, String scope) {
-        Optional<Holdings> theirs = scopeOf(scope);
+    void otherWants(Moment now, Phase phase, String scope) {
+        Optional<Holdings> theirs = Holdings.asked(scope);
         if (theirs.isEmpty()) {
             outbox.announce(
                     ERROR, "hb_takeover of unknown resources [%s] ignored".formatted(scope));
@@ -135,13 +115,6 @@ public final class Requests {
                                                 .formatted(other.name(), refusal)));
     }
 
-    /** From the taker's viewpoint; failback means its own groups. */
-    public static Optional<Holdings> scopeOf(String word) {
-        Optional<Holdings> scope =
-                word.equals("failback") ? Optional.of(Holdings.LOCAL) : Holdings.parse(word);
-        return scope.filter(holdings -> holdings != Holdings.NONE);
-    }
-
     /** In legacy mode nothing is handed over as a whole. */
     static Optional<String> legacyRefusal(Policy policy) {
         boolean legacy = policy.failback() == Failback.LEGACY;
@@ -149,7 +122,7 @@ public final class Requests {
     }
 
     /** When both nodes ask for a hand-over at once, the later one in ha.cf gives way. */
-    boolean weYieldTo(Counterpart other) {
+    boolean weYield() {
         return other.claims()
                 && policy.nodes().indexOf(policy.self()) > policy.nodes().indexOf(other.name());
     }

@@ -7,6 +7,8 @@ import heartbeat4j.core.Homecoming;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Motive;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Phase;
+import heartbeat4j.core.Placement;
 import heartbeat4j.core.Points;
 import heartbeat4j.core.ResourceTable;
 import heartbeat4j.core.Status;
@@ -26,21 +28,17 @@ final class SideHealth {
     private final Checks checks;
     private final Homecoming homecoming;
     private final ResourceTable resources;
-    private final Optional<Counterpart> counterpart;
+    private final Counterpart other;
     private final Map<Holdings, Integer> borne = new TreeMap<>();
     private final Map<Holdings, Moment> homeWellSince = new TreeMap<>();
     private Points own = Points.NONE;
     private Moment now;
 
-    SideHealth(
-            Footing footing,
-            ResourceTable resources,
-            Optional<Counterpart> counterpart,
-            Moment now) {
+    SideHealth(Footing footing, ResourceTable resources, Counterpart other, Moment now) {
         this.checks = footing.checks();
         this.homecoming = footing.homecoming();
         this.resources = resources;
-        this.counterpart = counterpart;
+        this.other = other;
         this.now = now;
     }
 
@@ -48,7 +46,7 @@ final class SideHealth {
     void compare(Moment moment) {
         now = moment;
         own = checks.points();
-        boolean there = counterpart.filter(other -> !other.absent()).isPresent();
+        boolean there = !other.absent();
         for (Holdings side : SIDES) {
             int lead = lead(side);
             borne.merge(side, Math.max(lead, 0), Math::min);
@@ -62,17 +60,12 @@ final class SideHealth {
 
     /** By how much the other node is better; nobody is better than a node that is alone. */
     private int lead(Holdings side) {
-        return counterpart
-                .filter(other -> !other.absent())
-                .map(other -> Points.lead(here(side), there(side, other)))
-                .orElse(0);
+        return other.absent() ? 0 : Points.lead(here(side), there(side));
     }
 
     /** Unfit everywhere means stay, so an unfit home is none. */
     private int atHome(Holdings side) {
-        return side == Holdings.LOCAL
-                ? here(side)
-                : counterpart.map(other -> there(side, other)).orElse(0);
+        return side == Holdings.LOCAL ? here(side) : there(side);
     }
 
     private int here(Holdings side) {
@@ -80,7 +73,7 @@ final class SideHealth {
     }
 
     /** A Heartbeat 3 tells nothing, and counts as fit. */
-    private int there(Holdings side, Counterpart other) {
+    private int there(Holdings side) {
         return worst(side, other.peer().fitness().points());
     }
 
@@ -119,14 +112,13 @@ final class SideHealth {
                         .map(checks::against)
                         .findFirst()
                         .orElse("");
-        Counterpart other = counterpart.orElseThrow();
-        return "%s; %s is %s".formatted(reasons, other.name(), Points.words(there(side, other)));
+        return "%s; %s is %s".formatted(reasons, other.name(), Points.words(there(side)));
     }
 
     /** Where these groups can run, if it is on one of the two nodes only. */
-    Optional<NodeName> onlyFit(Holdings side, NodeName self, Counterpart other) {
+    Optional<NodeName> onlyFit(Holdings side, NodeName self) {
         boolean fitHere = here(side) < Points.UNFIT;
-        boolean fitThere = there(side, other) < Points.UNFIT;
+        boolean fitThere = there(side) < Points.UNFIT;
         return fitHere == fitThere ? Optional.empty() : Optional.of(fitHere ? self : other.name());
     }
 
@@ -154,15 +146,30 @@ final class SideHealth {
     /** For operators: what speaks against this node for that group, and why it is here anyhow. */
     String words(Status.GroupView view) {
         String against = checks.against(view.name());
-        if (against.isEmpty() || !view.claimed() || counterpart.isEmpty()) {
+        if (against.isEmpty() || !view.claimed()) {
             return against;
         }
         boolean local = resources.within(view.name(), Holdings.LOCAL);
         int lead = lead(local ? Holdings.LOCAL : Holdings.FOREIGN);
         boolean stays = better(local ? Holdings.LOCAL : Holdings.FOREIGN).isEmpty();
-        String other =
-                counterpart.get().name()
-                        + (counterpart.get().absent() ? " is not there" : " is no better");
-        return against + (lead <= 0 ? "; " + other : stays ? "; an operator wants it here" : "");
+        String why = other.name() + (other.absent() ? " is not there" : " is no better");
+        return against + (lead <= 0 ? "; " + why : stays ? "; an operator wants it here" : "");
+    }
+
+    /** What the rule book has to know of the groups of that side. */
+    Placement placement(Holdings side, NodeName self, Holdings mine, Phase phase) {
+        Optional<String> absent =
+                Optional.of(other.peer().dead() ? "is dead" : "has left")
+                        .filter(_ -> other.absent());
+        boolean theirs = absent.isEmpty() && !side.disjoint(other.holdings().swapped());
+        List<Placement.Place> places =
+                List.of(
+                        new Placement.Place(
+                                self,
+                                !side.disjoint(mine),
+                                Optional.of("is " + phase.word()).filter(_ -> !phase.stable()),
+                                here(side)),
+                        new Placement.Place(other.name(), theirs, absent, there(side)));
+        return new Placement(side == Holdings.LOCAL ? places : places.reversed());
     }
 }

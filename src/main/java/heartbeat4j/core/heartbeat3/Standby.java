@@ -1,5 +1,6 @@
 package heartbeat4j.core.heartbeat3;
 
+import static heartbeat4j.core.Invariants.check;
 import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
@@ -100,13 +101,13 @@ public final class Standby {
      * A C node is in the midst of stopping or starting what is handed over, and would start it a
      * second time if this node left now.
      */
-    boolean binds(Optional<Counterpart> other) {
+    boolean binds(Counterpart other) {
         boolean amidst =
                 switch (place) {
                     case Place.Idle _, Place.Asked _, Place.Releasing _ -> false;
                     case Place.Released _, Place.Agreed _, Place.Taking _ -> true;
                 };
-        return amidst && other.filter(Counterpart::plain).isPresent();
+        return amidst && other.plain();
     }
 
     void delaysShutdown() {
@@ -137,7 +138,7 @@ public final class Standby {
      */
     void begin(
             Moment now, Holdings scope, NodeName self, String because, Optional<HandOverWord> why) {
-        place = new Place.Asked(scope, now.plus(ANSWER_LIMIT));
+        enter(new Place.Asked(scope, now.plus(ANSWER_LIMIT)));
         outbox.decide(INFO, "%s wants to go standby [%s]".formatted(self, scope.word()), because);
         transmitter.sendForScript(
                 new Body.AskResources(scope, Step.ME),
@@ -197,9 +198,9 @@ public final class Standby {
             return false;
         }
         Duration limit = other.plain() ? RELEASE_LIMIT : STEP_LIMIT;
-        place =
+        enter(
                 new Place.Agreed(
-                        scope, now.plus(limit), message.header().sequence(), !other.plain());
+                        scope, now.plus(limit), message.header().sequence(), !other.plain()));
         outbox.decide(
                 INFO,
                 "%s wants to go standby [%s]".formatted(other.name(), scope.word()),
@@ -235,7 +236,7 @@ public final class Standby {
         boolean asked = place instanceof Place.Asked(Holdings scope, _) && scope == words.scope();
         if (asked || late) {
             Holdings given = hands.release(words.scope());
-            place = new Place.Releasing(words.scope(), given, now.plus(STEP_LIMIT), sequence);
+            enter(new Place.Releasing(words.scope(), given, now.plus(STEP_LIMIT), sequence));
             hands.report("standby");
         } else {
             ignored("other", other);
@@ -250,7 +251,7 @@ public final class Standby {
         boolean late = idle() && other.plain() && other.releasing() && mayAgree;
         if (agreed || late) {
             other.released(sequence, scope);
-            place = new Place.Taking(scope, sequence);
+            enter(new Place.Taking(scope, sequence));
             outbox.decide(
                     INFO,
                     "standby: acquire [%s] resources from %s".formatted(scope.word(), other.name()),
@@ -308,7 +309,7 @@ public final class Standby {
 
     private void settleTaking(Counterpart other, Holdings scope, long since) {
         if (hands.settled(scope.swapped())) {
-            place = new Place.Idle();
+            enter(new Place.Idle());
             if (other.plain()) {
                 // In a C node's order, or its audit finds groups without an owner.
                 hands.report("");
@@ -326,7 +327,7 @@ public final class Standby {
 
     private void settleAgreed(Moment now, Counterpart other, Place.Agreed at) {
         if (other.releasing() && !at.announced()) {
-            place = new Place.Agreed(at.scope(), now.plus(STEP_LIMIT), at.since(), true);
+            enter(new Place.Agreed(at.scope(), now.plus(STEP_LIMIT), at.since(), true));
         } else {
             closedByOther(now, other, at.deadline(), at.since());
         }
@@ -337,7 +338,7 @@ public final class Standby {
             return;
         }
         if (hands.released(at.scope())) {
-            place = new Place.Released(at.scope(), at.deadline(), at.since());
+            enter(new Place.Released(at.scope(), at.deadline(), at.since()));
             outbox.announce(
                     INFO, "Local standby process completed [%s].".formatted(at.scope().word()));
             transmitter.send(new Body.AskResources(at.scope(), Step.DONE));
@@ -377,8 +378,24 @@ public final class Standby {
         }
     }
 
+    /** The one way in which the dialogue goes on; a C node's late word may open it halfway. */
+    private void enter(Place next) {
+        boolean follows =
+                switch (next) {
+                    case Place.Idle _ -> true;
+                    case Place.Asked _ -> idle();
+                    case Place.Releasing _ -> idle() || place instanceof Place.Asked;
+                    case Place.Released _ -> place instanceof Place.Releasing;
+                    case Place.Agreed _ ->
+                            idle() || place instanceof Place.Asked || place instanceof Place.Agreed;
+                    case Place.Taking _ -> idle() || place instanceof Place.Agreed;
+                };
+        check(follows, "hand-over goes from %s to %s", place, next);
+        place = next;
+    }
+
     private void close(Notice.Level level, String line, String because) {
-        place = new Place.Idle();
+        enter(new Place.Idle());
         outbox.decide(level, line, because);
     }
 

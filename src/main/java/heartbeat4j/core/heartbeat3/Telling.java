@@ -22,17 +22,17 @@ final class Telling {
 
     private final Transmitter transmitter;
     private final ResourceTable resources;
-    private final Optional<Counterpart> counterpart;
+    private final Counterpart other;
     private Optional<Body.ResourceReport> last = Optional.empty();
     private boolean wasIdle = true;
     private Moment sayAgainAt = Moment.NEVER;
     private long reports;
     private long reportsSeen;
 
-    Telling(Transmitter transmitter, ResourceTable resources, Optional<Counterpart> counterpart) {
+    Telling(Transmitter transmitter, ResourceTable resources, Counterpart other) {
         this.transmitter = transmitter;
         this.resources = resources;
-        this.counterpart = counterpart;
+        this.other = other;
     }
 
     /** The other node needs to be told once more, although nothing has changed. */
@@ -60,7 +60,7 @@ final class Telling {
             again();
         }
         wasIdle = idle;
-        boolean early = phase instanceof Phase.Starting && !counterpart.get().informed();
+        boolean early = phase instanceof Phase.Starting && !other.informed();
         if (!toPlain()) {
             report(mine, phase, idle, "");
             sayAgainAt = Moment.NEVER;
@@ -103,7 +103,7 @@ final class Telling {
     }
 
     private boolean toPlain() {
-        return counterpart.filter(Counterpart::plain).isPresent();
+        return other.plain();
     }
 
     /**
@@ -112,7 +112,7 @@ final class Telling {
      */
     private Holdings saidToPlain(Holdings mine, Phase phase) {
         return phase instanceof Phase.Starting || phase instanceof Phase.Yielding
-                ? mine.plus(resources.held()).minus(counterpart.get().holdings().swapped())
+                ? mine.plus(resources.held()).minus(other.holdings().swapped())
                 : mine.plus(resources.held());
     }
 
@@ -124,7 +124,7 @@ final class Telling {
         if (!phase.joined() && !resources.probed()) {
             return Optional.empty();
         }
-        Optional<Peer> alive = counterpart.map(Counterpart::peer).filter(Peer::alive);
+        Optional<Peer> alive = Optional.of(other.peer()).filter(Peer::alive);
         return Optional.of(
                 new Body.Claim(
                         mine.plus(resources.held()),

@@ -1,8 +1,7 @@
-package heartbeat4j.core.heartbeat3;
+package heartbeat4j.core;
 
 import static heartbeat4j.core.Fixture.BOB;
 import static heartbeat4j.core.Fixture.OURS;
-import static heartbeat4j.core.Fixture.OUR_UUID;
 import static heartbeat4j.core.Fixture.START;
 import static heartbeat4j.core.Fixture.seconds;
 import static heartbeat4j.core.Fixture.sent;
@@ -10,21 +9,6 @@ import static heartbeat4j.core.Fixture.sent;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.FenceDevice;
-import heartbeat4j.core.FenceId;
-import heartbeat4j.core.FenceResult;
-import heartbeat4j.core.Fixture;
-import heartbeat4j.core.Generation;
-import heartbeat4j.core.Moment;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Reset;
-import heartbeat4j.core.Status;
-import heartbeat4j.core.Transmitter;
 
 import org.junit.jupiter.api.Test;
 
@@ -34,20 +18,62 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 
 /** When a dead node is reset, and what counts as a confirmation. */
-class FencingTest {
+class ResetsTest {
     private static final Optional<FenceDevice> DEVICE =
             Optional.of(new FenceDevice("null", seconds(60), Duration.ZERO));
     private static final FenceResult RESET = new FenceResult(FenceResult.Verdict.OK, "");
     private static final FenceResult BROKEN = new FenceResult(FenceResult.Verdict.BAD, "no answer");
 
-    private final Outbox outbox = new Outbox();
-    private Moment now = START;
-    private Moment evidence = START;
-    private Fencing fencing = with(DEVICE);
+    private final Chamber chamber = new Chamber(policy(DEVICE));
+    private final Outbox outbox = chamber.outbox;
+    private boolean mayHold = true;
+    private final Resets fences =
+            new Resets(
+                    policy(DEVICE),
+                    chamber.electorate,
+                    bob -> new Resets.Stakes(bob, mayHold, () -> 1),
+                    chamber.pulse.health(),
+                    chamber.transmitter,
+                    outbox,
+                    START);
 
-    private Fencing with(Optional<FenceDevice> device) {
-        Policy policy = Fixture.policy(Failback.ON);
-        return new Fencing(device, new Transmitter(policy, OUR_UUID, OURS, outbox), outbox);
+    private static Policy policy(Optional<FenceDevice> device) {
+        return Fixture.policy(
+                List.of(Fixture.ALICE, BOB),
+                Fixture.GROUPS,
+                Failback.ON,
+                new AddressLease.Off(),
+                new FenceRules(device, StopFailure.BLOCK));
+    }
+
+    private void dies() {
+        chamber.says(BOB);
+        chamber.pass(seconds(5));
+        outbox.drain();
+        fences.beginStep(chamber.pulse);
+        fences.died(chamber.peer(BOB));
+        fences.settle(chamber.now, true);
+    }
+
+    private void delay() {
+        fences.tells(chamber.now, seconds(5));
+        fences.setPolicy(policy(Optional.of(new FenceDevice("null", seconds(60), seconds(5)))));
+    }
+
+    private void heard() {
+        chamber.says(BOB);
+        fences.settle(chamber.now, false);
+    }
+
+    private void late() {
+        chamber.pulse.expect(chamber.now);
+        chamber.pass(seconds(4));
+        chamber.pulse.observe(chamber.now, policy(DEVICE));
+        fences.beginStep(chamber.pulse);
+    }
+
+    private boolean pending() {
+        return chamber.peer(BOB).awaitsReset();
     }
 
     private static FenceId attempt(long number) {
@@ -65,111 +91,115 @@ class FencingTest {
 
     private List<Action> settle() {
         outbox.drain();
-        fencing.settle(now, evidence);
+        fences.settle(chamber.now, false);
         return outbox.drain();
     }
 
     private List<Action> finish(long number, FenceResult result) {
         outbox.drain();
-        fencing.finished(now, attempt(number), result);
+        fences.finished(chamber.now, attempt(number), result);
         return outbox.drain();
     }
 
     @Test
     void aNodeThatHeldNothingNeedsNoReset() {
-        fencing.died(now, BOB, false, Duration.ZERO);
+        mayHold = false;
+        fences.holds(chamber.now, List.of(Fixture.WEB, Fixture.MAIL), true);
+
+        dies();
 
         assertEquals(List.of(report("unneeded")), sent(outbox.drain()));
-        assertFalse(fencing.pending());
+        assertFalse(pending());
         assertEquals(List.of(), settle());
     }
 
     @Test
     void withoutADeviceThatIsSaidAndNothingWaits() {
-        fencing = with(Optional.empty());
+        fences.setPolicy(policy(Optional.empty()));
 
-        fencing.died(now, BOB, true, Duration.ZERO);
+        dies();
 
         List<Action> actions = outbox.drain();
         assertEquals(List.of(report("n_stnth")), sent(actions));
         assertTrue(Fixture.lines(actions).contains("No STONITH device configured."));
-        assertFalse(fencing.pending());
+        assertFalse(pending());
     }
 
     @Test
     void theGroupsWaitForTheDevice() {
-        fencing.died(now, BOB, true, Duration.ZERO);
+        dies();
 
         assertEquals(List.of(fence(1)), settle());
-        assertTrue(fencing.pending());
+        assertTrue(pending());
         assertEquals(List.of(report("OK")), sent(finish(1, RESET)));
-        assertFalse(fencing.pending());
+        assertFalse(pending());
     }
 
     @Test
     void aFailureIsAnnouncedAndTriedAgainAfterFiveSeconds() {
-        fencing.died(now, BOB, true, Duration.ZERO);
+        dies();
         settle();
 
         assertEquals(List.of(report("bad")), sent(finish(1, BROKEN)));
 
-        now = now.plus(seconds(5));
-        assertEquals(now, fencing.wakeAt());
+        chamber.now = chamber.now.plus(seconds(5));
+        assertEquals(chamber.now, fences.wakeAt());
         assertEquals(List.of(fence(2)), settle());
-        Status.Fence view = fencing.view(now).getFirst();
+        Status.Fence view = fences.view(chamber.now).getFirst();
         assertEquals(2, view.attempt());
         assertEquals("no answer", view.lastFailure());
     }
 
     @Test
     void aNodeThatIsHeardAgainIsNotResetAndTheAttemptConfirmsNothing() {
-        fencing.died(now, BOB, true, Duration.ZERO);
+        dies();
         settle();
 
-        fencing.heard();
+        heard();
 
         assertTrue(outbox.drain().contains(new Action.EndFence(attempt(1))));
-        fencing.died(now, BOB, true, Duration.ZERO);
+        dies();
         assertEquals(List.of(), settle(), "the first attempt has not ended yet");
         assertEquals(List.of(), sent(finish(1, RESET)));
-        assertTrue(fencing.pending());
+        assertTrue(pending());
         assertEquals(List.of(fence(2)), settle());
     }
 
     @Test
     void anAttemptOfAFormerLifeConfirmsNothing() {
-        fencing.died(now, BOB, true, Duration.ZERO);
+        dies();
         settle();
 
-        fencing.finished(now, new FenceId(new Generation(99), 1), RESET);
+        fences.finished(chamber.now, new FenceId(new Generation(99), 1), RESET);
 
-        assertTrue(fencing.pending());
+        assertTrue(pending());
     }
 
     @Test
     void anOperatorMayVouchForTheNodeThatIsWaitedForOnly() {
-        assertTrue(fencing.confirm(BOB).isPresent());
-        fencing.died(now, BOB, true, Duration.ZERO);
+        assertTrue(fences.confirm(BOB).isPresent());
+        dies();
         settle();
-        assertTrue(fencing.confirm(Fixture.ALICE).isPresent());
+        assertTrue(fences.confirm(Fixture.ALICE).isPresent());
 
-        assertEquals(Optional.empty(), fencing.confirm(BOB));
+        assertEquals(Optional.empty(), fences.confirm(BOB));
 
         List<Action> actions = outbox.drain();
         assertEquals(List.of(report("OK")), sent(actions));
         assertTrue(actions.contains(new Action.EndFence(attempt(1))));
-        assertFalse(fencing.pending());
+        assertFalse(pending());
     }
 
     @Test
     void whoTakesTheDeviceAwayGoesOnWithoutIt() {
-        fencing.died(now, BOB, true, Duration.ZERO);
+        dies();
         settle();
 
-        fencing.setDevice(Optional.empty());
+        fences.setPolicy(policy(Optional.empty()));
+        fences.settle(chamber.now, false);
 
         assertEquals(List.of(report("n_stnth")), sent(outbox.drain()));
-        assertFalse(fencing.pending());
+        assertFalse(pending());
     }
 
     @Test
@@ -191,43 +221,52 @@ class FencingTest {
 
     @Test
     void whoHoldsLessLetsTheOtherGoFirst() {
-        fencing.died(now, BOB, true, seconds(5));
+        delay();
+        dies();
 
         assertEquals(List.of(), settle());
-        assertTrue(fencing.pending());
-        assertEquals(Optional.of(seconds(5)), fencing.view(now).getFirst().next());
-        assertTrue(fencing.view(now).getFirst().waitsFor().contains("the other node goes first"));
-        now = now.plus(seconds(5));
-        assertEquals(now, fencing.wakeAt());
+        assertTrue(pending());
+        assertEquals(Optional.of(seconds(5)), fences.view(chamber.now).getFirst().next());
+        assertTrue(
+                fences.view(chamber.now)
+                        .getFirst()
+                        .waitsFor()
+                        .contains("the other node goes first"));
+        chamber.now = chamber.now.plus(seconds(5));
+        assertEquals(chamber.now, fences.wakeAt());
         assertEquals(List.of(fence(1)), settle());
-        assertEquals(Optional.empty(), fencing.view(now).getFirst().next());
+        assertEquals(Optional.empty(), fences.view(chamber.now).getFirst().next());
     }
 
     @Test
     void whoIsHeardWithinTheDelayIsNotReset() {
-        fencing.died(now, BOB, true, seconds(5));
+        delay();
+        dies();
         settle();
 
-        fencing.heard();
+        heard();
 
-        now = now.plus(seconds(60));
+        chamber.now = chamber.now.plus(seconds(60));
         assertEquals(List.of(), settle());
-        assertEquals(Moment.NEVER, fencing.wakeAt());
+        assertEquals(Moment.NEVER, fences.wakeAt());
     }
 
     @Test
     void noAttemptBeginsBeforeThisNodeWasPunctualForLongEnough() {
-        fencing.died(now, BOB, true, Duration.ZERO);
-        evidence = now.plus(seconds(5));
+        dies();
+        late();
 
         assertEquals(List.of(), settle());
-        assertEquals(evidence, fencing.wakeAt());
-        assertTrue(fencing.view(now).getFirst().waitsFor().contains("this node was late itself"));
+        assertEquals(chamber.now.plus(seconds(5)), fences.wakeAt());
+        assertTrue(
+                fences.view(chamber.now)
+                        .getFirst()
+                        .waitsFor()
+                        .contains("this node was late itself"));
         // Late once more.
-        now = now.plus(seconds(4));
-        evidence = now.plus(seconds(5));
+        late();
         assertEquals(List.of(), settle());
-        now = evidence;
+        chamber.now = chamber.now.plus(seconds(5));
         assertEquals(List.of(fence(1)), settle());
     }
 }
