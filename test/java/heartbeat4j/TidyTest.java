@@ -71,6 +71,10 @@ class TidyTest {
                                     "director")),
                     Map.entry("cli", List.of("config", "control", "daemon", "migrate")));
 
+    /** The packages of the core: each may import those before it. */
+    private static final List<String> ROOMS =
+            List.of("core", "membership", "groups", "ownership", "heartbeat3", "observer", "node");
+
     /** Package to what it may import from outside; java.util, java.time and java.lang go unsaid. */
     private static final Map<String, String> OUTSIDE =
             Map.ofEntries(
@@ -194,6 +198,25 @@ class TidyTest {
         if (!allowed) {
             wrong.add(source.file() + " must not import " + name);
         }
+    }
+
+    @Test
+    void aRoomOfTheCoreImportsOnlyThoseBeforeIt() {
+        List<String> wrong = new ArrayList<>();
+        for (String room : ROOMS) {
+            wrong.addAll(
+                    found(
+                            Pattern.compile("heartbeat4j\\.core\\." + room + "\\."),
+                            source ->
+                                    source.layer().equals("core")
+                                            && ROOMS.indexOf(
+                                                            ""
+                                                                    + source.file()
+                                                                            .getParent()
+                                                                            .getFileName())
+                                                    < ROOMS.indexOf(room)));
+        }
+        assertEquals(List.of(), wrong);
     }
 
     private static final Pattern QUALIFIED =

@@ -9,8 +9,8 @@ import heartbeat4j.core.Holdings;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Observation;
 import heartbeat4j.core.Status;
+import heartbeat4j.core.observer.Observation;
 
 import java.time.Duration;
 import java.util.List;

@@ -4,8 +4,8 @@ import heartbeat4j.core.CheckName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Observation;
 import heartbeat4j.core.Status;
+import heartbeat4j.core.observer.Observation;
 
 import java.util.Comparator;
 import java.util.List;

@@ -81,7 +81,7 @@ public sealed interface Body {
                     state, deadtimeMillis, protocol, claim, voice, addresses, said, fence, files);
         }
 
-        Status withVoice(Voice said) {
+        public Status withVoice(Voice said) {
             return new Status(
                     state,
                     deadtimeMillis,
@@ -94,7 +94,7 @@ public sealed interface Body {
                     files);
         }
 
-        Status withFence(FenceWords words) {
+        public Status withFence(FenceWords words) {
             return new Status(
                     state,
                     deadtimeMillis,
@@ -107,7 +107,7 @@ public sealed interface Body {
                     files);
         }
 
-        Status withFiles(Files words) {
+        public Status withFiles(Files words) {
             return new Status(
                     state,
                     deadtimeMillis,
@@ -121,7 +121,7 @@ public sealed interface Body {
         }
 
         /** The same from a node that may be silent for so long, and wants to be waited for. */
-        Status silentFor(Duration silence) {
+        public Status silentFor(Duration silence) {
             long millis = Math.max(silence.toMillis(), deadtimeMillis.orElse(0));
             return new Status(
                     state,
@@ -136,7 +136,7 @@ public sealed interface Body {
         }
 
         /** What the sender holds and wants is the same in both. */
-        boolean saysTheSame(Status other) {
+        public boolean saysTheSame(Status other) {
             return fitness.equals(other.fitness)
                     && fence.equals(other.fence)
                     && files.equals(other.files)

@@ -18,7 +18,7 @@ public record BuiltIn(List<String> scripts, List<String> scriptsV6) {
         scriptsV6 = List.copyOf(scriptsV6);
     }
 
-    boolean includes(Resource resource) {
+    public boolean includes(Resource resource) {
         return AddressArgument.of(resource)
                 .filter(it -> (it.v6() ? scriptsV6 : scripts).contains(resource.script()))
                 .isPresent();

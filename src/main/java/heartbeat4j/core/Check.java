@@ -33,7 +33,7 @@ public record Check(
                 weight);
     }
 
-    boolean concerns(GroupName group) {
+    public boolean concerns(GroupName group) {
         return groups.isEmpty() || groups.contains(group);
     }
 }

@@ -10,15 +10,15 @@ public final class Durations {
         return one.compareTo(other) >= 0 ? one : other;
     }
 
-    static Duration shorter(Duration one, Duration other) {
+    public static Duration shorter(Duration one, Duration other) {
         return one.compareTo(other) <= 0 ? one : other;
     }
 
-    static Duration times(Duration one, long factor) {
+    public static Duration times(Duration one, long factor) {
         return Duration.ofNanos(one.toNanos() * factor);
     }
 
-    static Duration part(Duration whole, long divisor) {
+    public static Duration part(Duration whole, long divisor) {
         return Duration.ofNanos(whole.toNanos() / divisor);
     }
 }

@@ -59,7 +59,7 @@ public record Files(SortedMap<String, String> sums, Optional<Held> held) {
             return Collections.unmodifiableSortedSet(kept);
         }
 
-        static boolean names(SortedSet<String> sums, String sum) {
+        public static boolean names(SortedSet<String> sums, String sum) {
             return sums.contains(sum) || sums.contains(MANY);
         }
     }

@@ -29,7 +29,7 @@ public record FlapLimit(int moves, Duration period) {
     }
 
     /** A penalty halves in this time. */
-    Duration halfLife() {
+    public Duration halfLife() {
         return period.dividedBy(2);
     }
 

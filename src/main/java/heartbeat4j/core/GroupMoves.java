@@ -38,7 +38,7 @@ public enum GroupMoves {
                 .toList();
     }
 
-    GroupMoves and(GroupMoves other) {
+    public GroupMoves and(GroupMoves other) {
         return compareTo(other) < 0 ? this : other;
     }
 }

@@ -32,7 +32,7 @@ public record GroupName(String text) implements Comparable<GroupName> {
     }
 
     /** For an operator who has named a group that haresources lacks. */
-    String notAmong(Collection<GroupName> groups) {
+    public String notAmong(Collection<GroupName> groups) {
         return "there is no group %s; haresources has %s".formatted(this, groups);
     }
 }

@@ -24,7 +24,7 @@ public enum HostSign {
     }
 
     /** A sentence for operators. */
-    String words(String detail) {
+    public String words(String detail) {
         return sentence.formatted(detail);
     }
 }

@@ -14,7 +14,7 @@ public final class Outbox {
     private final Deque<Status.Decision> decisions = new ArrayDeque<>();
     private Moment now = new Moment(0);
 
-    void beginStep(Moment moment) {
+    public void beginStep(Moment moment) {
         now = moment;
     }
 
@@ -23,7 +23,7 @@ public final class Outbox {
     }
 
     /** What others have to know before this life is over, decided as that may be. */
-    void addBeforeEnd(Action action) {
+    public void addBeforeEnd(Action action) {
         int end = 0;
         while (end < actions.size() && !endsLife(actions.get(end))) {
             end++;
@@ -52,7 +52,7 @@ public final class Outbox {
     }
 
     /** Nothing may follow in this life. */
-    boolean ending() {
+    public boolean ending() {
         return !actions.isEmpty()
                 && (actions.getLast() instanceof Action.Exit
                         || actions.getLast() instanceof Action.LeaveRunning);
@@ -64,7 +64,7 @@ public final class Outbox {
         return drained;
     }
 
-    List<Status.Decision> decisions() {
+    public List<Status.Decision> decisions() {
         return List.copyOf(decisions);
     }
 }

@@ -44,7 +44,7 @@ public record Points(int others, SortedMap<GroupName, Integer> named) {
     }
 
     /** Weights add up, but never to what makes a node unfit. */
-    static int sum(int points, int weight) {
+    public static int sum(int points, int weight) {
         return points == UNFIT ? UNFIT : Math.min(points + weight, UNFIT - 1);
     }
 

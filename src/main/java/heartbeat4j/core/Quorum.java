@@ -17,7 +17,7 @@ public record Quorum(boolean required, List<NodeName> witnesses) {
     }
 
     /** So many of that number are more than half. */
-    static int majority(int members) {
+    public static int majority(int members) {
         return members / 2 + 1;
     }
 }

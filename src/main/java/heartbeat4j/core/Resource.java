@@ -37,7 +37,7 @@ public record Resource(String text, String script, List<String> arguments, Resou
     }
 
     /** It may be written in another way; its mask and its interface are the same. */
-    boolean same(Resource other) {
+    public boolean same(Resource other) {
         return key.equals(other.key);
     }
 

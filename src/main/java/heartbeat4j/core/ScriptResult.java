@@ -20,12 +20,12 @@ public record ScriptResult(int exitCode, boolean timedOut, String output, String
     }
 
     /** A status that had to be killed proves nothing, so the worse is assumed. */
-    boolean mayStillRun() {
+    public boolean mayStillRun() {
         return timedOut || StatusText.running(this);
     }
 
     /** Why that failed, in words. */
-    String explained(Verb verb) {
+    public String explained(Verb verb) {
         String how =
                 timedOut
                         ? verb.word() + " was killed at its time limit"

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** Reads what a script's status answers. */
-final class StatusText {
+public final class StatusText {
     private static final Pattern NOT_RUNNING =
             Pattern.compile("[Nn][Oo][Tt] .*[Rr]unning", Pattern.DOTALL);
     private static final Pattern RUNNING = Pattern.compile("[Rr]unning|OK");
@@ -24,7 +24,7 @@ final class StatusText {
      * believed whatever the text is, for that may quote an old log; otherwise the text decides, as
      * in Heartbeat 3.
      */
-    static boolean running(ScriptResult result) {
+    public static boolean running(ScriptResult result) {
         return (result.timedOut() || !STOPPED_CODES.contains(result.exitCode()))
                 && running(result.output());
     }
@@ -38,7 +38,7 @@ final class StatusText {
      * silence is no bad sign; but scripts that were written for Heartbeat may say that it is
      * stopped and exit with 0.
      */
-    static boolean alive(ScriptResult result) {
+    public static boolean alive(ScriptResult result) {
         return result.succeeded()
                 && (result.output().lines().anyMatch(StatusText::running)
                         || result.output().lines().noneMatch(StatusText::denies));

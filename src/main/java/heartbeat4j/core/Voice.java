@@ -51,7 +51,7 @@ public record Voice(
             check(all.size() <= WORDS_MAX, "%d runs", all.size());
         }
 
-        int groups() {
+        public int groups() {
             return all.stream().mapToInt(Run::groups).sum();
         }
     }
@@ -63,7 +63,7 @@ public record Voice(
             check(0 < groups && groups <= WORDS_MAX, "a run of %d groups", groups);
         }
 
-        Word of(GroupName group) {
+        public Word of(GroupName group) {
             return new Word(group, stance, vote, handing);
         }
     }
@@ -80,12 +80,12 @@ public record Voice(
      */
     public record Word(
             GroupName group, Stance stance, Optional<NodeName> vote, Optional<Handing> handing) {
-        static Word nothing(GroupName group) {
+        public static Word nothing(GroupName group) {
             return new Word(group, Stance.IDLE, Optional.empty(), Optional.empty());
         }
 
         /** There is nothing to say. */
-        boolean empty() {
+        public boolean empty() {
             return stance == Stance.IDLE && vote.isEmpty() && handing.isEmpty();
         }
     }
@@ -123,11 +123,11 @@ public record Voice(
         }
     }
 
-    Optional<Word> word(GroupName group) {
+    public Optional<Word> word(GroupName group) {
         return words.stream().filter(word -> word.group().equals(group)).findFirst();
     }
 
-    Optional<Echo> echo(NodeName node) {
+    public Optional<Echo> echo(NodeName node) {
         return heard.stream().filter(echo -> echo.node().equals(node)).findFirst();
     }
 
@@ -136,11 +136,11 @@ public record Voice(
         return new Voice(ready, quorate, Durations.longer(silence, patience), heard, words, runs);
     }
 
-    Voice saying(Runs inShort) {
+    public Voice saying(Runs inShort) {
         return new Voice(ready, quorate, patience, heard, List.of(), Optional.of(inShort));
     }
 
-    Voice saying(List<Word> writtenOut) {
+    public Voice saying(List<Word> writtenOut) {
         return new Voice(ready, quorate, patience, heard, writtenOut);
     }
 

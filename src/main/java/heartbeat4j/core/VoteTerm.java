@@ -7,7 +7,7 @@ import java.time.Duration;
  * the last heartbeat it has heard of it; the node itself relies on the vote for a little less than
  * half of that after it has sent that heartbeat, and stops its groups in the rest.
  */
-final class VoteTerm {
+public final class VoteTerm {
     /** A vote has to outlive a few lost heartbeats: half of so many keepalives. */
     private static final int BEATS = 8;
 
@@ -19,19 +19,19 @@ final class VoteTerm {
     private Duration holdBefore;
     private long changedAt;
 
-    VoteTerm(Policy policy) {
+    public VoteTerm(Policy policy) {
         wait = waitOf(policy);
         hold = holdOf(wait);
         holdBefore = hold;
     }
 
     /** The wait of this node, and of another one as long as that has not told its own. */
-    static Duration waitOf(Policy policy) {
+    public static Duration waitOf(Policy policy) {
         return counts(policy) ? waitOf(policy.timing()) : policy.timing().deadtime();
     }
 
     /** A node has to be heard, by a majority or a tie-breaker, or it stops its groups. */
-    static boolean counts(Policy policy) {
+    public static boolean counts(Policy policy) {
         return policy.majorityDecides() || policy.tiebreaker().configured();
     }
 
@@ -41,25 +41,25 @@ final class VoteTerm {
     }
 
     /** So much of a wait a node may go on; the rest is for its stop scripts and for its clock. */
-    static Duration holdOf(Duration wait) {
+    public static Duration holdOf(Duration wait) {
         Duration half = Durations.part(wait, 2);
         return half.minus(Durations.part(half, DRIFT_PART));
     }
 
     /** Voters know a longer wait only from the heartbeats that tell it. */
-    void change(Policy policy, long nextBeat) {
+    public void change(Policy policy, long nextBeat) {
         wait = waitOf(policy);
         holdBefore = Durations.shorter(holdBefore, hold);
         hold = holdOf(wait);
         changedAt = nextBeat;
     }
 
-    Duration length() {
+    public Duration length() {
         return wait;
     }
 
     /** Until when a vote can be relied on whose voter has heard that heartbeat of ours. */
-    Moment reliedOnUntil(long beat, Moment sentAt) {
+    public Moment reliedOnUntil(long beat, Moment sentAt) {
         boolean old = beat < changedAt && holdBefore.compareTo(hold) < 0;
         return sentAt.plus(old ? holdBefore : hold);
     }

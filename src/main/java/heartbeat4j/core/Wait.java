@@ -18,7 +18,7 @@ public record Wait(String what, String because, Moment until, boolean certain) {
     }
 
     /** With the time that is left. */
-    String words(Moment now) {
+    public String words(Moment now) {
         return until.equals(Moment.NEVER) || now.reached(until)
                 ? because
                 : because + " in " + Words.tenths(until.since(now));

@@ -25,7 +25,7 @@ public final class Words {
     }
 
     /** {@code 1.3 s}: as exact as an observer's ear; {@code 15 ms} where that would be nothing. */
-    static String tenths(Duration duration) {
+    public static String tenths(Duration duration) {
         long millis = duration.toMillis();
         if (0 < millis && millis < 100) {
             return millis + " ms";
@@ -34,7 +34,7 @@ public final class Words {
     }
 
     /** {@code 20 s ago}; empty within the same second. */
-    static String ago(Duration duration) {
+    public static String ago(Duration duration) {
         long seconds = duration.toSeconds();
         if (seconds == 0) {
             return "";
@@ -43,7 +43,7 @@ public final class Words {
     }
 
     /** {@code 5 min} or {@code 42 s}: as operators write it in ha.cf. */
-    static String round(Duration duration) {
+    public static String round(Duration duration) {
         long seconds = duration.toSeconds();
         return seconds >= 60 && seconds % 60 == 0 ? seconds / 60 + " min" : seconds(duration);
     }

@@ -91,7 +91,7 @@ final class ControlDesk implements ControlHandler {
                                             .fencer()
                                             .rehearse(
                                                     node,
-                                                    engine.resetAdvice(site.now(), node),
+                                                    engine.fenceAdvice(site.now(), node),
                                                     reply));
         } else {
             order(new Event.Order.Fence(node), reply);

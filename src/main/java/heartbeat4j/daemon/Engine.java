@@ -9,7 +9,6 @@ import heartbeat4j.core.ClientNews;
 import heartbeat4j.core.Event;
 import heartbeat4j.core.FenceId;
 import heartbeat4j.core.FenceResult;
-import heartbeat4j.core.FormerLife;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupName;
@@ -18,13 +17,14 @@ import heartbeat4j.core.JobId;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Node;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.RequestId;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Status;
+import heartbeat4j.core.membership.FormerLife;
+import heartbeat4j.core.node.Node;
 import heartbeat4j.wire.Encoded;
 import heartbeat4j.wire.MessageCodec;
 
@@ -263,8 +263,8 @@ public final class Engine implements EventLoop.Driven {
     }
 
     /** Whether that node would be reset by itself now, a sentence. */
-    public String resetAdvice(Moment now, NodeName name) {
-        return node.resetAdvice(now, name);
+    public String fenceAdvice(Moment now, NodeName name) {
+        return node.fenceAdvice(now, name);
     }
 
     /** It beats for nobody, since it gives up what others have taken over by now. */

@@ -4,8 +4,8 @@ import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
-import heartbeat4j.core.Observation;
-import heartbeat4j.core.Observer;
+import heartbeat4j.core.observer.Observation;
+import heartbeat4j.core.observer.Observer;
 
 import java.util.List;
 import java.util.function.BiConsumer;

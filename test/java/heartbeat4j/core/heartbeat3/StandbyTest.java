@@ -18,12 +18,12 @@ import heartbeat4j.core.Body.AskResources.Step;
 import heartbeat4j.core.Failback;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Jitter;
 import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Peer;
-import heartbeat4j.core.Transmitter;
+import heartbeat4j.core.membership.Jitter;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.Transmitter;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,8 +74,7 @@ class StandbyTest {
     private final Transmitter transmitter =
             new Transmitter(Fixture.policy(Failback.ON), OUR_UUID, OURS, outbox);
     private final Standby standby = new Standby(groups, transmitter, outbox);
-    private final Counterpart bob =
-            new Counterpart(new Peer(BOB, START, seconds(5), new Jitter(1)));
+    private final PeerSides bob = new PeerSides(new Peer(BOB, START, seconds(5), new Jitter(1)));
     private long sequence = 10;
 
     @BeforeEach

@@ -6,11 +6,11 @@ import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Peer;
-import heartbeat4j.core.Phase;
 import heartbeat4j.core.Policy;
-import heartbeat4j.core.ResourceTable;
-import heartbeat4j.core.Transmitter;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.ownership.Phase;
 
 import java.util.Collections;
 import java.util.Optional;
@@ -21,21 +21,21 @@ import java.util.Set;
  * what it holds only when asked, takes from whom it believes dead, or speaks of single groups only.
  */
 final class BesideHeartbeat {
-    private final Counterpart other;
-    private final Inquiry inquiry;
+    private final PeerSides other;
+    private final HoldingsQuery query;
     private final GroupRequests groups;
     private Policy policy;
 
     BesideHeartbeat(
             Policy policy,
-            Counterpart other,
+            PeerSides other,
             Transmitter transmitter,
-            Telling telling,
+            Reports reports,
             ResourceTable resources,
             Outbox outbox) {
         this.policy = policy;
         this.other = other;
-        this.inquiry = new Inquiry(transmitter, telling);
+        this.query = new HoldingsQuery(transmitter, reports);
         this.groups = new GroupRequests(transmitter, resources, outbox);
     }
 
@@ -50,19 +50,19 @@ final class BesideHeartbeat {
     // ---- what happened ----
 
     void forget() {
-        inquiry.forget();
+        query.forget();
         groups.forget();
     }
 
     void otherBeganLife() {
-        inquiry.forget();
+        query.forget();
         groups.askAgain();
     }
 
     /** A C node that starts may have been told nothing, since it heard nothing before. */
     void otherStarts(Phase phase) {
         if (phase instanceof Phase.Starting && !legacy() && !other.informed()) {
-            inquiry.askAgain();
+            query.askAgain();
         }
     }
 
@@ -72,13 +72,13 @@ final class BesideHeartbeat {
         } else {
             groups.askAgain();
         }
-        inquiry.returned(now, other);
+        query.returned(now, other);
     }
 
     /** A C node tells whom it has declared dead. */
     void fenced(Moment now, String node) {
         if (other.plain() && policy.self().text().equals(node)) {
-            inquiry.takenForDead(now, other, legacy());
+            query.takenForDead(now, other, legacy());
         }
     }
 
@@ -98,7 +98,7 @@ final class BesideHeartbeat {
 
     /** Groups are asked for one by one, and nobody tells what it holds. */
     boolean groupwise() {
-        boolean mute = legacy() || groups.spoken() || inquiry.unanswered();
+        boolean mute = legacy() || groups.spoken() || query.unanswered();
         return other.plain() && !other.negotiates() && mute;
     }
 
@@ -118,7 +118,7 @@ final class BesideHeartbeat {
 
     /** What this node should hold while groups are asked for one by one. */
     Holdings holdings(Holdings mine) {
-        boolean theirs = groups.spoken() || inquiry.undisturbed();
+        boolean theirs = groups.spoken() || query.undisturbed();
         Holdings kept = theirs ? mine.minus(Holdings.FOREIGN) : mine;
         if (!kept.local()) {
             groups.askForLocal();
@@ -148,13 +148,13 @@ final class BesideHeartbeat {
                     case Phase.Starting _, Phase.Yielding _, Phase.Stable _ -> true;
                 };
         if (!joined) {
-            inquiry.rest();
+            query.rest();
             return Optional.empty();
         }
-        return inquiry.settle(now, other, mine, !legacy());
+        return query.settle(now, other, mine, !legacy());
     }
 
     Moment wakeAt() {
-        return Moment.earlier(inquiry.wakeAt(), groups.wakeAt());
+        return Moment.earlier(query.wakeAt(), groups.wakeAt());
     }
 }

@@ -4,33 +4,33 @@ import static heartbeat4j.core.Notice.Level.INFO;
 
 import heartbeat4j.core.Body;
 import heartbeat4j.core.Body.AskResources.Step;
-import heartbeat4j.core.Membership;
 import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Peer;
-import heartbeat4j.core.Phase;
-import heartbeat4j.core.Transmitter;
+import heartbeat4j.core.membership.Membership;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.ownership.Phase;
 
 import java.util.Optional;
 
 /** Hears what the other node of a pair says and what became of it, and notes what that means. */
 final class Conversation {
-    private final Counterpart other;
+    private final PeerSides other;
     private final Standby standby;
     private final Requests requests;
     private final PairRules rules;
-    private final Telling telling;
+    private final Reports reports;
     private final Transmitter transmitter;
     private final Outbox outbox;
     private final BesideHeartbeat beside;
 
     Conversation(
-            Counterpart other,
+            PeerSides other,
             Standby standby,
             Requests requests,
             PairRules rules,
-            Telling telling,
+            Reports reports,
             Transmitter transmitter,
             Outbox outbox,
             BesideHeartbeat beside) {
@@ -38,7 +38,7 @@ final class Conversation {
         this.standby = standby;
         this.requests = requests;
         this.rules = rules;
-        this.telling = telling;
+        this.reports = reports;
         this.transmitter = transmitter;
         this.outbox = outbox;
         this.beside = beside;
@@ -65,7 +65,7 @@ final class Conversation {
                 standby.cancel(other.name() + " returned after a partition");
                 other.forget();
                 beside.returned(now);
-                telling.again();
+                reports.again();
             }
         }
     }
@@ -83,7 +83,7 @@ final class Conversation {
             case Body.Starting _ -> {
                 other.starting(sequence);
                 beside.otherStarts(phase);
-                telling.again();
+                reports.again();
             }
             case Body.ResourceReport report -> {
                 if (report.claim().isPresent()) {
@@ -111,7 +111,7 @@ final class Conversation {
             case Body.Retransmit request -> {
                 // A C node takes what comes late for the latest news.
                 if (other.plain() && transmitter.repeatsReport(request)) {
-                    telling.repeated(now);
+                    reports.repeated(now);
                 }
             }
             case Body.GroupRequest(String group) -> beside.groupAsked(group);
@@ -141,13 +141,13 @@ final class Conversation {
         becameStable(wasStable);
         // It may have been told something older after something newer, and wait for an answer. It
         // answers an answer only if it did.
-        telling.again();
+        reports.again();
     }
 
     private void becameStable(boolean wasStable) {
         if (!wasStable && other.stable()) {
             outbox.announce(INFO, "remote resource transition completed.");
-            telling.again();
+            reports.again();
         }
     }
 
@@ -172,7 +172,7 @@ final class Conversation {
     }
 
     /** It was reset although it was heard: its life is over. */
-    void reset() {
+    void fenced() {
         standby.cancel(other.name() + " was reset");
         other.leave();
         beside.forget();

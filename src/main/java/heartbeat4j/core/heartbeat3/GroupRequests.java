@@ -8,9 +8,9 @@ import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Peer;
-import heartbeat4j.core.ResourceTable;
-import heartbeat4j.core.Transmitter;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.Transmitter;
 
 import java.time.Duration;
 import java.util.Set;
@@ -91,7 +91,7 @@ final class GroupRequests {
     }
 
     /** The other node asks for one of its groups. */
-    void asked(Counterpart other, String key) {
+    void asked(PeerSides other, String key) {
         spoken = true;
         GroupName group = new GroupName(key);
         if (resources.within(group, Holdings.LOCAL)) {
@@ -110,7 +110,7 @@ final class GroupRequests {
     }
 
     /** The other node has stopped a group, or does not run it. */
-    void answered(Counterpart other, long sequence, Body.GroupRequestAnswer answer) {
+    void answered(PeerSides other, long sequence, Body.GroupRequestAnswer answer) {
         GroupName group = new GroupName(answer.group());
         Question question = awaited.getOrDefault(group, Question.NOT_ASKED);
         if (sequence > question.after()) {
@@ -129,7 +129,7 @@ final class GroupRequests {
     }
 
     /** Asks and answers what is due. */
-    void settle(Moment now, Counterpart other) {
+    void settle(Moment now, PeerSides other) {
         wake = Moment.NEVER;
         if (awaited.isEmpty() && owed.isEmpty()) {
             return;

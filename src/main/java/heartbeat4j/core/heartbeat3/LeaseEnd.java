@@ -3,10 +3,10 @@ package heartbeat4j.core.heartbeat3;
 import heartbeat4j.core.AddressLease;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Peer;
 import heartbeat4j.core.Policy;
 import heartbeat4j.core.Timing;
 import heartbeat4j.core.Wait;
+import heartbeat4j.core.membership.Peer;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -17,8 +17,8 @@ import java.util.Optional;
  * without a lease gives nothing to wait for; nor has to wait who asks for each address.
  */
 final class LeaseEnd {
-    private final Counterpart other;
-    private final Fencing fencing;
+    private final PeerSides other;
+    private final SideFence fencing;
     private final Moment began;
     private Policy policy;
 
@@ -27,7 +27,7 @@ final class LeaseEnd {
      *
      * @param began a node that was never heard may have refreshed its addresses until then
      */
-    LeaseEnd(Policy policy, Counterpart other, Fencing fencing, Moment began) {
+    LeaseEnd(Policy policy, PeerSides other, SideFence fencing, Moment began) {
         this.policy = policy;
         this.other = other;
         this.fencing = fencing;

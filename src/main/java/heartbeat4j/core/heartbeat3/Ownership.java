@@ -2,11 +2,11 @@ package heartbeat4j.core.heartbeat3;
 
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Phase;
 import heartbeat4j.core.Policy;
-import heartbeat4j.core.ResourceTable;
-import heartbeat4j.core.Tiebreak;
 import heartbeat4j.core.Wait;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.ownership.Phase;
+import heartbeat4j.core.ownership.Tiebreak;
 
 import java.util.Comparator;
 import java.util.List;
@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 /** What this node of a pair holds, and what of that may be started now. */
 final class Ownership implements Standby.Hands {
     private final ResourceTable resources;
-    private final Counterpart other;
+    private final PeerSides other;
     private final BesideHeartbeat beside;
-    private final Fencing fencing;
+    private final SideFence fencing;
     private final LeaseEnd leaseEnd;
     private final Tiebreak tiebreak;
     private final Consumer<String> reporter;
@@ -32,9 +32,9 @@ final class Ownership implements Standby.Hands {
     Ownership(
             Policy policy,
             ResourceTable resources,
-            Counterpart other,
+            PeerSides other,
             BesideHeartbeat beside,
-            Fencing fencing,
+            SideFence fencing,
             Tiebreak tiebreak,
             Consumer<String> reporter,
             Moment now) {
@@ -105,7 +105,7 @@ final class Ownership implements Standby.Hands {
     }
 
     Moment wakeAt() {
-        return Moment.earlier(fencing.resets().wakeAt(), leaseEnd.wakeAt(now));
+        return Moment.earlier(fencing.fences().wakeAt(), leaseEnd.wakeAt(now));
     }
 
     /** What keeps this node from taking what it should have. */
@@ -124,7 +124,7 @@ final class Ownership implements Standby.Hands {
                                     other.name() + " has not told this node what it holds"))
                     : List.of();
         }
-        List<Wait> listening = fencing.resets().waits(now);
+        List<Wait> listening = fencing.fences().waits(now);
         if (!listening.isEmpty() || resources.names(Holdings.ALL.minus(mine)).isEmpty()) {
             return listening;
         }

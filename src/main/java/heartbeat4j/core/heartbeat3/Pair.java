@@ -2,39 +2,39 @@ package heartbeat4j.core.heartbeat3;
 
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Accord;
 import heartbeat4j.core.Action;
 import heartbeat4j.core.Body;
-import heartbeat4j.core.Electorate;
 import heartbeat4j.core.Event;
 import heartbeat4j.core.Failback;
 import heartbeat4j.core.Fitness;
-import heartbeat4j.core.Footing;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Listeners;
-import heartbeat4j.core.Membership;
 import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Motive;
-import heartbeat4j.core.Moves;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.OtherNode;
 import heartbeat4j.core.Outbox;
-import heartbeat4j.core.OwnPulse;
-import heartbeat4j.core.Peer;
-import heartbeat4j.core.Phase;
-import heartbeat4j.core.Placement;
 import heartbeat4j.core.Policy;
-import heartbeat4j.core.Resets;
-import heartbeat4j.core.ResourceTable;
-import heartbeat4j.core.Stage;
 import heartbeat4j.core.Status;
-import heartbeat4j.core.Takeover;
-import heartbeat4j.core.Tiebreak;
-import heartbeat4j.core.Transmitter;
 import heartbeat4j.core.Wait;
 import heartbeat4j.core.Words;
+import heartbeat4j.core.groups.Accord;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.membership.Membership;
+import heartbeat4j.core.membership.OwnPulse;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.ownership.Electorate;
+import heartbeat4j.core.ownership.Fences;
+import heartbeat4j.core.ownership.Listeners;
+import heartbeat4j.core.ownership.Motive;
+import heartbeat4j.core.ownership.Moves;
+import heartbeat4j.core.ownership.OnlyPeer;
+import heartbeat4j.core.ownership.OwnCondition;
+import heartbeat4j.core.ownership.Phase;
+import heartbeat4j.core.ownership.Placement;
+import heartbeat4j.core.ownership.Stage;
+import heartbeat4j.core.ownership.Takeover;
+import heartbeat4j.core.ownership.Tiebreak;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,15 +51,15 @@ public final class Pair implements Takeover {
     private final Transmitter transmitter;
     private final Outbox outbox;
     private final ResourceTable resources;
-    private final Counterpart other;
+    private final PeerSides other;
     private final Ownership ownership;
     private final Standby standby;
     private final PairRules rules;
     private final Requests requests;
-    private final Telling telling;
+    private final Reports reports;
     private final BesideHeartbeat beside;
     private final Conversation conversation;
-    private final Fencing fencing;
+    private final SideFence fencing;
     private final Tiebreak tiebreak;
     private final SideHealth sides;
     private final VoluntaryMoves moves;
@@ -76,7 +76,7 @@ public final class Pair implements Takeover {
             ResourceTable resources,
             Peer peer,
             Accord accord,
-            Footing footing,
+            OwnCondition condition,
             Stage stage,
             Moment now) {
         this.now = now;
@@ -85,30 +85,31 @@ public final class Pair implements Takeover {
         this.outbox = outbox;
         this.resources = resources;
         this.stage = stage;
-        this.other = new Counterpart(peer);
-        this.telling = new Telling(transmitter, resources, other);
-        Electorate electorate = new Electorate(policy, List.of(peer), accord, transmitter, footing);
+        this.other = new PeerSides(peer);
+        this.reports = new Reports(transmitter, resources, other);
+        Electorate electorate =
+                new Electorate(policy, List.of(peer), accord, transmitter, condition);
         this.fencing =
-                new Fencing(
+                new SideFence(
                         policy,
                         other,
                         electorate,
                         resources,
-                        footing.health(),
+                        condition.health(),
                         transmitter,
                         outbox,
                         now);
-        this.beside = new BesideHeartbeat(policy, other, transmitter, telling, resources, outbox);
+        this.beside = new BesideHeartbeat(policy, other, transmitter, reports, resources, outbox);
         this.tiebreak =
                 new Tiebreak(
                         policy,
                         Optional.of(other),
                         fencing::certain,
-                        footing.tiebreaker(),
+                        condition.tiebreaker(),
                         outbox,
                         now);
-        this.sides = new SideHealth(footing, resources, other, now);
-        this.moves = new VoluntaryMoves(policy, resources, footing.health(), sides, outbox);
+        this.sides = new SideHealth(condition, resources, other, now);
+        this.moves = new VoluntaryMoves(policy, resources, condition.health(), sides, outbox);
         this.ownership =
                 new Ownership(
                         policy, resources, other, beside, fencing, tiebreak, this::report, now);
@@ -117,7 +118,7 @@ public final class Pair implements Takeover {
         this.requests = new Requests(policy, transmitter, outbox, other, standby, sides);
         this.conversation =
                 new Conversation(
-                        other, standby, requests, rules, telling, transmitter, outbox, beside);
+                        other, standby, requests, rules, reports, transmitter, outbox, beside);
     }
 
     @Override
@@ -135,7 +136,7 @@ public final class Pair implements Takeover {
     public void beginStep(Moment moment, OwnPulse pulse, Event event) {
         now = moment;
         moves.beginStep();
-        fencing.resets().beginStep(pulse);
+        fencing.fences().beginStep(pulse);
         ownership.beginStep(moment, moment.reached(pulse.judgeFrom()));
     }
 
@@ -147,7 +148,7 @@ public final class Pair implements Takeover {
     @Override
     public boolean retire() {
         standby.cancel("other rules hold from now on");
-        fencing.resets().end();
+        fencing.fences().end();
         return mine().foreign() && !rules.owesFailback();
     }
 
@@ -222,7 +223,7 @@ public final class Pair implements Takeover {
         }
         leaveLater = Optional.empty();
         standby.cancel("this node stops");
-        fencing.resets().end();
+        fencing.fences().end();
         stage.enter(new Phase.Leaving(false, phase().joined(), why), why);
         ownership.release(Holdings.ALL);
         report("shutdown");
@@ -234,7 +235,7 @@ public final class Pair implements Takeover {
             return;
         }
         standby.cancel(why);
-        fencing.resets().end();
+        fencing.fences().end();
         stage.enter(new Phase.Leaving(true, phase().joined(), why), why);
         outbox.add(new Action.DropAddresses());
         ownership.release(Holdings.ALL);
@@ -265,7 +266,7 @@ public final class Pair implements Takeover {
         }
         fencing.settle(now, leaving(), tiebreak.undecided(now));
         if (fencing.endedLife()) {
-            conversation.reset();
+            conversation.fenced();
         }
         Phase before;
         do {
@@ -279,7 +280,7 @@ public final class Pair implements Takeover {
         tiebreak.settle(now);
         moves.settle(now, mine(), phase().stable());
         if (reports()) {
-            telling.settle(now, mine(), phase(), standby.idle());
+            reports.settle(now, mine(), phase(), standby.idle());
         }
         fencing.tells(now, mine().plus(resources.held()));
     }
@@ -375,7 +376,7 @@ public final class Pair implements Takeover {
         }
         boolean mayTake = standby.idle() && ownership.mayTake();
         ownership.set(rules.holdings(now, mine(), other, mayTake));
-        boolean told = !other.plain() || telling.toldStable();
+        boolean told = !other.plain() || reports.toldStable();
         if (standby.idle() && other.ready() && told) {
             rules.offer(now, mine(), other).ifPresent(it -> requests.begin(now, phase(), it));
             if (standby.idle() && rules.wantsHome(now, mine(), other)) {
@@ -388,7 +389,7 @@ public final class Pair implements Takeover {
 
     private void report(String info) {
         if (tells()) {
-            telling.report(mine(), phase(), standby.idle(), info);
+            reports.report(mine(), phase(), standby.idle(), info);
         }
     }
 
@@ -406,7 +407,7 @@ public final class Pair implements Takeover {
                 state,
                 OptionalLong.of(deadtime.toMillis()),
                 true,
-                telling.claim(ownership.claimed(), phase(), standby.idle()));
+                reports.claim(ownership.claimed(), phase(), standby.idle()));
     }
 
     @Override
@@ -427,7 +428,7 @@ public final class Pair implements Takeover {
     }
 
     @Override
-    public Optional<OtherNode> other() {
+    public Optional<OnlyPeer> other() {
         return Optional.of(other);
     }
 
@@ -456,8 +457,8 @@ public final class Pair implements Takeover {
     }
 
     @Override
-    public Resets resetter() {
-        return fencing.resets();
+    public Fences fences() {
+        return fencing.fences();
     }
 
     @Override
@@ -523,7 +524,7 @@ public final class Pair implements Takeover {
                     Moment.earlier(
                             wake, tiebreak.wakeAt(now, tiebreak.inForce() && holdsAnything()));
         }
-        wake = reports() ? Moment.earlier(wake, telling.wakeAt()) : wake;
+        wake = reports() ? Moment.earlier(wake, reports.wakeAt()) : wake;
         return Moment.earlier(wake, stage.wakeAt());
     }
 }

@@ -8,14 +8,14 @@ import heartbeat4j.core.Failback;
 import heartbeat4j.core.Fitness;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Ipfail;
 import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Motive;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Outbox;
 import heartbeat4j.core.Policy;
-import heartbeat4j.core.ResourceTable;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.ownership.Ipfail;
+import heartbeat4j.core.ownership.Motive;
 
 import java.time.Duration;
 import java.util.List;
@@ -90,7 +90,7 @@ final class PairRules {
     }
 
     /** The other node gives groups to this one; it may say why. */
-    void given(Holdings scope, Message message, Counterpart other) {
+    void given(Holdings scope, Message message, PeerSides other) {
         Optional<HandOverWord> word = HandOverWord.of(message);
         if (word.equals(Optional.of(HandOverWord.HEALTH)) && scope.local()) {
             failbackDue = true;
@@ -107,14 +107,14 @@ final class PairRules {
      * Of what a former daemon left running here, what the other node holds by now. Of two that
      * start at once, the preferred owner goes on.
      */
-    Holdings takenMeanwhile(Holdings found, Counterpart other) {
+    Holdings takenMeanwhile(Holdings found, PeerSides other) {
         Holdings theirs = other.holdings().swapped();
         boolean settled = other.plain() || other.stable();
         return found.common(settled ? theirs : theirs.common(Holdings.FOREIGN));
     }
 
     /** What a node holds that has joined, and runs nothing that the other holds. */
-    Holdings firstHoldings(Holdings mine, Counterpart other) {
+    Holdings firstHoldings(Holdings mine, PeerSides other) {
         if (other.holdings().foreign()) {
             outbox.decide(
                     INFO,
@@ -130,7 +130,7 @@ final class PairRules {
     }
 
     /** What this node should hold from now on. */
-    Holdings holdings(Moment now, Holdings mine, Counterpart other, boolean mayTake) {
+    Holdings holdings(Moment now, Holdings mine, PeerSides other, boolean mayTake) {
         Holdings kept = yieldToDeaf(now, mine, other);
         if (!other.informed()) {
             return kept;
@@ -142,7 +142,7 @@ final class PairRules {
     }
 
     /** It does not hear us and took what we hold: only we can end that. */
-    private Holdings yieldToDeaf(Moment now, Holdings mine, Counterpart other) {
+    private Holdings yieldToDeaf(Moment now, Holdings mine, PeerSides other) {
         Duration patience = policy.timing().keepalives(3);
         Holdings taken = other.takenDeafly(now, patience).swapped();
         if (taken.disjoint(mine)) {
@@ -161,7 +161,7 @@ final class PairRules {
      * Both hold the same groups, as after a partition: the one that is fit keeps them, of two alike
      * the preferred owner.
      */
-    private Holdings yieldDoubled(Holdings mine, Counterpart other) {
+    private Holdings yieldDoubled(Holdings mine, PeerSides other) {
         // One of ours that is not stable yet may be stopping what a former daemon left running.
         boolean open = other.claims() && !other.stable();
         Holdings doubled = open ? Holdings.NONE : mine.common(other.holdings().swapped());
@@ -186,12 +186,12 @@ final class PairRules {
     }
 
     /** A Heartbeat knows nothing of it. */
-    private Optional<NodeName> fitter(Holdings side, Counterpart other) {
+    private Optional<NodeName> fitter(Holdings side, PeerSides other) {
         return other.claims() ? sides.onlyFit(side, policy.self()) : Optional.empty();
     }
 
     /** A Heartbeat never yields what it took from a node that it believed dead. */
-    private Holdings yieldUnstarted(Holdings mine, Counterpart other) {
+    private Holdings yieldUnstarted(Holdings mine, PeerSides other) {
         boolean theirs = other.plain() && other.holdings().foreign();
         boolean begun =
                 !resources.released(Holdings.LOCAL) || resources.failed(Holdings.LOCAL).isPresent();
@@ -205,7 +205,7 @@ final class PairRules {
         return mine.minus(Holdings.LOCAL);
     }
 
-    private Holdings withOrphans(Moment now, Holdings mine, Counterpart other) {
+    private Holdings withOrphans(Moment now, Holdings mine, PeerSides other) {
         boolean theirs = other.plain() && !mine.foreign() && !other.holdings().local();
         orphanedSince = theirs ? Moment.earlier(orphanedSince, now) : Moment.NEVER;
         if (theirs && now.reached(orphanedSince.plus(ORPHAN_PATIENCE))) {
@@ -224,7 +224,7 @@ final class PairRules {
     }
 
     /** A hand-over to begin now, when no other is going on and the other node is ready. */
-    Optional<Offer> offer(Moment now, Holdings mine, Counterpart other) {
+    Optional<Offer> offer(Moment now, Holdings mine, PeerSides other) {
         failbackDue &= mine.foreign();
         lent &= !mine.local();
         if (!now.reached(offerFrom)) {
@@ -239,7 +239,7 @@ final class PairRules {
     }
 
     /** What speaks against this node speaks less against the other one. */
-    private Optional<Offer> toTheFitter(Moment now, Holdings mine, Counterpart other) {
+    private Optional<Offer> toTheFitter(Moment now, Holdings mine, PeerSides other) {
         Optional<Offer> offer = Optional.empty();
         for (Holdings side : List.of(Holdings.LOCAL, Holdings.FOREIGN)) {
             Optional<Motive> motive = sides.better(side);
@@ -255,7 +255,7 @@ final class PairRules {
         return offer;
     }
 
-    private Optional<Offer> failback(Moment now, Counterpart other) {
+    private Optional<Offer> failback(Moment now, PeerSides other) {
         boolean begin =
                 failbackDue
                         && homeAllowed
@@ -274,7 +274,7 @@ final class PairRules {
      * Groups that this node gave to a Heartbeat because of its own health: that does not give them
      * back by itself.
      */
-    boolean wantsHome(Moment now, Holdings mine, Counterpart other) {
+    boolean wantsHome(Moment now, Holdings mine, PeerSides other) {
         boolean asks =
                 lent
                         && !mine.local()
@@ -291,7 +291,7 @@ final class PairRules {
     }
 
     /** A group that does not start here is offered to the other node, and again much later. */
-    private Optional<Offer> offerFailed(Moment now, Holdings mine, Counterpart other) {
+    private Optional<Offer> offerFailed(Moment now, Holdings mine, PeerSides other) {
         offeredAfterFailure.keySet().removeIf(resources::running);
         for (Holdings side : List.of(Holdings.LOCAL, Holdings.FOREIGN)) {
             Optional<GroupName> failed = resources.failed(side);

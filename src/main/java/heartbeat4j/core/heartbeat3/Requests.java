@@ -6,12 +6,12 @@ import static heartbeat4j.core.Notice.Level.WARN;
 import heartbeat4j.core.Failback;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Motive;
-import heartbeat4j.core.Moves;
 import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Phase;
 import heartbeat4j.core.Policy;
-import heartbeat4j.core.Transmitter;
+import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.ownership.Motive;
+import heartbeat4j.core.ownership.Moves;
+import heartbeat4j.core.ownership.Phase;
 
 import java.util.Optional;
 
@@ -25,7 +25,7 @@ final class Requests {
     private final Policy policy;
     private final Transmitter transmitter;
     private final Outbox outbox;
-    private final Counterpart other;
+    private final PeerSides other;
     private final Standby standby;
     private final SideHealth sides;
 
@@ -33,7 +33,7 @@ final class Requests {
             Policy policy,
             Transmitter transmitter,
             Outbox outbox,
-            Counterpart other,
+            PeerSides other,
             Standby standby,
             SideHealth sides) {
         this.policy = policy;

@@ -1,17 +1,17 @@
 package heartbeat4j.core.heartbeat3;
 
-import heartbeat4j.core.Checks;
-import heartbeat4j.core.Footing;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Homecoming;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Motive;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Phase;
-import heartbeat4j.core.Placement;
 import heartbeat4j.core.Points;
-import heartbeat4j.core.ResourceTable;
 import heartbeat4j.core.Status;
+import heartbeat4j.core.groups.Checks;
+import heartbeat4j.core.groups.Homecoming;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.ownership.Motive;
+import heartbeat4j.core.ownership.OwnCondition;
+import heartbeat4j.core.ownership.Phase;
+import heartbeat4j.core.ownership.Placement;
 
 import java.util.List;
 import java.util.Map;
@@ -28,15 +28,15 @@ final class SideHealth {
     private final Checks checks;
     private final Homecoming homecoming;
     private final ResourceTable resources;
-    private final Counterpart other;
+    private final PeerSides other;
     private final Map<Holdings, Integer> borne = new TreeMap<>();
     private final Map<Holdings, Moment> homeWellSince = new TreeMap<>();
     private Points own = Points.NONE;
     private Moment now;
 
-    SideHealth(Footing footing, ResourceTable resources, Counterpart other, Moment now) {
-        this.checks = footing.checks();
-        this.homecoming = footing.homecoming();
+    SideHealth(OwnCondition condition, ResourceTable resources, PeerSides other, Moment now) {
+        this.checks = condition.checks();
+        this.homecoming = condition.homecoming();
         this.resources = resources;
         this.other = other;
         this.now = now;

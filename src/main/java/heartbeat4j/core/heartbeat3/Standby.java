@@ -14,8 +14,8 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Transmitter;
 import heartbeat4j.core.Words;
+import heartbeat4j.core.membership.Transmitter;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -101,7 +101,7 @@ public final class Standby {
      * A C node is in the midst of stopping or starting what is handed over, and would start it a
      * second time if this node left now.
      */
-    boolean binds(Counterpart other) {
+    boolean binds(PeerSides other) {
         boolean amidst =
                 switch (place) {
                     case Place.Idle _, Place.Asked _, Place.Releasing _ -> false;
@@ -157,7 +157,7 @@ public final class Standby {
      */
     boolean said(
             Moment now,
-            Counterpart other,
+            PeerSides other,
             Message message,
             Body.AskResources words,
             boolean mayAgree,
@@ -180,7 +180,7 @@ public final class Standby {
 
     private boolean askedByOther(
             Moment now,
-            Counterpart other,
+            PeerSides other,
             Message message,
             Holdings scope,
             boolean mayAgree,
@@ -212,25 +212,21 @@ public final class Standby {
     }
 
     /** A C node would not understand; it gives up by itself after {@link #ANSWER_LIMIT}. */
-    private void refuse(Counterpart other, Holdings scope) {
+    private void refuse(PeerSides other, Holdings scope) {
         if (other.claims()) {
             transmitter.sendTo(other.peer(), new Body.AskResources(scope, Step.NOT));
         }
     }
 
     /** Words that were not for this life of ours, or come too late: who waits need not wait. */
-    void unheard(Counterpart other, Body.AskResources words) {
+    void unheard(PeerSides other, Body.AskResources words) {
         if (words.step() == Step.ME) {
             refuse(other, words.scope());
         }
     }
 
     private void otherAgreed(
-            Moment now,
-            Counterpart other,
-            long sequence,
-            Body.AskResources words,
-            boolean mayAgree) {
+            Moment now, PeerSides other, long sequence, Body.AskResources words, boolean mayAgree) {
         // A C node that has agreed waits for an hour, however late we hear of it.
         boolean late = idle() && other.plain() && mayAgree;
         boolean asked = place instanceof Place.Asked(Holdings scope, _) && scope == words.scope();
@@ -244,7 +240,7 @@ public final class Standby {
     }
 
     private void otherDone(
-            Counterpart other, long sequence, Body.AskResources words, boolean mayAgree) {
+            PeerSides other, long sequence, Body.AskResources words, boolean mayAgree) {
         Holdings scope = words.scope();
         boolean agreed = place instanceof Place.Agreed(Holdings was, _, _, _) && was == scope;
         // A C node that has released waits for an hour, and runs nothing meanwhile.
@@ -267,14 +263,14 @@ public final class Standby {
         // says it once more when it has taken over from a node that leaves.
     }
 
-    private void completed(Counterpart other, Holdings scope) {
+    private void completed(PeerSides other, Holdings scope) {
         close(
                 INFO,
                 "Other node completed standby takeover of %s resources.".formatted(scope.word()),
                 other.name() + " has started them");
     }
 
-    private void ignored(String word, Counterpart other) {
+    private void ignored(String word, PeerSides other) {
         outbox.announce(
                 ERROR,
                 "Ignored standby message '%s' from %s in state %s"
@@ -282,7 +278,7 @@ public final class Standby {
     }
 
     /** Goes on where scripts have ended, and closes what the other node has given up. */
-    void settle(Moment now, Counterpart other) {
+    void settle(Moment now, PeerSides other) {
         switch (place) {
             case Place.Idle _ -> {}
             case Place.Asked(_, Moment deadline) -> {
@@ -307,7 +303,7 @@ public final class Standby {
         }
     }
 
-    private void settleTaking(Counterpart other, Holdings scope, long since) {
+    private void settleTaking(PeerSides other, Holdings scope, long since) {
         if (hands.settled(scope.swapped())) {
             enter(new Place.Idle());
             if (other.plain()) {
@@ -325,7 +321,7 @@ public final class Standby {
         }
     }
 
-    private void settleAgreed(Moment now, Counterpart other, Place.Agreed at) {
+    private void settleAgreed(Moment now, PeerSides other, Place.Agreed at) {
         if (other.releasing() && !at.announced()) {
             enter(new Place.Agreed(at.scope(), now.plus(STEP_LIMIT), at.since(), true));
         } else {
@@ -333,7 +329,7 @@ public final class Standby {
         }
     }
 
-    private void settleReleasing(Moment now, Counterpart other, Place.Releasing at) {
+    private void settleReleasing(Moment now, PeerSides other, Place.Releasing at) {
         if (closedByOther(now, other, at.deadline(), at.since())) {
             return;
         }
@@ -353,13 +349,13 @@ public final class Standby {
      * A C node would wait for an hour. This makes it "take" its own groups, which it runs, and be
      * done; when only those were to be given back, there is no such word.
      */
-    private void releaseTaker(Counterpart other, Holdings scope) {
+    private void releaseTaker(PeerSides other, Holdings scope) {
         if (other.plain() && scope != Holdings.FOREIGN) {
             transmitter.send(new Body.AskResources(Holdings.FOREIGN, Step.DONE));
         }
     }
 
-    private boolean closedByOther(Moment now, Counterpart other, Moment deadline, long since) {
+    private boolean closedByOther(Moment now, PeerSides other, Moment deadline, long since) {
         if (now.reached(deadline)) {
             close(WARN, "Standby request cancelled.", "the other node does not go on with it");
             return true;

@@ -3,15 +3,15 @@ package heartbeat4j.core.heartbeat3;
 import static heartbeat4j.core.Notice.Level.INFO;
 
 import heartbeat4j.core.Fitness;
-import heartbeat4j.core.FlapDamping;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.LocalHealth;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Motive;
 import heartbeat4j.core.Outbox;
 import heartbeat4j.core.Policy;
-import heartbeat4j.core.ResourceTable;
+import heartbeat4j.core.groups.FlapDamping;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.membership.LocalHealth;
+import heartbeat4j.core.ownership.Motive;
 
 import java.util.List;
 import java.util.Map;
@@ -94,7 +94,7 @@ final class VoluntaryMoves {
     }
 
     /** Why these groups stay for now; said once. */
-    Optional<String> refusal(Moment now, Holdings scope, Counterpart other, Motive motive) {
+    Optional<String> refusal(Moment now, Holdings scope, PeerSides other, Motive motive) {
         Optional<String> held = motive == Motive.UNFIT ? Optional.empty() : held(now, scope);
         Optional<String> why = held.or(() -> worse(now, scope, other, motive));
         for (Holdings side : SIDES) {
@@ -111,7 +111,7 @@ final class VoluntaryMoves {
         return why;
     }
 
-    private void say(Holdings side, Counterpart other, String why) {
+    private void say(Holdings side, PeerSides other, String why) {
         // The time that is left changes, and is no news.
         String kind = why.replaceAll("[0-9]+", "");
         if (!kind.equals(said.put(side, kind))) {
@@ -130,7 +130,7 @@ final class VoluntaryMoves {
                 .findFirst();
     }
 
-    private Optional<String> worse(Moment now, Holdings scope, Counterpart other, Motive motive) {
+    private Optional<String> worse(Moment now, Holdings scope, PeerSides other, Motive motive) {
         if (!other.heardLately(now)) {
             return Optional.of(other.name() + " was not heard just now");
         }

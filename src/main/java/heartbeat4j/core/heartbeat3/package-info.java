@@ -1,5 +1,5 @@
 /**
- * Shares the groups of two nodes as Heartbeat 3 does, in its words: beside one, beside releases of
- * ours that know no other way, and where ha.cf wants nothing else.
+ * Shares the groups of two nodes by sides, in the words of Heartbeat 3: in force only beside one,
+ * or beside a release of ours that knows no other way.
  */
 package heartbeat4j.core.heartbeat3;

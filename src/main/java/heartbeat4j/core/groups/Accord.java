@@ -1,0 +1,364 @@
+package heartbeat4j.core.groups;
+
+import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.Body;
+import heartbeat4j.core.Files;
+import heartbeat4j.core.Files.Held;
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.GroupMoves;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Message;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.Resource;
+import heartbeat4j.core.Voice;
+import heartbeat4j.core.membership.Peer;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Whether the nodes have read the same haresources, and what of ours must wait while they have not.
+ * Nodes tell each other sides or group names, which mean the same only then. While the files
+ * differ, each tells besides which resources may run there and which it wants, and starts none that
+ * another one may run, nor any that the others have not heard it wants.
+ */
+public final class Accord {
+    /**
+     * What was heard of that node last.
+     *
+     * @param alike its files say the same as ours: found out once, for it is asked in every step
+     */
+    private record Heard(
+            Generation life, Files files, long ourBeat, Optional<Voice> voice, boolean alike) {
+        Heard comparedWith(SortedMap<String, String> sums) {
+            return new Heard(life, files, ourBeat, voice, files.sums().equals(sums));
+        }
+    }
+
+    /** What is to be thought of a difference. */
+    private static final String NORMAL =
+            "%s; while the files are being changed that is normal for a minute";
+
+    /** Asked for in every step. */
+    private static final NavigableMap<String, GroupMoves> MOVES = movesBySum();
+
+    /** So many groups are named; the others are counted. */
+    private static final int NAMED_MAX = 3;
+
+    private final Collection<Peer> peers;
+    private List<Peer> members = List.of();
+    private final Generation ours;
+    private final Map<NodeName, Heard> heard = new TreeMap<>();
+    private final Map<NodeName, Generation> before = new TreeMap<>();
+    private final Set<String> theirs = new TreeSet<>();
+    private final Map<String, Long> toldFrom = new LinkedHashMap<>();
+    private final Map<GroupName, String> lines = new LinkedHashMap<>();
+    private final Map<String, String> known = new LinkedHashMap<>();
+    private List<String> told = List.of();
+    private long lastBeat;
+    private long changedAfter;
+    private Policy policy;
+    private SortedMap<String, String> sums;
+
+    public Accord(Policy policy, Collection<Peer> peers, Generation ours) {
+        this.policy = policy;
+        this.peers = peers;
+        this.ours = ours;
+        read(policy);
+    }
+
+    /** What belonged to others until now may still run there, where nobody tells. */
+    public void setPolicy(Policy changed) {
+        Set<String> ownNow = sums(changed, true);
+        theirs.retainAll(ownNow);
+        sums(policy, false).stream()
+                .filter(sum -> changed.nodes().size() <= 2 && ownNow.contains(sum))
+                .forEach(theirs::add);
+        changedAfter = lastBeat;
+        before.clear();
+        peers.forEach(peer -> before.put(peer.name(), peer.generation()));
+        policy = changed;
+        known.clear();
+        read(changed);
+    }
+
+    private void read(Policy changed) {
+        members = peers.stream().filter(peer -> changed.nodes().contains(peer.name())).toList();
+        sums = FileSums.of(changed);
+        heard.replaceAll((_, word) -> word.comparedWith(sums));
+        lines.clear();
+        changed.groups().forEach(line -> lines.put(line.name(), FileSums.line(changed, line)));
+    }
+
+    private SortedSet<String> sums(Policy policy, boolean own) {
+        return sums(
+                policy.groups().stream()
+                        .filter(group -> group.preferred().equals(policy.self()) == own)
+                        .flatMap(group -> group.resources().stream())
+                        .toList());
+    }
+
+    // ---- what others say ----
+
+    /** Only the newest heartbeat of that node counts. */
+    public void heard(Peer peer, Message message) {
+        if (message.body() instanceof Body.Status status
+                && message.header().sequence() == peer.lastStatusSequence()) {
+            heard.put(
+                    peer.name(),
+                    new Heard(
+                                    peer.generation(),
+                                    status.files(),
+                                    echo(status),
+                                    status.voice(),
+                                    false)
+                            .comparedWith(sums));
+        }
+    }
+
+    private long echo(Body.Status status) {
+        return status.claim()
+                .filter(claim -> claim.heard().equals(ours))
+                .map(Body.Claim::heardBeat)
+                .or(
+                        () ->
+                                status.voice()
+                                        .flatMap(voice -> voice.echo(policy.self()))
+                                        .filter(echo -> echo.generation().equals(ours))
+                                        .map(Voice.Echo::beat))
+                .orElse(0L);
+    }
+
+    private List<Peer> others() {
+        return members.stream().filter(peer -> !peer.dead() && !peer.leaves()).toList();
+    }
+
+    private Optional<Heard> said(Peer peer) {
+        return Optional.ofNullable(heard.get(peer.name()))
+                .filter(word -> word.life().equals(peer.generation()));
+    }
+
+    private boolean differs(Peer peer) {
+        return said(peer)
+                .filter(word -> !word.alike())
+                .map(word -> word.files().sums())
+                .filter(said -> !said.isEmpty())
+                .filter(said -> !said.get(Files.GROUPS).equals(sums.get(Files.GROUPS)))
+                .isPresent();
+    }
+
+    private boolean differs(Map<String, String> said, String kind) {
+        return said.containsKey(kind)
+                && sums.containsKey(kind)
+                && !said.get(kind).equals(sums.get(kind));
+    }
+
+    /** How that node would move groups; absent before the first heartbeat of its life. */
+    public Optional<GroupMoves> moves(Peer peer) {
+        return said(peer)
+                .map(
+                        word ->
+                                Optional.ofNullable(word.files().sums().get(Files.MOVES))
+                                        .map(MOVES::get)
+                                        .orElse(GroupMoves.AS_HEARTBEAT));
+    }
+
+    private static NavigableMap<String, GroupMoves> movesBySum() {
+        NavigableMap<String, GroupMoves> moves = new TreeMap<>();
+        for (GroupMoves each : GroupMoves.values()) {
+            moves.put(FileSums.sum(each.name()), each);
+        }
+        return moves;
+    }
+
+    /** It says nothing of its files, and lives as it did before ours changed. */
+    private boolean keepsSilent(Peer peer) {
+        boolean silent = said(peer).filter(word -> !word.files().sums().isEmpty()).isEmpty();
+        return silent && peer.generation().equals(before.get(peer.name()));
+    }
+
+    /** Another node does not tell what it has read, and lives as it did before ours changed. */
+    boolean silence() {
+        return others().stream().anyMatch(this::keepsSilent);
+    }
+
+    /** Another node says that it may run that group. */
+    boolean occupied(GroupName group) {
+        return others().stream()
+                .flatMap(peer -> said(peer).stream())
+                .flatMap(word -> word.voice().flatMap(voice -> voice.word(group)).stream())
+                .anyMatch(word -> word.stance().occupies());
+    }
+
+    /** All others that live have read the same haresources. */
+    public boolean agreed() {
+        return others().stream().noneMatch(peer -> differs(peer) || keepsSilent(peer));
+    }
+
+    /** There are others, and all their files say what ours say, to programs like this one. */
+    public boolean alike() {
+        List<Peer> others = others();
+        return sums.containsKey(Files.MOVES)
+                && !others.isEmpty()
+                && others.stream().allMatch(peer -> said(peer).filter(Heard::alike).isPresent());
+    }
+
+    /** All have read the same haresources, and run what it says: nothing of ours has to wait. */
+    boolean complete() {
+        return agreed()
+                && others().stream()
+                        .flatMap(peer -> said(peer).stream())
+                        .allMatch(word -> word.files().held().isEmpty());
+    }
+
+    private String sum(Resource resource) {
+        return known.computeIfAbsent(resource.key().what(), FileSums::sum);
+    }
+
+    /** Why that resource must not be started here now, a clause. */
+    Optional<String> elsewhere(Resource resource) {
+        String sum = sum(resource);
+        return others().stream().flatMap(peer -> elsewhere(peer, sum).stream()).findFirst();
+    }
+
+    private Optional<String> elsewhere(Peer peer, String sum) {
+        if (keepsSilent(peer)) {
+            return theirs.contains(sum)
+                    ? Optional.of(
+                            "it was %s's until haresources changed here; restart heartbeat there"
+                                    .formatted(peer.name()))
+                    : Optional.empty();
+        }
+        Optional<Heard> last = said(peer).filter(word -> !word.files().sums().isEmpty());
+        if (last.isEmpty()) {
+            return Optional.empty();
+        }
+        Heard word = last.get();
+        if (word.ourBeat() <= changedAfter && changedAfter > 0) {
+            return Optional.of(peer.name() + " is to hear of the changed haresources first");
+        }
+        if (!differs(peer)) {
+            // It may still have to stop what the file has taken from it.
+            return word.files().held().filter(held -> Held.names(held.runs(), sum)).isPresent()
+                    ? Optional.of(peer.name() + " stops it first")
+                    : Optional.empty();
+        }
+        if (word.files().held().isEmpty()
+                || word.ourBeat() < toldFrom.getOrDefault(sum, Long.MAX_VALUE)) {
+            return Optional.of(
+                    "%s has another haresources and is asked first".formatted(peer.name()));
+        }
+        Held held = word.files().held().get();
+        boolean theirTurn = peer.name().compareTo(policy.self()) < 0;
+        boolean busy = Held.names(held.runs(), sum) || (theirTurn && Held.names(held.wants(), sum));
+        return busy
+                ? Optional.of("%s has it by its own haresources".formatted(peer.name()))
+                : Optional.empty();
+    }
+
+    // ---- what this node says ----
+
+    public Files words(ResourceTable resources) {
+        boolean changing = resources.changing();
+        boolean differ = changing || others().stream().anyMatch(this::differs);
+        return new Files(sums, differ ? Optional.of(held(resources)) : Optional.empty());
+    }
+
+    private Held held(ResourceTable resources) {
+        return new Held(
+                sums(resources.running()), sums(resources.wanted()), new TreeSet<>(lines.values()));
+    }
+
+    private SortedSet<String> sums(List<Resource> resources) {
+        SortedSet<String> sums = new TreeSet<>();
+        resources.forEach(resource -> sums.add(sum(resource)));
+        return sums;
+    }
+
+    /** A heartbeat has gone out with these words. */
+    public void sent(Files files, long beat) {
+        lastBeat = beat;
+        SortedSet<String> told = new TreeSet<>();
+        files.held().ifPresent(held -> told.addAll(held.runs()));
+        files.held().ifPresent(held -> told.addAll(held.wants()));
+        toldFrom.keySet().retainAll(told);
+        told.forEach(sum -> toldFrom.putIfAbsent(sum, beat));
+    }
+
+    // ---- what operators see ----
+
+    /** Says once what differs, and once that it is over. */
+    public void news(Outbox outbox) {
+        List<String> now = differences();
+        if (now.equals(told)) {
+            return;
+        }
+        now.stream()
+                .filter(line -> !told.contains(line))
+                .forEach(line -> outbox.announce(WARN, line));
+        if (now.isEmpty()) {
+            outbox.announce(INFO, "The files of all live nodes say the same again.");
+        }
+        told = now;
+    }
+
+    /** What differs from other nodes' files, a sentence for each. */
+    public List<String> differences() {
+        List<String> all = new ArrayList<>();
+        for (Peer peer : others()) {
+            said(peer)
+                    .filter(word -> !word.alike())
+                    .ifPresent(word -> compare(peer.name(), word.files(), all));
+        }
+        return all;
+    }
+
+    private void compare(NodeName node, Files files, List<String> all) {
+        List<String> kinds = new ArrayList<>();
+        files.sums().keySet().stream()
+                .filter(kind -> differs(files.sums(), kind))
+                .forEach(kinds::add);
+        if (kinds.contains(Files.GROUPS)) {
+            // It may follow from haresources.
+            kinds.remove(Files.MOVES);
+        }
+        // Which lines differ is told with the next heartbeat.
+        if (kinds.remove(Files.GROUPS) && files.held().isPresent()) {
+            String lines = lines(files.held().get());
+            all.add(
+                    NORMAL.formatted(
+                            "haresources differs from that of %s: %s".formatted(node, lines)));
+        }
+        if (!kinds.isEmpty()) {
+            String words = String.join(", ", kinds);
+            all.add(NORMAL.formatted("ha.cf differs from that of %s: %s".formatted(node, words)));
+        }
+    }
+
+    /** Those that only this node has; the other one names its own. */
+    private String lines(Held held) {
+        List<String> names =
+                lines.entrySet().stream()
+                        .filter(line -> !Held.names(held.lines(), line.getValue()))
+                        .map(line -> line.getKey().text())
+                        .toList();
+        String first = String.join(", ", names.subList(0, Math.min(NAMED_MAX, names.size())));
+        String more =
+                names.size() > NAMED_MAX ? " and %d more".formatted(names.size() - NAMED_MAX) : "";
+        return names.isEmpty() ? "it has a line that is not here" : "the line of " + first + more;
+    }
+}

@@ -1,0 +1,221 @@
+package heartbeat4j.core.groups;
+
+import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.Check;
+import heartbeat4j.core.CheckName;
+import heartbeat4j.core.Event;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.HealthRules;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Points;
+import heartbeat4j.core.Status;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Knows what this node has found of all that it watches, and how fit it is for each group. */
+public final class Checks {
+    /** One that has not answered by then may never do: nobody waits for it any more. */
+    private static final Duration ANSWER_MAX = Duration.ofMinutes(1);
+
+    private final ResourceTable resources;
+    private final Outbox outbox;
+    private final Map<CheckName, Found> board = new LinkedHashMap<>();
+    private List<Check> ordered = List.of();
+    private List<Check> interfaces = List.of();
+
+    /** What is known of one check; before its first answer it speaks against nothing. */
+    private static final class Found {
+        Check check;
+        Optional<Boolean> good = Optional.empty();
+        int row;
+        String words = "";
+        Moment at = Moment.NEVER;
+        Moment since;
+
+        Found(Check check, Moment since) {
+            this.check = check;
+            this.since = since;
+        }
+
+        boolean bad() {
+            return good.equals(Optional.of(false));
+        }
+
+        boolean badFor(GroupName group) {
+            return bad() && check.concerns(group);
+        }
+    }
+
+    public Checks(Moment now, HealthRules rules, ResourceTable resources, Outbox outbox) {
+        this.resources = resources;
+        this.outbox = outbox;
+        setRules(now, rules);
+    }
+
+    /** What is known of a check stays known when a line beside its name changes. */
+    public void setRules(Moment now, HealthRules rules) {
+        ordered = rules.checks();
+        arrange(now);
+    }
+
+    /**
+     * The interfaces of floating addresses; one that a line of ha.cf names is judged as it says.
+     */
+    public void watch(Moment now, Event.AddressInterfaces known) {
+        interfaces = known.checks();
+        arrange(now);
+    }
+
+    private void arrange(Moment now) {
+        Map<CheckName, Found> before = new TreeMap<>(board);
+        board.clear();
+        for (Check check : Stream.concat(ordered.stream(), interfaces.stream()).toList()) {
+            if (!board.containsKey(check.name())) {
+                Found found = before.getOrDefault(check.name(), new Found(check, now));
+                found.check = check;
+                board.put(check.name(), found);
+            }
+        }
+    }
+
+    /** The first answer decides; after that as many in a row as ha.cf says. */
+    public void answered(Moment now, Event.CheckAnswered answer) {
+        Found found = board.get(answer.name());
+        if (found == null) {
+            // It was under way when a reload took its line away.
+            return;
+        }
+        found.words = answer.words();
+        found.at = now;
+        if (found.good.equals(Optional.of(answer.good()))) {
+            found.row = 0;
+            return;
+        }
+        found.row++;
+        int needed = answer.good() ? found.check.rise() : found.check.fall();
+        boolean first = found.good.isEmpty();
+        if (first || found.row >= needed) {
+            tell(found, answer, first);
+            found.good = Optional.of(answer.good());
+            found.since = now;
+            found.row = 0;
+        }
+    }
+
+    private void tell(Found found, Event.CheckAnswered answer, boolean first) {
+        if (first && answer.good()) {
+            return;
+        }
+        String times =
+                first ? "at its first answer" : found.row == 1 ? "" : found.row + " times in a row";
+        outbox.decide(
+                answer.good() ? INFO : WARN,
+                "check %s is %s".formatted(answer.name(), answer.good() ? "good again" : "bad"),
+                answer.words().isEmpty() || times.isEmpty()
+                        ? answer.words() + times
+                        : answer.words() + ", " + times);
+    }
+
+    /**
+     * What hits all nodes at once is found a little earlier by one of them: nothing is given to a
+     * node before it knows.
+     */
+    public boolean undecided(Moment now) {
+        for (Found found : board.values()) {
+            boolean due = found.good.isEmpty() && !now.reached(found.since.plus(ANSWER_MAX));
+            if (due || (found.good.equals(Optional.of(true)) && found.row > 0)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** It has addresses, and none of them is on an interface that leads anywhere. */
+    boolean unreachable(GroupName group) {
+        List<Check> its = interfaces.stream().filter(check -> check.concerns(group)).toList();
+        return !its.isEmpty() && its.stream().allMatch(check -> board.get(check.name()).bad());
+    }
+
+    /** How much worse this node is by what is bad now. */
+    public Points points() {
+        Map<GroupName, String> ailing = resources.ailing();
+        TreeSet<GroupName> apart = new TreeSet<>(ailing.keySet());
+        int others = 0;
+        for (Found found : board.values()) {
+            if (found.bad()) {
+                apart.addAll(found.check.groups());
+                others = found.check.groups().isEmpty() ? with(others, found.check) : others;
+            }
+        }
+        if (others == 0 && apart.isEmpty()) {
+            return Points.NONE;
+        }
+        TreeMap<GroupName, Integer> named = new TreeMap<>();
+        for (GroupName group : apart) {
+            int points = ailing.containsKey(group) ? Points.UNFIT : ofChecks(group);
+            if (points > others && named.size() < Points.NAMED_MAX) {
+                named.put(group, points);
+            }
+        }
+        return new Points(others, named);
+    }
+
+    private int ofChecks(GroupName group) {
+        int points = 0;
+        for (Found found : board.values()) {
+            points = found.badFor(group) ? with(points, found.check) : points;
+        }
+        return points;
+    }
+
+    private static int with(int points, Check check) {
+        return check.weight().isEmpty()
+                ? Points.UNFIT
+                : Points.sum(points, check.weight().getAsInt());
+    }
+
+    /** Why this node should not have a group at all, a clause; as things are now. */
+    public Function<GroupName, Optional<String>> unfit() {
+        Points now = points();
+        return group ->
+                now.of(group) == Points.UNFIT ? Optional.of(against(group)) : Optional.empty();
+    }
+
+    /** What speaks against this node for a group, a clause; empty when nothing does. */
+    public String against(GroupName group) {
+        List<String> reasons = new ArrayList<>();
+        for (Found found : board.values()) {
+            if (found.badFor(group)) {
+                reasons.add("check %s is bad".formatted(found.check.name()));
+            }
+        }
+        resources.ailing(group).ifPresent(reasons::add);
+        return String.join(", ", reasons);
+    }
+
+    public List<Status.CheckView> views(Moment now) {
+        return board.values().stream().map(found -> view(now, found)).toList();
+    }
+
+    private static Status.CheckView view(Moment now, Found found) {
+        return new Status.CheckView(
+                found.check,
+                found.good,
+                found.good.map(_ -> now.since(found.since)),
+                found.row,
+                found.words,
+                found.good.map(_ -> now.since(found.at)));
+    }
+}

@@ -1,0 +1,84 @@
+package heartbeat4j.core.groups;
+
+import heartbeat4j.core.Files;
+import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupMoves;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.Resource;
+import heartbeat4j.core.Timing;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Sums over the meaning of what the nodes' files must agree in. Comments, the order of lines and
+ * how an address is written do not count, nor what belongs to one node alone.
+ */
+public final class FileSums {
+    /** Of 64 letters each: enough for some thousand resources. */
+    private static final int LETTERS = 6;
+
+    private FileSums() {}
+
+    static SortedMap<String, String> of(Policy policy) {
+        SortedMap<String, String> sums = new TreeMap<>();
+        sums.put(Files.GROUPS, sum(new TreeSet<>(lines(policy)).toString()));
+        Timing timing = policy.timing();
+        sums.put(
+                "times",
+                sum(
+                        "%s %s %s"
+                                .formatted(
+                                        timing.keepalive(), timing.deadtime(), timing.initdead())));
+        // Among more than two, their order says who follows whom.
+        List<NodeName> nodes =
+                policy.nodes().size() > 2
+                        ? policy.nodes()
+                        : policy.nodes().stream().sorted().toList();
+        sums.put("nodes", sum(nodes.toString()));
+        sums.put("auto_failback", sum(policy.failback().name()));
+        if (policy.nodes().size() > 2) {
+            sums.put("quorum", sum(policy.quorum().toString()));
+        } else {
+            sums.put("tiebreaker", sum(policy.tiebreaker().toString()));
+        }
+        if (policy.moves() != GroupMoves.AS_HEARTBEAT) {
+            sums.put(Files.MOVES, sum(policy.moves().name()));
+        }
+
+        return sums;
+    }
+
+    private static List<String> lines(Policy policy) {
+        return policy.groups().stream().map(group -> line(policy, group)).toList();
+    }
+
+    /** Among more than two nodes they vote on a group by its name, as it is written. */
+    static String line(Policy policy, Group group) {
+        String nodes = group.order().stream().map(NodeName::text).collect(Collectors.joining(","));
+        String name = policy.nodes().size() > 2 ? group.name().text() : "";
+        return sum(
+                nodes + " " + name + " " + group.resources().stream().map(Resource::key).toList());
+    }
+
+    public static String sum(String text) {
+        byte[] bytes = new byte[2 * text.length()];
+        for (int i = 0; i < text.length(); i++) {
+            bytes[2 * i] = (byte) (text.charAt(i) >> Byte.SIZE);
+            bytes[2 * i + 1] = (byte) text.charAt(i);
+        }
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
+            return Base64.getUrlEncoder().encodeToString(digest).substring(0, LETTERS);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,198 @@
+package heartbeat4j.core.groups;
+
+import heartbeat4j.core.AddressArgument;
+import heartbeat4j.core.Group;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Resource;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * The members of one group that may run here, as they were written when they were started, beside
+ * the line of haresources that is wanted now. What is the same in both is not touched.
+ *
+ * <pre>
+ * here:   a b c      surplus: b, stopped first     missing: d, started then
+ * wanted: a d c      here from then on: a d c
+ * </pre>
+ */
+final class GroupLine {
+    private Group here;
+    private Group wanted;
+    private List<Resource> added = List.of();
+    private boolean changed;
+    private Moment stopFrom = Moment.LONG_AGO;
+    private Moment startFrom = Moment.LONG_AGO;
+
+    GroupLine(Group line) {
+        here = line;
+        wanted = line;
+    }
+
+    /** What its scripts are run for. */
+    Group here() {
+        return here;
+    }
+
+    /** What haresources wants of it now. */
+    Group wanted() {
+        return wanted;
+    }
+
+    /**
+     * The line has changed.
+     *
+     * @param free nothing of the group runs here, so that the new line counts at once
+     */
+    void want(Group line, boolean free) {
+        if (!line.equals(wanted)) {
+            stopFrom = Moment.LONG_AGO;
+            startFrom = Moment.LONG_AGO;
+        }
+        wanted = line;
+        if (free) {
+            here = line;
+            added = List.of();
+        } else if (!here.order().equals(line.order())) {
+            // The node to which it belongs may change while it runs.
+            here = new Group(here.name(), line.order(), here.resources());
+        }
+        compare();
+    }
+
+    private void compare() {
+        List<Resource> now = here.resources();
+        List<Resource> then = wanted.resources();
+        boolean same = now.equals(then) || now.size() == then.size();
+        for (int i = 0; same && i < now.size(); i++) {
+            same = now.get(i).same(then.get(i));
+        }
+        changed = !same;
+    }
+
+    static boolean names(Group line, Resource resource) {
+        return line.resources().stream().anyMatch(resource::same);
+    }
+
+    /** Something is to be stopped or started now, and not only after a failure. */
+    boolean pending() {
+        return changed
+                && ((stopFrom.equals(Moment.LONG_AGO) && !surplus().isEmpty())
+                        || (startFrom.equals(Moment.LONG_AGO) && !missing().isEmpty()));
+    }
+
+    /** Places of what is to be stopped now, right to left. */
+    List<Integer> toStop(Moment now) {
+        return changed && now.reached(stopFrom) ? surplus() : List.of();
+    }
+
+    void stopAgain(Moment from) {
+        stopFrom = from;
+    }
+
+    void startAgain(Moment from) {
+        startFrom = from;
+    }
+
+    /** When a failed change is due again. */
+    Moment wakeAt() {
+        Moment stop = changed && !surplus().isEmpty() ? stopFrom : Moment.NEVER;
+        return changed && !missing().isEmpty() ? Moment.earlier(stop, startFrom) : stop;
+    }
+
+    /** All places from the last one to that. */
+    List<Integer> downTo(int at) {
+        int last = here.resources().size() - 1;
+        return IntStream.rangeClosed(at, last).mapToObj(i -> last - (i - at)).toList();
+    }
+
+    /** Places of its addresses, right to left. */
+    List<Integer> addresses() {
+        return downTo(0).stream()
+                .filter(i -> AddressArgument.of(here.resources().get(i)).isPresent())
+                .toList();
+    }
+
+    /** Places of what runs here and is not wanted any more, right to left. */
+    private List<Integer> surplus() {
+        return downTo(0).stream().filter(i -> !names(wanted, here.resources().get(i))).toList();
+    }
+
+    private List<Resource> missing() {
+        return wanted.resources().stream().filter(resource -> !names(here, resource)).toList();
+    }
+
+    /** Takes the wanted order, and what is missing with it; returns whether something is. */
+    boolean grow(Moment now) {
+        if (!changed || !now.reached(startFrom)) {
+            return false;
+        }
+        added = missing();
+        List<Resource> next = new ArrayList<>();
+        for (Resource resource : wanted.resources()) {
+            next.add(here.resources().stream().filter(resource::same).findFirst().orElse(resource));
+        }
+        // What could not be stopped stays known.
+        here.resources().stream().filter(r -> !names(wanted, r)).forEach(next::add);
+        here = new Group(here.name(), here.order(), next);
+        compare();
+        return growing();
+    }
+
+    /** Only what was added is looked at and started. */
+    boolean growing() {
+        return !added.isEmpty();
+    }
+
+    /** All of it is looked at, or has been started. */
+    void whole() {
+        added = List.of();
+    }
+
+    /** The next place from there on that is to be looked at; the size when there is none. */
+    int next(int from) {
+        int at = from;
+        while (growing()
+                && at < here.resources().size()
+                && !added.contains(here.resources().get(at))) {
+            at++;
+        }
+        return at;
+    }
+
+    /** Places of what was added, from there to the left. */
+    List<Integer> addedDownFrom(int at) {
+        return IntStream.rangeClosed(0, at)
+                .map(i -> at - i)
+                .filter(i -> added.contains(here.resources().get(i)))
+                .boxed()
+                .toList();
+    }
+
+    /**
+     * These have stopped or belong to another group, and what else was added is not started;
+     * returns false when nothing is left, and then knows the wanted line only.
+     *
+     * @param stuck what did not stop
+     */
+    boolean drop(List<Resource> gone, List<Resource> stuck) {
+        List<Resource> rest = new ArrayList<>(here.resources());
+        rest.removeAll(gone);
+        rest.removeIf(resource -> added.contains(resource) && !stuck.contains(resource));
+        added = List.of();
+        here = rest.isEmpty() ? wanted : new Group(here.name(), here.order(), rest);
+        compare();
+        return !rest.isEmpty();
+    }
+
+    /** A resource that runs here has come from another line; alone, or beside what runs. */
+    void receive(Resource resource, List<NodeName> order, boolean alone) {
+        List<Resource> all = new ArrayList<>(alone ? List.of() : here.resources());
+        all.add(resource);
+        here = new Group(here.name(), alone ? order : here.order(), all);
+        compare();
+    }
+}

@@ -1,0 +1,420 @@
+package heartbeat4j.core.groups;
+
+import static heartbeat4j.core.Notice.Level.CRIT;
+import static heartbeat4j.core.Notice.Level.ERROR;
+import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.Group;
+import heartbeat4j.core.JobId;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Monitor;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Resource;
+import heartbeat4j.core.ScriptLimits;
+import heartbeat4j.core.ScriptResult;
+import heartbeat4j.core.Status;
+import heartbeat4j.core.Status.GroupState;
+import heartbeat4j.core.Verb;
+import heartbeat4j.core.groups.GroupScripts.Work;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Works off the difference between what is wanted of one group and what its scripts have achieved:
+ * one script at a time, started left to right, stopped right to left. Built-in addresses that stand
+ * side by side count as one.
+ *
+ * <pre>
+ * UNKNOWN --status of the first--> STOPPED | RUNNING
+ * STOPPED --wanted--> STARTING --all run--> RUNNING --unwanted--> STOPPING --all stopped--> STOPPED
+ *                        |                                           |
+ *                        +--a start failed--> STOPPING --> FAILED    +--still runs--> BLOCKED
+ * RUNNING --a monitored resource died--> STOPPING, down to that one --> RUNNING --> STARTING
+ * RUNNING --its line has changed--> STOPPING what was taken out --> STARTING what was added
+ * FAILED, BLOCKED: tried again after RETRY, and at once when the wish changes
+ * </pre>
+ */
+public final class GroupRunner {
+    /** Between two tries to start a failed group, or to stop a blocked one. */
+    public static final Duration RETRY = Duration.ofSeconds(60);
+
+    private static final String CHANGED = "its line in haresources has changed";
+
+    private static final String CUT_OFF = "its interface leads nowhere, and no other node is heard";
+
+    private final Outbox outbox;
+    private final boolean leftRunning;
+    private final GroupScripts scripts;
+    private final ServiceWatch services;
+    private final GroupLine line;
+    private final GroupStanding standing;
+    private final GroupStarts starts;
+    private final GroupStops stops;
+    private final GroupChange change;
+    private ScriptLimits limits;
+    private Wish wish = Wish.UNDECIDED;
+    private boolean lost;
+    private boolean unaddressed;
+
+    GroupRunner(
+            Group group,
+            boolean leftRunning,
+            ScriptLimits limits,
+            Outbox outbox,
+            Supplier<JobId> jobIds,
+            Predicate<Resource> builtIn) {
+        this.leftRunning = leftRunning;
+        this.line = new GroupLine(group);
+        this.limits = limits;
+        this.outbox = outbox;
+        this.scripts = new GroupScripts(outbox, jobIds, builtIn);
+        this.standing = new GroupStanding(line, outbox);
+        this.starts = new GroupStarts(scripts, outbox, line, limits);
+        this.stops = new GroupStops(scripts, outbox, group, limits);
+        this.services = new ServiceWatch(group.name(), outbox);
+        this.change = new GroupChange(leftRunning, line, standing, scripts, services, outbox);
+    }
+
+    Group group() {
+        return line.here();
+    }
+
+    GroupState state() {
+        return standing.state();
+    }
+
+    String reason() {
+        return standing.reason();
+    }
+
+    /** Something of the group may be running here. */
+    boolean mayRun() {
+        return standing.mayRun();
+    }
+
+    /** Nothing is left to do for the present wish, or nothing can be done before a retry. */
+    boolean settled() {
+        return switch (standing.state()) {
+            case RUNNING -> wish != Wish.UNWANTED && (whole() || wish != Wish.WANTED);
+            case STOPPED -> wish == Wish.UNWANTED || wish == Wish.CUT_OFF;
+            case FAILED, BLOCKED -> !busy();
+            case UNKNOWN, STARTING, STOPPING -> false;
+        };
+    }
+
+    /** All of it has been started, or was found running, and no address has gone since. */
+    boolean whole() {
+        return standing.complete() && !lost && !line.pending();
+    }
+
+    /** Put back as soon as it may be, with whatever else of the group does not run any more. */
+    void lost(String address, String how) {
+        if (standing.is(GroupState.STARTING) || standing.is(GroupState.RUNNING)) {
+            lost = true;
+            starts.again();
+            standing.because("its address %s is gone: %s".formatted(address, how));
+            outbox.decide(WARN, "Address %s is gone".formatted(address), how);
+        }
+    }
+
+    /** A failed start is due at once where it is still wanted. */
+    void tryAgain(String because) {
+        if (standing.is(GroupState.FAILED) && wish == Wish.WANTED && !busy()) {
+            outbox.decide(INFO, "Group %s can be started now".formatted(group().name()), because);
+            standing.retryNow();
+        }
+    }
+
+    /** It is, or would be if nothing spoke against it. */
+    boolean wanted() {
+        return wish != Wish.UNWANTED;
+    }
+
+    void wish(Wish next) {
+        if (wish != next) {
+            standing.retryNow();
+        }
+        wish = next;
+    }
+
+    /** Follows haresources, where something of it has changed. */
+    void redefine(Group changed, ScriptLimits changedLimits, List<Monitor> monitors) {
+        limits = changedLimits;
+        change.want(changed, monitors);
+    }
+
+    GroupChange change() {
+        return change;
+    }
+
+    ServiceWatch services() {
+        return services;
+    }
+
+    /** An operator has seen to it: old failures count no more, and what waits is tried now. */
+    void clear() {
+        services.clear();
+        tryAgain("an operator has cleared it");
+    }
+
+    /** Starts the next script, if one is due. */
+    void settle(Moment now) {
+        services.settle(now, mayRun());
+        if (busy()) {
+            return;
+        }
+        switch (standing.state()) {
+            case UNKNOWN -> scripts.run(group(), Work.PROBE, 0, limits.of(Verb.STATUS));
+            case STOPPED -> {
+                if (wish == Wish.WANTED) {
+                    beginStarting("it is wanted here");
+                }
+            }
+            case RUNNING -> {
+                if (wish == Wish.UNWANTED) {
+                    beginStopping(GroupState.STOPPED, "it is not wanted here");
+                } else if (wish == Wish.WANTED) {
+                    settleWanted(now);
+                } else if (wish == Wish.CUT_OFF && !unaddressed) {
+                    giveUpAddresses();
+                }
+            }
+            case STOPPING -> stops.settle(now);
+            case FAILED -> settleFailed(now);
+            case BLOCKED -> settleBlocked(now);
+            case STARTING -> throw new IllegalStateException("starting without a script");
+        }
+    }
+
+    private void settleWanted(Moment now) {
+        List<Integer> surplus = line.toStop(now);
+        if (!surplus.isEmpty()) {
+            beginStops(GroupStops.Kind.PART, GroupState.RUNNING, surplus, CHANGED);
+        } else if (!standing.complete() || lost) {
+            line.whole();
+            beginStarting(lost ? standing.reason() : "its first resource was found running");
+        } else if (change.grow(now)) {
+            beginStarting(CHANGED);
+        } else {
+            watch(now);
+        }
+    }
+
+    /** They are put back as lost ones are, when that may be. */
+    private void giveUpAddresses() {
+        unaddressed = true;
+        List<Integer> places = line.addresses();
+        if (!places.isEmpty()) {
+            outbox.decide(WARN, "Giving up the address of group " + group().name(), CUT_OFF);
+            beginStops(GroupStops.Kind.AGAIN, GroupState.RUNNING, places, CUT_OFF);
+        }
+    }
+
+    private void watch(Moment now) {
+        services.broken(now).ifPresent(it -> restartFrom(it.index(), it.restart(now)));
+        if (!busy()) {
+            services.due(now)
+                    .ifPresent(it -> scripts.run(group(), Work.MONITOR, it.index(), it.timeout()));
+        }
+    }
+
+    /** What stands to the left, such as the address, stays as it is. */
+    private void restartFrom(int at, String because) {
+        Resource died = group().resources().get(at);
+        outbox.decide(
+                WARN, "Starting %s again, in group %s".formatted(died, group().name()), because);
+        GroupState after = at == 0 ? GroupState.STOPPED : GroupState.RUNNING;
+        beginStops(
+                GroupStops.Kind.AGAIN, after, line.downTo(at), died + " had to be started again");
+    }
+
+    private void settleFailed(Moment now) {
+        if (wish == Wish.UNWANTED) {
+            standing.enter(GroupState.STOPPED, "it is not wanted here; its last start failed");
+        } else if (wish == Wish.WANTED && standing.dueAgain(now)) {
+            beginStarting("its failed start is tried again");
+        }
+    }
+
+    private void settleBlocked(Moment now) {
+        if (wish == Wish.WANTED) {
+            beginStarting("it is wanted here again");
+        } else if (wish == Wish.UNWANTED && standing.dueAgain(now)) {
+            beginStopping(GroupState.STOPPED, "its failed stop is tried again");
+        }
+    }
+
+    private void beginStarting(String because) {
+        outbox.decide(INFO, "Acquiring resource group: " + group().line(), because);
+        standing.complete(false);
+        lost = false;
+        unaddressed = false;
+        services.started();
+        standing.enter(GroupState.STARTING, because);
+        starts.begin(limits);
+    }
+
+    private void beginStopping(GroupState after, String because) {
+        if (after == GroupState.STOPPED && wish == Wish.UNWANTED) {
+            outbox.decide(INFO, "Releasing resource group: " + group().line(), because);
+        }
+        line.whole();
+        beginStops(GroupStops.Kind.WHOLE, after, line.downTo(0), because);
+    }
+
+    private void beginStops(
+            GroupStops.Kind kind, GroupState after, List<Integer> places, String because) {
+        standing.complete(standing.complete() && kind == GroupStops.Kind.PART);
+        standing.enter(GroupState.STOPPING, because);
+        stops.begin(kind, after, group(), places, limits);
+    }
+
+    /** Returns false when the job is not this group's. */
+    boolean finished(Moment now, JobId ended, ScriptResult result) {
+        if (!scripts.runs(ended)) {
+            return false;
+        }
+        scripts.ended(ended, result).ifPresent(work -> finished(now, work));
+        return true;
+    }
+
+    private void finished(Moment now, Work done) {
+        switch (done) {
+            case PROBE -> standing.probed(leftRunning, only().getValue().mayStillRun());
+            case CHECK -> checked();
+            case START -> started(now);
+            case STOP -> stopped(now, stops.stopped(now));
+            case CHECK_STOPPED -> stopped(now, stops.checked());
+            case MONITOR -> services.answered(now, only().getKey(), only().getValue());
+        }
+    }
+
+    private Map.Entry<Integer, ScriptResult> only() {
+        return scripts.results().firstEntry();
+    }
+
+    private void checked() {
+        if (wish == Wish.UNWANTED) {
+            beginStopping(GroupState.STOPPED, "it is not wanted here any more");
+        } else {
+            started(starts.checked(wish == Wish.WANTED));
+        }
+    }
+
+    private void started(GroupStarts.Progress progress) {
+        lost &= progress == GroupStarts.Progress.HELD_BACK;
+        switch (progress) {
+            case GOING_ON -> {}
+            case HELD_BACK -> {
+                // What was running before is not proved stopped by a status that may lie.
+                GroupState before = standing.knownToRun() ? GroupState.RUNNING : GroupState.STOPPED;
+                standing.enter(before, "the other node may hold it; nothing of it is started here");
+            }
+            case DONE -> {
+                standing.complete(true);
+                standing.enter(GroupState.RUNNING, standing.reason());
+            }
+        }
+    }
+
+    private void started(Moment now) {
+        Optional<Map.Entry<Integer, ScriptResult>> failed =
+                scripts.results().entrySet().stream()
+                        .filter(each -> !each.getValue().succeeded())
+                        .findFirst();
+        if (failed.isPresent()) {
+            Resource resource = group().resources().get(failed.get().getKey());
+            String why = failed.get().getValue().explained(Verb.START);
+            outbox.announce(ERROR, why + " from " + resource.script() + " start");
+            outbox.decide(CRIT, "Giving up resources due to failure of " + resource.text(), why);
+            giveUp(now, "start of %s: %s".formatted(resource, why));
+        } else if (wish == Wish.UNWANTED) {
+            beginStopping(GroupState.STOPPED, "it is not wanted here any more");
+        } else {
+            standing.started();
+            started(starts.next());
+        }
+    }
+
+    /** A slip in a changed line must not end what runs: only what was added is given up. */
+    private void giveUp(Moment now, String because) {
+        if (line.growing()) {
+            standing.complete(true);
+            line.startAgain(now.plus(RETRY));
+            List<Integer> places = line.addedDownFrom(scripts.results().lastKey());
+            beginStops(GroupStops.Kind.PART, GroupState.RUNNING, places, because);
+        } else {
+            beginStopping(GroupState.FAILED, because);
+        }
+    }
+
+    private void stopped(Moment now, GroupStops.Progress progress) {
+        switch (progress) {
+            case GOING_ON -> {}
+            case BLOCKED -> {
+                standing.enter(GroupState.BLOCKED, stops.member() + " did not stop");
+                standing.retry(now.plus(RETRY));
+            }
+            case DONE -> {
+                if (stops.kind() == GroupStops.Kind.PART) {
+                    partStopped(now);
+                } else {
+                    stopped(now, stops.after());
+                }
+            }
+        }
+    }
+
+    private void stopped(Moment now, GroupState after) {
+        // What stands to the left runs on, and the rest is missing now.
+        lost |= after == GroupState.RUNNING;
+        standing.enter(
+                after,
+                after == GroupState.STOPPED ? "all its resources stopped" : standing.reason());
+        if (after == GroupState.FAILED) {
+            standing.retry(now.plus(RETRY));
+        }
+    }
+
+    private void partStopped(Moment now) {
+        if (!stops.stuck().isEmpty()) {
+            line.stopAgain(now.plus(RETRY));
+        }
+        standing.enter(GroupState.RUNNING, standing.reason());
+        change.stopped(stops.stopped(), stops.stuck());
+    }
+
+    Moment wakeAt() {
+        if (busy()) {
+            return Moment.NEVER;
+        }
+        boolean wanted = standing.is(GroupState.RUNNING) && wish == Wish.WANTED;
+        Moment change = wanted ? line.wakeAt() : Moment.NEVER;
+        Moment retry = standing.is(GroupState.STOPPING) ? stops.wakeAt() : standing.retryAt();
+        return Moment.earlier(Moment.earlier(retry, change), services.wakeAt(wanted));
+    }
+
+    boolean busy() {
+        return scripts.busy();
+    }
+
+    Status.GroupView view() {
+        return new Status.GroupView(
+                group().name(),
+                group().preferred(),
+                wish == Wish.WANTED,
+                standing.state(),
+                wish == Wish.CUT_OFF
+                        ? CUT_OFF
+                        : services.unfit().filter(_ -> mayRun()).orElse(standing.reason()),
+                Optional.empty(),
+                Optional.empty(),
+                scripts.views(group()));
+    }
+}

@@ -1,0 +1,158 @@
+package heartbeat4j.core.groups;
+
+import heartbeat4j.core.Action;
+import heartbeat4j.core.Group;
+import heartbeat4j.core.JobId;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Resource;
+import heartbeat4j.core.ScriptResult;
+import heartbeat4j.core.Status;
+import heartbeat4j.core.StatusText;
+import heartbeat4j.core.Verb;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Runs the scripts of one group, one at a time, and remembers what each of them said last. Built-in
+ * addresses that stand side by side have their turn together.
+ */
+final class GroupScripts {
+    /** What a script is run for. */
+    enum Work {
+        PROBE(Verb.STATUS),
+        CHECK(Verb.STATUS),
+        START(Verb.START),
+        STOP(Verb.STOP),
+        CHECK_STOPPED(Verb.STATUS),
+        MONITOR(Verb.STATUS);
+
+        private final Verb verb;
+
+        Work(Verb verb) {
+            this.verb = verb;
+        }
+
+        Verb verb() {
+            return verb;
+        }
+    }
+
+    private final Outbox outbox;
+    private final Supplier<JobId> jobIds;
+    private final Predicate<Resource> builtIn;
+    private final Map<Resource, String> said = new LinkedHashMap<>();
+    private Optional<Work> work = Optional.empty();
+    private List<Resource> resources = List.of();
+
+    /** Places of those that have not ended. */
+    private final Map<JobId, Integer> open = new TreeMap<>();
+
+    /** By their places, of those that have. */
+    private final NavigableMap<Integer, ScriptResult> results = new TreeMap<>();
+
+    GroupScripts(Outbox outbox, Supplier<JobId> jobIds, Predicate<Resource> builtIn) {
+        this.outbox = outbox;
+        this.jobIds = jobIds;
+        this.builtIn = builtIn;
+    }
+
+    boolean busy() {
+        return work.isPresent();
+    }
+
+    /** Of the turn that has ended, from left to right. */
+    NavigableMap<Integer, ScriptResult> results() {
+        return results;
+    }
+
+    /** How many of them, from the first one on, can have their turn together. */
+    int together(Group group, List<Integer> places) {
+        int count = 0;
+        while (count < places.size() && builtIn.test(group.resources().get(places.get(count)))) {
+            count++;
+        }
+        return Math.max(1, count);
+    }
+
+    void run(Group group, Work next, int at, Duration limit) {
+        run(group, next, List.of(at), limit);
+    }
+
+    /**
+     * All at once.
+     *
+     * @param places one, or such as may have their turn {@link #together}
+     */
+    void run(Group group, Work next, List<Integer> places, Duration limit) {
+        work = Optional.of(next);
+        resources = group.resources();
+        open.clear();
+        results.clear();
+        for (int at : places) {
+            JobId job = jobIds.get();
+            open.put(job, at);
+            outbox.add(
+                    new Action.RunScript(job, group.name(), resources.get(at), next.verb(), limit));
+        }
+    }
+
+    /** It belongs to the present turn of this group. */
+    boolean runs(JobId job) {
+        return open.containsKey(job);
+    }
+
+    /** Returns what they were run for when all of them have ended. */
+    Optional<Work> ended(JobId job, ScriptResult result) {
+        int at = open.remove(job);
+        results.put(at, result);
+        Optional<Work> done = work;
+        done.ifPresent(it -> said.put(resources.get(at), words(it, result)));
+        if (!open.isEmpty()) {
+            return Optional.empty();
+        }
+        work = Optional.empty();
+        return done;
+    }
+
+    private static String words(Work done, ScriptResult result) {
+        return switch (done) {
+            case PROBE, CHECK, CHECK_STOPPED -> status(StatusText.running(result));
+            case MONITOR -> status(StatusText.alive(result));
+            case START, STOP ->
+                    result.succeeded()
+                            ? done.verb().word() + ": ok"
+                            : result.explained(done.verb());
+        };
+    }
+
+    private static String status(boolean running) {
+        return running ? "status: running" : "status: not running";
+    }
+
+    /** The verb and the verdict of that resource's last script; empty before the first. */
+    String said(Resource resource) {
+        return said.getOrDefault(resource, "");
+    }
+
+    /** What has left the line is forgotten. */
+    void keep(List<Resource> resources) {
+        said.keySet().retainAll(resources);
+    }
+
+    List<Status.ResourceView> views(Group group) {
+        List<Status.ResourceView> views = new ArrayList<>();
+        for (Resource resource : group.resources()) {
+            views.add(new Status.ResourceView(resource.text(), said(resource)));
+        }
+        return views;
+    }
+}

@@ -1,0 +1,102 @@
+package heartbeat4j.core.groups;
+
+import heartbeat4j.core.Action;
+import heartbeat4j.core.Group;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.ScriptLimits;
+import heartbeat4j.core.StatusText;
+import heartbeat4j.core.groups.GroupScripts.Work;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Starts members of one group, one after the other from left to right: each is asked first, and
+ * what runs is left alone. Built-in addresses side by side are asked and then started together.
+ */
+final class GroupStarts {
+    /** How far it has come. */
+    enum Progress {
+        GOING_ON,
+        /** All run. */
+        DONE,
+        /** The first of them does not run, and must not be started now. */
+        HELD_BACK
+    }
+
+    private final GroupScripts scripts;
+    private final Outbox outbox;
+    private final GroupLine line;
+    private ScriptLimits limits;
+    private Optional<Group> marked = Optional.empty();
+    private boolean again;
+
+    GroupStarts(GroupScripts scripts, Outbox outbox, GroupLine line, ScriptLimits limits) {
+        this.scripts = scripts;
+        this.outbox = outbox;
+        this.line = line;
+        this.limits = limits;
+    }
+
+    void begin(ScriptLimits rules) {
+        limits = rules;
+        again = false;
+        check(line.next(0));
+    }
+
+    /** Asks the one at that place, and with it those beside it that can be started together. */
+    private void check(int at) {
+        List<Integer> places = new ArrayList<>();
+        for (int i = at; i < line.here().resources().size(); i = line.next(i + 1)) {
+            places.add(i);
+        }
+        run(Work.CHECK, places.subList(0, scripts.together(line.here(), places)));
+    }
+
+    private void run(Work next, List<Integer> places) {
+        Group here = line.here();
+        if (next == Work.START && !marked.equals(Optional.of(here))) {
+            marked = Optional.of(here);
+            outbox.add(new Action.GroupHeld(here));
+        }
+        scripts.run(here, next, places, limits.of(next.verb()));
+    }
+
+    /** What was started already may be gone: all are asked once more. */
+    void again() {
+        again = true;
+    }
+
+    Progress checked(boolean mayStart) {
+        List<Integer> missing =
+                scripts.results().entrySet().stream()
+                        .filter(asked -> !StatusText.running(asked.getValue()))
+                        .map(Map.Entry::getKey)
+                        .toList();
+        if (missing.isEmpty() || again) {
+            return next();
+        }
+        if (!mayStart && missing.getFirst() == line.next(0)) {
+            return Progress.HELD_BACK;
+        }
+        run(Work.START, missing);
+        return Progress.GOING_ON;
+    }
+
+    /** Those that were started run, or they were asked and did. */
+    Progress next() {
+        int at = again ? 0 : line.next(scripts.results().lastKey() + 1);
+        if (again) {
+            line.whole();
+        }
+        again = false;
+        if (at < line.here().resources().size()) {
+            check(at);
+            return Progress.GOING_ON;
+        }
+        line.whole();
+        return Progress.DONE;
+    }
+}

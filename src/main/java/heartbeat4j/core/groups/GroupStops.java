@@ -1,0 +1,198 @@
+package heartbeat4j.core.groups;
+
+import static heartbeat4j.core.Notice.Level.CRIT;
+import static heartbeat4j.core.Notice.Level.ERROR;
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.Group;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Resource;
+import heartbeat4j.core.ScriptLimits;
+import heartbeat4j.core.ScriptResult;
+import heartbeat4j.core.Status.GroupState;
+import heartbeat4j.core.Verb;
+import heartbeat4j.core.groups.GroupScripts.Work;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Stops members of one group, one after the other, and built-in addresses side by side together. A
+ * stop that fails is tried again a few times; then its status decides whether the resource still
+ * runs.
+ */
+final class GroupStops {
+    /** Why they stop. */
+    enum Kind {
+        /** The group is not wanted here, or did not start. */
+        WHOLE,
+        /** One of them has died, or is of no use now: they are started again. */
+        AGAIN,
+        /** They do not belong to the line any more, or could not be added to it. */
+        PART
+    }
+
+    /** How far it has come. */
+    enum Progress {
+        GOING_ON,
+        /** All have stopped; of a part, some may not have. */
+        DONE,
+        /** One still runs, so that those to its left do too. */
+        BLOCKED
+    }
+
+    private final GroupScripts scripts;
+    private final Outbox outbox;
+    private Kind kind = Kind.WHOLE;
+    private GroupState after = GroupState.STOPPED;
+    private Group line;
+    private ScriptLimits limits;
+    private final List<Integer> left = new ArrayList<>();
+    private final List<Resource> stopped = new ArrayList<>();
+    private final List<Resource> stuck = new ArrayList<>();
+
+    /** So many of those that are left are being stopped. */
+    private int turn;
+
+    private int failures;
+    private Moment retryAt = Moment.NEVER;
+
+    GroupStops(GroupScripts scripts, Outbox outbox, Group line, ScriptLimits limits) {
+        this.scripts = scripts;
+        this.outbox = outbox;
+        this.line = line;
+        this.limits = limits;
+    }
+
+    /**
+     * Stops the first of them.
+     *
+     * @param next what the group is afterwards
+     * @param places in the line, right to left
+     */
+    void begin(Kind why, GroupState next, Group of, List<Integer> places, ScriptLimits rules) {
+        kind = why;
+        after = next;
+        line = of;
+        limits = rules;
+        left.clear();
+        left.addAll(places);
+        stopped.clear();
+        stuck.clear();
+        run();
+    }
+
+    private void run() {
+        failures = 0;
+        turn = scripts.together(line, left);
+        run(Work.STOP);
+    }
+
+    private void run(Work work) {
+        retryAt = Moment.NEVER;
+        scripts.run(line, work, List.copyOf(left.subList(0, turn)), limits.of(work.verb()));
+    }
+
+    Kind kind() {
+        return kind;
+    }
+
+    GroupState after() {
+        return after;
+    }
+
+    List<Resource> stopped() {
+        return stopped;
+    }
+
+    List<Resource> stuck() {
+        return stuck;
+    }
+
+    /** Tries a failed stop again, when it is time. */
+    void settle(Moment now) {
+        if (now.reached(retryAt)) {
+            run(Work.STOP);
+        }
+    }
+
+    Moment wakeAt() {
+        return retryAt;
+    }
+
+    /** Their stops have ended. */
+    Progress stopped(Moment now) {
+        for (Map.Entry<Integer, ScriptResult> each : scripts.results().entrySet()) {
+            if (each.getValue().succeeded()) {
+                end(each.getKey(), stopped);
+            }
+        }
+        if (turn == 0) {
+            return next();
+        }
+        if (failures < limits.stopRetries()) {
+            failures++;
+            retryAt = now.plus(limits.stopRetryDelay());
+            left.subList(0, turn).forEach(this::tellRetry);
+        } else {
+            run(Work.CHECK_STOPPED);
+        }
+        return Progress.GOING_ON;
+    }
+
+    private void tellRetry(int at) {
+        outbox.announce(
+                WARN,
+                "Retrying failed stop operation [%s]: %s"
+                        .formatted(member(at), scripts.results().get(at).explained(Verb.STOP)));
+    }
+
+    /** The one whose stop is under way, or has failed. */
+    Resource member() {
+        return member(left.getFirst());
+    }
+
+    private Resource member(int at) {
+        return line.resources().get(at);
+    }
+
+    private void end(Integer at, List<Resource> how) {
+        how.add(member(at));
+        left.remove(at);
+        turn--;
+    }
+
+    private Progress next() {
+        if (left.isEmpty()) {
+            return Progress.DONE;
+        }
+        run();
+        return Progress.GOING_ON;
+    }
+
+    /** They could not be stopped, and were asked whether they still run. */
+    Progress checked() {
+        for (int at : List.copyOf(left.subList(0, turn))) {
+            if (!scripts.results().get(at).mayStillRun()) {
+                outbox.announce(
+                        ERROR,
+                        "Resource script for %s probably not LSB-compliant. It MUST succeed on a"
+                                        .formatted(member(at))
+                                + " stop when already stopped");
+                end(at, stopped);
+                continue;
+            }
+            outbox.decide(
+                    CRIT,
+                    "Resource STOP failure: %s still runs; group %s is kept from starting elsewhere"
+                            .formatted(member(at), line.name()),
+                    scripts.said(member(at)));
+            if (kind == Kind.PART) {
+                end(at, stuck);
+            }
+        }
+        return turn == 0 ? next() : Progress.BLOCKED;
+    }
+}

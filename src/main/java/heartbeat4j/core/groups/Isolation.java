@@ -1,0 +1,43 @@
+package heartbeat4j.core.groups;
+
+import heartbeat4j.core.Failback;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.Timing;
+import heartbeat4j.core.VoteTerm;
+import heartbeat4j.core.membership.Peer;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.function.Predicate;
+
+/**
+ * Knows of which groups an address is of no use here and may be taken by another node: no client
+ * reaches it, and nobody is heard to whom the group could be handed over.
+ */
+public final class Isolation {
+    private final Collection<Peer> peers;
+    private final Checks checks;
+
+    public Isolation(Collection<Peer> peers, Checks checks) {
+        this.peers = peers;
+        this.checks = checks;
+    }
+
+    /**
+     * None in legacy mode: nobody tells there what it holds, so that a group that was not started
+     * would be when the other node is back, and runs it.
+     */
+    public Predicate<GroupName> at(Moment now, Policy policy) {
+        boolean told = policy.failback() != Failback.LEGACY;
+        return told && alone(now, policy.timing()) ? checks::unreachable : _ -> false;
+    }
+
+    /** All others have been silent for so long that they may be about to take what runs here. */
+    private boolean alone(Moment now, Timing timing) {
+        Duration hold = VoteTerm.holdOf(timing.deadtime());
+        return !peers.isEmpty()
+                && peers.stream().allMatch(peer -> now.reached(peer.lastStatus().plus(hold)));
+    }
+}

@@ -1,0 +1,234 @@
+package heartbeat4j.core.groups;
+
+import heartbeat4j.core.Check;
+import heartbeat4j.core.CheckName;
+import heartbeat4j.core.Fitness;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Monitor;
+import heartbeat4j.core.Resource;
+import heartbeat4j.core.ScriptResult;
+import heartbeat4j.core.Status;
+import heartbeat4j.core.StatusText;
+import heartbeat4j.core.Words;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * One resource whose {@code status} is asked again and again while its group runs here.
+ *
+ * <pre>
+ * WELL --fall bad answers--> DOWN --started again, while restarts are left--> WELL
+ *                             |
+ *                             +--none are left--> this node is UNFIT --rise good answers--> WELL
+ * UNFIT: started again every RETRY as long as the group stays; forgotten PAST after it has left
+ * </pre>
+ */
+final class MonitoredService {
+    /** After so long without trouble, here or elsewhere, restarts and failures are forgotten. */
+    static final Duration PAST = Fitness.UNFIT_FOR;
+
+    /** Of what a status says, so much is shown. */
+    private static final int WORDS_MAX = 120;
+
+    private static final int NAME_MAX = 64;
+
+    private final int index;
+    private final Resource resource;
+    private final Monitor monitor;
+    private Moment due = Moment.NEVER;
+    private boolean well = true;
+    private int row;
+    private boolean down;
+    private int restarts;
+    private Moment retryAt = Moment.NEVER;
+    private Moment troubleAt = Moment.LONG_AGO;
+    private Optional<Moment> answeredAt = Optional.empty();
+    private Moment turnedAt = Moment.NEVER;
+    private String words = "";
+    private String failure = "";
+
+    /**
+     * Has never answered.
+     *
+     * @param index its place in the group
+     */
+    MonitoredService(int index, Resource resource, Monitor monitor) {
+        this.index = index;
+        this.resource = resource;
+        this.monitor = monitor;
+    }
+
+    int index() {
+        return index;
+    }
+
+    Duration timeout() {
+        return monitor.timeout();
+    }
+
+    /** The same rule for the same resource, so that what is known of it holds. */
+    boolean equivalent(MonitoredService other) {
+        return index == other.index
+                && resource.equals(other.resource)
+                && monitor.equals(other.monitor);
+    }
+
+    // ---- what happens ----
+
+    /** When its status is to be asked; the first time an interval after its start. */
+    Moment due(Moment now) {
+        due = due.equals(Moment.NEVER) ? now.plus(monitor.interval()) : due;
+        return due;
+    }
+
+    void answered(Moment now, ScriptResult result) {
+        boolean runs = StatusText.alive(result);
+        due = now.plus(monitor.interval());
+        turnedAt = Moment.earlier(turnedAt, now);
+        answeredAt = Optional.of(now);
+        words = words(result);
+        down = !runs;
+        row = runs == well ? 0 : row + 1;
+        if (row >= (well ? monitor.fall() : monitor.rise())) {
+            turn(now, result);
+        }
+        if (!runs) {
+            troubleAt = now;
+        } else if (now.reached(troubleAt.plus(PAST))) {
+            restarts = 0;
+        }
+    }
+
+    private void turn(Moment now, ScriptResult result) {
+        well = !well;
+        turnedAt = now;
+        if (!well) {
+            String what = result.timedOut() ? "does not answer" : "does not run";
+            String often = row > 1 ? ", %d times in a row".formatted(row) : "";
+            failure = "%s %s: %s%s".formatted(resource, what, words, often);
+            retryAt = now.plus(GroupRunner.RETRY);
+        }
+        row = 0;
+    }
+
+    private String words(ScriptResult result) {
+        if (result.timedOut()) {
+            return "its status was killed after " + Words.seconds(monitor.timeout());
+        }
+        String said = result.output().isBlank() ? result.complaint() : result.output();
+        String line = said.strip().lines().reduce("", (_, last) -> last.strip());
+        String shown = line.length() > WORDS_MAX ? line.substring(0, WORDS_MAX) + "..." : line;
+        if (result.exitCode() == 0) {
+            return shown;
+        }
+        String code = "exit code " + result.exitCode();
+        return shown.isEmpty() ? code : "%s (%s)".formatted(shown, code);
+    }
+
+    /** It is to be started again now. */
+    boolean awaitsRestart(Moment now) {
+        return !well && down && (!exhausted() || now.reached(retryAt));
+    }
+
+    private boolean exhausted() {
+        return restarts >= monitor.restarts();
+    }
+
+    /** It is about to be started again because of that; returns why, and how often yet. */
+    String restart(Moment now) {
+        String left;
+        if (exhausted()) {
+            retryAt = now.plus(GroupRunner.RETRY);
+            left = "next time in " + Words.round(GroupRunner.RETRY);
+        } else {
+            restarts++;
+            well = true;
+            turnedAt = now;
+            left = "restart %d of %d".formatted(restarts, monitor.restarts());
+        }
+        interrupted();
+        return "%s; %s".formatted(failure, left);
+    }
+
+    /** It is being started, or does not run for now, by our own hand. */
+    void interrupted() {
+        well |= !exhausted();
+        due = Moment.NEVER;
+        row = 0;
+        down = false;
+    }
+
+    /**
+     * Lets the past be the past.
+     *
+     * @param here the group may be running on this node
+     */
+    void settle(Moment now, boolean here) {
+        if (here) {
+            troubleAt = unfit() ? now : troubleAt;
+            return;
+        }
+        interrupted();
+        if (!unfit() || now.reached(troubleAt.plus(PAST))) {
+            well = true;
+        }
+        if (now.reached(troubleAt.plus(PAST))) {
+            restarts = 0;
+        }
+    }
+
+    /** An operator has seen to it. */
+    void clear() {
+        well = true;
+        row = 0;
+        down = false;
+        restarts = 0;
+    }
+
+    // ---- what follows ----
+
+    /** It has failed too often: another node should have the group. */
+    boolean unfit() {
+        return !well && exhausted();
+    }
+
+    /** How it failed last, a clause. */
+    String failure() {
+        return failure;
+    }
+
+    /**
+     * When something follows without a script's end.
+     *
+     * @param asked its group runs here, and its status is asked
+     */
+    Moment wakeAt(boolean asked) {
+        if (asked) {
+            return !well && down ? Moment.earlier(due, retryAt) : due;
+        }
+        return unfit() ? troubleAt.plus(PAST) : Moment.NEVER;
+    }
+
+    Status.CheckView view(Moment now) {
+        String text = resource.text();
+        CheckName name =
+                new CheckName(text.length() > NAME_MAX ? text.substring(0, NAME_MAX) : text);
+        Check check =
+                new Check(
+                        name,
+                        monitor.fall(),
+                        monitor.rise(),
+                        OptionalInt.empty(),
+                        List.of(monitor.group()));
+        return new Status.CheckView(
+                check,
+                answeredAt.map(_ -> well),
+                answeredAt.map(_ -> now.since(turnedAt)),
+                row,
+                words,
+                answeredAt.map(now::since));
+    }
+}

@@ -1,0 +1,416 @@
+package heartbeat4j.core.groups;
+
+import static heartbeat4j.core.Invariants.check;
+
+import heartbeat4j.core.BuiltIn;
+import heartbeat4j.core.Event;
+import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Holdings;
+import heartbeat4j.core.JobId;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.Resource;
+import heartbeat4j.core.ScriptResult;
+import heartbeat4j.core.Status;
+import heartbeat4j.core.Status.GroupState;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** All groups of haresources on this node, split into the local and the foreign ones. */
+public final class ResourceTable {
+    private final Map<GroupName, GroupRunner> runners = new LinkedHashMap<>();
+    private final Regrouping regrouping;
+    private final TreeSet<GroupName> vanished = new TreeSet<>();
+    private final Outbox outbox;
+    private Policy policy;
+    private Predicate<GroupName> cutOff = _ -> false;
+    private BuiltIn builtIn = BuiltIn.NONE;
+    private long lastJob;
+
+    /** Scripts that run, and the groups that wait for their ends. */
+    private final Map<JobId, GroupName> jobs = new TreeMap<>();
+
+    /**
+     * Begins with what a former daemon left running here, which may have read another haresources.
+     *
+     * @param leftRunning of these groups these resources, as their marks tell
+     */
+    public ResourceTable(Policy policy, List<Group> leftRunning, Accord accord, Outbox outbox) {
+        this.policy = policy;
+        this.outbox = outbox;
+        this.regrouping = new Regrouping(policy, runners, accord);
+        leftRunning.forEach(group -> add(group, true));
+        setPolicy(policy);
+    }
+
+    private void add(Group group, boolean leftRunning) {
+        GroupRunner runner =
+                new GroupRunner(
+                        group,
+                        leftRunning,
+                        policy.limits(),
+                        outbox,
+                        () -> job(group.name()),
+                        resource -> builtIn.includes(resource));
+        runners.put(group.name(), runner);
+    }
+
+    private JobId job(GroupName group) {
+        JobId next = new JobId(++lastJob);
+        jobs.put(next, group);
+        return next;
+    }
+
+    /** From now on; what is under way goes on as it began. */
+    public void setBuiltIn(BuiltIn addresses) {
+        builtIn = addresses;
+    }
+
+    /** What no line names any more is stopped; new groups are asked for their state. */
+    public void setPolicy(Policy changed) {
+        policy = changed;
+        vanished.addAll(runners.keySet());
+        changed.groups().forEach(group -> vanished.remove(group.name()));
+        changed.groups().stream()
+                .filter(group -> !runners.containsKey(group.name()))
+                .forEach(group -> add(group, false));
+        regrouping.setPolicy(changed);
+    }
+
+    // ---- what other nodes are told while their haresources is another ----
+
+    /** What runs is not yet divided into groups as haresources says. */
+    boolean changing() {
+        return regrouping.changing();
+    }
+
+    /** The lines of haresources; one that goes to another node has its old one until then. */
+    public List<Group> lines() {
+        return policy.groups().stream()
+                .map(
+                        it ->
+                                new Group(
+                                        it.name(),
+                                        runners.get(it.name()).group().order(),
+                                        it.resources()))
+                .toList();
+    }
+
+    /** Grows whenever {@link #lines} may have changed. */
+    public long revision() {
+        return regrouping.revision();
+    }
+
+    /** What may be running here. */
+    public List<Resource> running() {
+        return runners.values().stream()
+                .filter(runner -> runner.change().holds() || runner.state() == GroupState.UNKNOWN)
+                .flatMap(runner -> runner.group().resources().stream())
+                .toList();
+    }
+
+    /** What is or would be started here. */
+    List<Resource> wanted() {
+        return policy.groups().stream()
+                .filter(group -> runners.get(group.name()).wanted())
+                .flatMap(group -> group.resources().stream())
+                .toList();
+    }
+
+    // ---- what is wanted ----
+
+    private boolean configured(GroupRunner runner) {
+        return !vanished.contains(runner.group().name());
+    }
+
+    private boolean local(GroupRunner runner) {
+        return runner.group().preferred().equals(policy.self());
+    }
+
+    private boolean within(GroupRunner runner, Holdings scope) {
+        return local(runner) ? scope.local() : scope.foreign();
+    }
+
+    /**
+     * Every group is wanted exactly if its side is in {@code mine}; of the contested sides nothing
+     * is started before the other node has released them, nor of the awaited groups.
+     */
+    public void want(Holdings mine, Holdings contested, Set<GroupName> awaited) {
+        want(
+                runner -> {
+                    boolean free =
+                            !within(runner, contested) && !awaited.contains(runner.group().name());
+                    return !within(runner, mine)
+                            ? Wish.UNWANTED
+                            : free ? Wish.WANTED : Wish.UNDECIDED;
+                });
+    }
+
+    /** Every group that haresources still names is wanted as that says. */
+    public void wantEach(Function<GroupName, Wish> wishes) {
+        want(runner -> wishes.apply(runner.group().name()));
+    }
+
+    private void want(Function<GroupRunner, Wish> wishes) {
+        for (GroupRunner runner : runners.values()) {
+            GroupName name = runner.group().name();
+            Wish wish = configured(runner) ? wishes.apply(runner) : Wish.UNWANTED;
+            if (wish != Wish.UNWANTED && cutOff.test(name)) {
+                wish = Wish.CUT_OFF;
+            }
+            boolean barred = wish == Wish.WANTED && regrouping.barred(name);
+            runner.wish(barred || regrouping.moving(name) ? Wish.UNDECIDED : wish);
+        }
+    }
+
+    /**
+     * Before it is decided what is wanted: what runs may have come to another group, or side.
+     *
+     * @param isolated these must not have an address here, whoever owns them
+     */
+    public void regroup(Predicate<GroupName> isolated) {
+        cutOff = isolated;
+        regrouping.settle();
+    }
+
+    public void settle(Moment now) {
+        runners.values().stream()
+                .filter(
+                        runner ->
+                                !regrouping.receives(runner.group().name())
+                                        || runner.change().holds())
+                .forEach(runner -> runner.settle(now));
+        if (!vanished.isEmpty()) {
+            runners.values().removeIf(r -> !configured(r) && !r.mayRun() && !r.busy());
+            vanished.retainAll(runners.keySet());
+        }
+    }
+
+    public void finished(Moment now, List<Event.ScriptFinished> all) {
+        all.forEach(it -> finished(now, it.job(), it.result()));
+    }
+
+    void finished(Moment now, JobId job, ScriptResult result) {
+        check(job.number() <= lastJob, "job %d was never started", job.number());
+        Optional.ofNullable(jobs.remove(job))
+                .flatMap(this::find)
+                .ifPresent(runner -> runner.finished(now, job, result));
+    }
+
+    /** An address of that group has gone without its script. */
+    public void lost(Event.AddressLost lost) {
+        find(lost.group()).ifPresent(runner -> runner.lost(lost.address(), lost.how()));
+    }
+
+    public void tryAgain(Event.ObstacleGone gone) {
+        find(gone.group()).ifPresent(runner -> runner.tryAgain(gone.because()));
+    }
+
+    /** An operator has repaired what failed here; returns why that is not accepted, if not. */
+    public Optional<String> clear(GroupName name) {
+        find(name).ifPresent(GroupRunner::clear);
+        return runners.containsKey(name)
+                ? Optional.empty()
+                : Optional.of(name.notAmong(runners.keySet()));
+    }
+
+    /** That has happened since it was started here last. */
+    public boolean cleared(GroupName name) {
+        return find(name).filter(runner -> runner.services().cleared()).isPresent();
+    }
+
+    /** All groups have been asked whether they run. */
+    public boolean probed() {
+        for (GroupRunner runner : runners.values()) {
+            if (runner.state() == GroupState.UNKNOWN) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The sides of which something may be running here. */
+    public Holdings held() {
+        boolean local = false;
+        boolean foreign = false;
+        for (GroupRunner runner : runners.values()) {
+            local |= runner.mayRun() && local(runner);
+            foreign |= runner.mayRun() && !local(runner);
+        }
+        return Holdings.of(local, foreign);
+    }
+
+    public List<GroupName> names(Holdings scope) {
+        List<GroupName> names = new ArrayList<>();
+        for (GroupRunner runner : runners.values()) {
+            if (within(runner, scope) && configured(runner)) {
+                names.add(runner.group().name());
+            }
+        }
+        return names;
+    }
+
+    public boolean within(GroupName name, Holdings scope) {
+        GroupRunner runner = runners.get(name);
+        return runner != null && within(runner, scope);
+    }
+
+    /** Absent when haresources does not name it, and nothing of it is left here. */
+    Optional<GroupRunner> find(GroupName name) {
+        return Optional.ofNullable(runners.get(name));
+    }
+
+    /** Nothing of this group runs here. */
+    public boolean released(GroupName name) {
+        GroupRunner runner = runners.get(name);
+        return runner == null || !(runner.mayRun() || runner.busy());
+    }
+
+    /** All scripts for the groups of these sides have done what can be done now. */
+    public boolean settled(Holdings scope) {
+        for (GroupRunner runner : runners.values()) {
+            boolean waits = regrouping.barred(runner.group().name()) && !runner.busy();
+            if (within(runner, scope) && !runner.settled() && !waits) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Nothing of these sides runs here. */
+    public boolean released(Holdings scope) {
+        for (GroupRunner runner : runners.values()) {
+            if (within(runner, scope) && (runner.mayRun() || runner.busy())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Something of these sides runs here, or is on its way to, and could be stopped. */
+    public boolean runs(Holdings scope) {
+        return runners.values().stream()
+                .anyMatch(
+                        r ->
+                                within(r, scope)
+                                        && (r.mayRun() || r.busy())
+                                        && r.state() != GroupState.BLOCKED);
+    }
+
+    /** A group of these sides cannot be stopped. */
+    public Optional<GroupName> blocked(Holdings scope) {
+        return first(scope, GroupState.BLOCKED);
+    }
+
+    /** A wanted group whose start failed. */
+    public Optional<GroupName> failed(Holdings scope) {
+        return first(scope, GroupState.FAILED);
+    }
+
+    public boolean blocked(GroupName name) {
+        return in(name, GroupState.BLOCKED);
+    }
+
+    /** Something of it was started or found here, and is not stopped yet. */
+    public boolean holds(GroupName name) {
+        GroupRunner runner = runners.get(name);
+        return runner != null && runner.change().holds();
+    }
+
+    /** Its last start failed. */
+    public boolean failedHere(GroupName name) {
+        return in(name, GroupState.FAILED);
+    }
+
+    public boolean running(GroupName name) {
+        return in(name, GroupState.RUNNING);
+    }
+
+    /** All groups of these sides do. */
+    public boolean run(Holdings scope) {
+        return names(scope).stream().allMatch(this::running);
+    }
+
+    /** All groups in that state. */
+    List<GroupName> in(GroupState state) {
+        List<GroupName> names = new ArrayList<>();
+        for (GroupRunner runner : runners.values()) {
+            if (runner.state() == state) {
+                names.add(runner.group().name());
+            }
+        }
+        return names;
+    }
+
+    private boolean in(GroupName name, GroupState state) {
+        GroupRunner runner = runners.get(name);
+        return runner != null && runner.state() == state;
+    }
+
+    private Optional<GroupName> first(Holdings scope, GroupState state) {
+        for (GroupRunner runner : runners.values()) {
+            if (runner.state() == state && within(runner, scope)) {
+                return Optional.of(runner.group().name());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Groups for which this node is unfit by what their monitors found, and why, a clause each. */
+    SortedMap<GroupName, String> ailing() {
+        SortedMap<GroupName, String> ailing = new TreeMap<>();
+        runners.forEach(
+                (name, runner) ->
+                        runner.services().unfit().ifPresent(why -> ailing.put(name, why)));
+        return ailing;
+    }
+
+    Optional<String> ailing(GroupName name) {
+        return find(name).flatMap(runner -> runner.services().unfit());
+    }
+
+    /** Each monitored resource, in the order of haresources. */
+    public List<Status.CheckView> monitorViews(Moment now) {
+        return runners.values().stream()
+                .flatMap(runner -> runner.services().views(now).stream())
+                .toList();
+    }
+
+    /** A group of that name is wanted here, or runs here. */
+    public boolean claims(String name) {
+        return views().stream().anyMatch(view -> view.claimed() && view.name().text().equals(name));
+    }
+
+    public Moment wakeAt() {
+        Moment wake = Moment.NEVER;
+        for (GroupRunner runner : runners.values()) {
+            wake = Moment.earlier(wake, runner.wakeAt());
+        }
+        return wake;
+    }
+
+    public List<Status.GroupView> views() {
+        return runners.values().stream().map(this::view).toList();
+    }
+
+    private Status.GroupView view(GroupRunner runner) {
+        Status.GroupView view = runner.view();
+        return regrouping
+                .heldBack(view.name())
+                .filter(_ -> runner.wanted())
+                .map(why -> view.because(runner.mayRun() ? view.reason() + "; " + why : why))
+                .orElse(view);
+    }
+}

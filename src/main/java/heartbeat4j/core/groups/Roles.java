@@ -1,0 +1,99 @@
+package heartbeat4j.core.groups;
+
+import heartbeat4j.core.Action;
+import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.Role;
+
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Tells the operator's programs what this node is for each group, once for each change. The role is
+ * derived anew after every step; while scripts are at work the last word stands.
+ */
+public final class Roles {
+    private final ResourceTable resources;
+    private final Supplier<Function<GroupName, Optional<String>>> unfit;
+    private final Outbox outbox;
+    private final SortedMap<GroupName, Role> told = new TreeMap<>();
+    private Policy policy;
+
+    /**
+     * Has told nothing yet.
+     *
+     * @param unfit asked once for all groups of a step: why this node is unfit for one, a clause;
+     *     empty while it is fit
+     */
+    public Roles(
+            Policy policy,
+            ResourceTable resources,
+            Supplier<Function<GroupName, Optional<String>>> unfit,
+            Outbox outbox) {
+        this.policy = policy;
+        this.resources = resources;
+        this.unfit = unfit;
+        this.outbox = outbox;
+    }
+
+    public void setPolicy(Policy changed) {
+        policy = changed;
+    }
+
+    /**
+     * Says what has changed.
+     *
+     * @param ends the daemon is about to end
+     */
+    public void settle(boolean ends) {
+        Function<GroupName, Optional<String>> whyUnfit = unfit.get();
+        for (Group group : policy.groups()) {
+            if (told.containsKey(group.name())
+                    || policy.candidates(group).contains(policy.self())) {
+                resources.find(group.name()).ifPresent(runner -> settle(runner, whyUnfit, ends));
+            }
+        }
+        for (GroupName group : new TreeSet<>(told.keySet())) {
+            if (resources.find(group).isEmpty()) {
+                tell(group, Role.STOP, "haresources does not name it any more");
+                told.remove(group);
+            }
+        }
+    }
+
+    private void settle(
+            GroupRunner group, Function<GroupName, Optional<String>> whyUnfit, boolean ends) {
+        GroupName name = group.group().name();
+        if (ends && resources.released(name)) {
+            tell(name, Role.STOP, "the daemon ends");
+            return;
+        }
+        switch (group.state()) {
+            case RUNNING -> {
+                if (group.whole()) {
+                    tell(name, Role.MASTER, group.reason());
+                }
+            }
+            case STOPPED -> {
+                Optional<String> why = whyUnfit.apply(name);
+                tell(name, why.isPresent() ? Role.FAULT : Role.BACKUP, why.orElse(group.reason()));
+            }
+            case FAILED, BLOCKED -> tell(name, Role.FAULT, group.reason());
+            case UNKNOWN, STARTING, STOPPING -> {}
+        }
+    }
+
+    private void tell(GroupName group, Role role, String because) {
+        Role before = told.put(group, role);
+        if (before != role) {
+            outbox.addBeforeEnd(
+                    new Action.TellRole(group, role, Optional.ofNullable(before), because));
+        }
+    }
+}

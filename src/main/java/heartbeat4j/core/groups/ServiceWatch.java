@@ -1,0 +1,143 @@
+package heartbeat4j.core.groups;
+
+import static heartbeat4j.core.Notice.Level.ERROR;
+import static heartbeat4j.core.Notice.Level.INFO;
+
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Monitor;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Resource;
+import heartbeat4j.core.ScriptResult;
+import heartbeat4j.core.Status;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** The monitored resources of one group: which to ask next, and which to start again. */
+final class ServiceWatch {
+    private final GroupName group;
+    private final Outbox outbox;
+    private List<MonitoredService> services = List.of();
+    private boolean unfit;
+    private boolean cleared;
+
+    ServiceWatch(GroupName group, Outbox outbox) {
+        this.group = group;
+        this.outbox = outbox;
+    }
+
+    /** What is watched by the same rule as before keeps its past. */
+    void setRules(List<Resource> resources, List<Monitor> monitors) {
+        List<MonitoredService> next = new ArrayList<>();
+        for (int i = 0; i < resources.size(); i++) {
+            Optional<Monitor> monitor = of(resources.get(i), monitors);
+            if (monitor.isPresent()) {
+                var service = new MonitoredService(i, resources.get(i), monitor.get());
+                next.add(services.stream().filter(service::equivalent).findFirst().orElse(service));
+            }
+        }
+        services = List.copyOf(next);
+        unfit = unfit().isPresent();
+    }
+
+    /** The resource's own rule counts more than that of the whole group. */
+    private Optional<Monitor> of(Resource resource, List<Monitor> monitors) {
+        List<Monitor> ours = monitors.stream().filter(m -> m.group().equals(group)).toList();
+        return ours.stream()
+                .filter(m -> m.resource().equals(Optional.of(resource)))
+                .findFirst()
+                .or(() -> ours.stream().filter(m -> m.resource().isEmpty()).findFirst());
+    }
+
+    /** The one whose status is due, the longest waiting first, and from left to right. */
+    Optional<MonitoredService> due(Moment now) {
+        return services.stream()
+                .filter(service -> now.reached(service.due(now)))
+                .min(Comparator.comparing(service -> service.due(now)));
+    }
+
+    void answered(Moment now, int index, ScriptResult result) {
+        // A reload may have ended the watch meanwhile.
+        services.stream().filter(s -> s.index() == index).forEach(s -> s.answered(now, result));
+        tell("its services answer well");
+    }
+
+    /** The leftmost that is to be started again; whatever stands to its right depends on it. */
+    Optional<MonitoredService> broken(Moment now) {
+        return services.stream().filter(service -> service.awaitsRestart(now)).findFirst();
+    }
+
+    /** The whole group is looked at and started where it does not run. */
+    void started() {
+        cleared = false;
+        services.forEach(MonitoredService::interrupted);
+    }
+
+    /**
+     * Comes after every event.
+     *
+     * @param here the group may be running on this node
+     */
+    void settle(Moment now, boolean here) {
+        services.forEach(service -> service.settle(now, here));
+        tell("its failure there is long ago");
+    }
+
+    private void tell(String whyFit) {
+        Optional<String> why = unfit();
+        if (why.isPresent() != unfit) {
+            unfit = why.isPresent();
+            outbox.decide(
+                    unfit ? ERROR : INFO,
+                    "This node is %s for group %s".formatted(unfit ? "unfit" : "fit again", group),
+                    why.orElse(whyFit));
+        }
+    }
+
+    /** An operator has seen to them. */
+    void clear() {
+        services.forEach(MonitoredService::clear);
+        unfit = false;
+        cleared = true;
+        outbox.decide(
+                INFO,
+                "What failed here with group %s is forgotten".formatted(group),
+                "an operator has cleared it");
+    }
+
+    /** That has happened since the last start. */
+    boolean cleared() {
+        return cleared;
+    }
+
+    /** Why another node should have the group, a clause. */
+    Optional<String> unfit() {
+        // Asked for each group several times in each step.
+        for (MonitoredService service : services) {
+            if (service.unfit()) {
+                return Optional.of(service.failure());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * When something follows without a script's end.
+     *
+     * @param asked the group runs here, and its services are asked
+     */
+    Moment wakeAt(boolean asked) {
+        Moment wake = Moment.NEVER;
+        for (MonitoredService service : services) {
+            wake = Moment.earlier(wake, service.wakeAt(asked));
+        }
+        return wake;
+    }
+
+    List<Status.CheckView> views(Moment now) {
+        return services.stream().map(service -> service.view(now)).toList();
+    }
+}

@@ -1,0 +1,53 @@
+package heartbeat4j.core.membership;
+
+import heartbeat4j.core.Action;
+import heartbeat4j.core.Body;
+import heartbeat4j.core.ClientNews;
+import heartbeat4j.core.Message;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Outbox;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Knows the client programs signed on here by name, and passes on what they are to hear. */
+public final class ClientPrograms {
+    private static final String ONLINE = "online";
+    private static final String OFFLINE = "offline";
+
+    private final Outbox outbox;
+    private final Map<NodeName, String> statesTold = new LinkedHashMap<>();
+    private List<String> names = List.of();
+
+    public ClientPrograms(Outbox outbox) {
+        this.outbox = outbox;
+    }
+
+    public void changed(List<String> signedOn) {
+        names = List.copyOf(signedOn);
+    }
+
+    public Body.ClientAnswer answer(Body.ClientQuery query) {
+        String state = names.contains(query.client()) ? ONLINE : OFFLINE;
+        return new Body.ClientAnswer(query.client(), query.asker(), state);
+    }
+
+    public void heard(Message message) {
+        if (message.body().numbered()) {
+            boolean changed =
+                    !(message.body() instanceof Body.Status status)
+                            || news(message.header().source(), status.state());
+            outbox.add(new Action.TellClients(new ClientNews.Heard(message, changed)));
+        }
+    }
+
+    public void nodeDied(NodeName node) {
+        statesTold.put(node, Peer.DEAD);
+        outbox.add(new Action.TellClients(new ClientNews.NodeDied(node, "")));
+    }
+
+    private boolean news(NodeName node, String state) {
+        return !state.equals(statesTold.put(node, state));
+    }
+}

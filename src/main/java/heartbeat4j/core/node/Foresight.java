@@ -1,0 +1,81 @@
+package heartbeat4j.core.node;
+
+import heartbeat4j.core.Action;
+import heartbeat4j.core.Durations;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.membership.Membership;
+import heartbeat4j.core.membership.OwnPulse;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.ownership.Takeover;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Sees groups coming: what takes time before they may be started here is done in the last part of
+ * their owner's silence, or while it stops them, and not after it.
+ */
+final class Foresight {
+    private final Membership membership;
+    private final Outbox outbox;
+
+    /** The last heartbeat before the silence that was told. */
+    private final Map<NodeName, Moment> told = new TreeMap<>();
+
+    private List<GroupName> given = List.of();
+
+    Foresight(Membership membership, Outbox outbox) {
+        this.membership = membership;
+        this.outbox = outbox;
+    }
+
+    /** Called when no input is waiting. */
+    void look(Moment now, Policy policy, OwnPulse pulse, Takeover takeover) {
+        for (Peer peer : membership.peers()) {
+            if (awaited(peer) && now.reached(doubtful(peer, policy))) {
+                told.put(peer.name(), peer.lastStatus());
+                Moment from = takeover.inherited(peer, membership.deathOf(peer, pulse));
+                List<GroupName> groups = takeover.inheritance(peer);
+                if (!groups.isEmpty() && !from.equals(Moment.NEVER)) {
+                    outbox.add(new Action.Foresee(groups, from));
+                }
+            }
+        }
+    }
+
+    /** A message has come, and may have been about a hand-over to this node. */
+    void heard(Takeover takeover) {
+        List<GroupName> coming = takeover.coming();
+        if (!coming.isEmpty() && !given.containsAll(coming)) {
+            outbox.add(new Action.AwaitHandOver(coming));
+        }
+        given = coming;
+    }
+
+    private boolean awaited(Peer peer) {
+        return !peer.dead() && !peer.lastStatus().equals(told.get(peer.name()));
+    }
+
+    /** From then on it is more likely dead than late. */
+    private Moment doubtful(Peer peer, Policy policy) {
+        Duration half = membership.limitFor(peer).dividedBy(2);
+        Duration usual = policy.timing().keepalives(3).dividedBy(2);
+        return peer.lastStatus().plus(Durations.longer(half, usual));
+    }
+
+    Moment wakeAt(Policy policy) {
+        Moment wake = Moment.NEVER;
+        for (Peer peer : membership.peers()) {
+            if (awaited(peer)) {
+                wake = Moment.earlier(wake, doubtful(peer, policy));
+            }
+        }
+        return wake;
+    }
+}

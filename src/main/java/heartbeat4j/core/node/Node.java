@@ -1,0 +1,541 @@
+package heartbeat4j.core.node;
+
+import static heartbeat4j.core.Invariants.check;
+import static heartbeat4j.core.Notice.Level.ERROR;
+import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.Action;
+import heartbeat4j.core.Body;
+import heartbeat4j.core.BuiltIn;
+import heartbeat4j.core.Event;
+import heartbeat4j.core.FenceId;
+import heartbeat4j.core.FenceResult;
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Holdings;
+import heartbeat4j.core.HostSign;
+import heartbeat4j.core.LinkName;
+import heartbeat4j.core.Message;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.NodeUuid;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.RequestId;
+import heartbeat4j.core.Status;
+import heartbeat4j.core.Wait;
+import heartbeat4j.core.Words;
+import heartbeat4j.core.groups.Accord;
+import heartbeat4j.core.groups.Isolation;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.groups.Roles;
+import heartbeat4j.core.groups.StopFailures;
+import heartbeat4j.core.membership.ClientPrograms;
+import heartbeat4j.core.membership.CommonSilence;
+import heartbeat4j.core.membership.FormerLife;
+import heartbeat4j.core.membership.LocalHealth;
+import heartbeat4j.core.membership.Membership;
+import heartbeat4j.core.membership.OwnPulse;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.PingWatch;
+import heartbeat4j.core.membership.Roster;
+import heartbeat4j.core.membership.SilentNodes;
+import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.ownership.FenceLog;
+import heartbeat4j.core.ownership.Ipfail;
+import heartbeat4j.core.ownership.Motive;
+import heartbeat4j.core.ownership.OwnCondition;
+import heartbeat4j.core.ownership.RuleBook;
+import heartbeat4j.core.ownership.Shorthand;
+import heartbeat4j.core.ownership.Stage;
+import heartbeat4j.core.ownership.Takeover;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/**
+ * One life of a cluster node as a deterministic function: give it the time and one event, perform
+ * the actions it returns, and come back at {@link #wakeAt()} with {@link Event.TimePassed} once all
+ * waiting input has been given.
+ */
+public final class Node {
+    private final NodeUuid uuid;
+    private final Outbox outbox = new Outbox();
+    private final Transmitter transmitter;
+    private final Membership membership;
+    private final PingWatch pings;
+    private final Roster roster;
+    private final Accord accord;
+    private final ResourceTable resources;
+    private final StopFailures stopFailures;
+    private final Takeover takeover;
+    private final Ipfail ipfail;
+    private final OwnPulse pulse;
+    private final CommonSilence silence;
+    private final OwnCondition condition;
+    private final Isolation isolation;
+    private final ClientPrograms clients;
+    private final PlannedRestart restart;
+    private final OwnWords words;
+    private final ScriptMessages scripts;
+    private final Shorthand shorthand;
+    private final Roles roles;
+    private final Foresight foresight;
+    private final Waits waits = new Waits(outbox);
+    private final SilentNodes silentNodes = new SilentNodes(outbox);
+    private Policy policy;
+    private Moment nextBeat;
+    private Moment wake;
+    private boolean announced;
+    private Optional<Body.Status> lastBeat = Optional.empty();
+
+    /**
+     * Begins a life.
+     *
+     * @param generation higher than that of every earlier life, and stored durably
+     * @param leftRunning what bears the mark of a former daemon on this machine
+     * @param former what is known from the life before, in this process
+     */
+    public Node(
+            Moment now,
+            Policy policy,
+            NodeUuid uuid,
+            Generation generation,
+            List<Group> leftRunning,
+            FormerLife former) {
+        this.policy = policy;
+        this.uuid = uuid;
+        this.transmitter = new Transmitter(policy, uuid, generation, outbox);
+        Duration initialLimit = former.joined() ? Duration.ZERO : policy.timing().initdead();
+        this.membership =
+                new Membership(policy, transmitter, outbox, now, initialLimit, former.peers());
+        this.roster = new Roster(policy, membership, outbox);
+        this.pings = new PingWatch(policy.pings(), outbox, now, initialLimit);
+        this.pulse = new OwnPulse(now);
+        this.silence = new CommonSilence(membership, pings, pulse);
+        membership.setHealth(pulse.health());
+        this.accord = new Accord(policy, membership.peers(), generation);
+        this.resources = new ResourceTable(policy, leftRunning, accord, outbox);
+        this.stopFailures = new StopFailures(policy, resources, membership.peers(), outbox);
+        this.condition = OwnCondition.of(now, policy, pulse.health(), resources, outbox);
+        this.isolation = new Isolation(membership.peers(), condition.checks());
+        this.takeover = rules(now);
+        this.shorthand = new Shorthand(policy);
+        this.ipfail = new Ipfail(policy, transmitter, outbox, pings, takeover);
+        this.clients = new ClientPrograms(outbox);
+        this.restart = new PlannedRestart(policy, takeover, transmitter, outbox);
+        this.words =
+                new OwnWords(
+                        membership, takeover, condition, stopFailures, restart, accord, resources);
+        this.scripts =
+                new ScriptMessages(
+                        policy.self(),
+                        transmitter,
+                        outbox,
+                        membership,
+                        roster,
+                        resources,
+                        takeover,
+                        ipfail);
+
+        this.foresight = new Foresight(membership, outbox);
+        this.roles = new Roles(policy, resources, condition.checks()::unfit, outbox);
+        this.nextBeat = now;
+        this.wake = now;
+        pulse.expect(now);
+    }
+
+    private Takeover rules(Moment now) {
+        List<Peer> peers = membership.peers();
+        Stage stage = new Stage(transmitter, resources, outbox);
+        return peers.size() == 1
+                ? new TwoNodes(
+                        policy,
+                        transmitter,
+                        outbox,
+                        resources,
+                        peers.getFirst(),
+                        accord,
+                        condition,
+                        stage,
+                        now)
+                : new RuleBook(
+                        policy,
+                        transmitter,
+                        outbox,
+                        resources,
+                        peers,
+                        accord,
+                        condition,
+                        stage,
+                        now);
+    }
+
+    /** Takes one event; times must not go back. */
+    public List<Action> step(Moment now, Event event) {
+        outbox.beginStep(now);
+        OwnPulse.Lateness lateness = pulse.observe(now, policy, takeover.silent());
+        takeover.beginStep(now, pulse, event);
+        react(lateness);
+        switch (event) {
+            case Event.TimePassed _ -> timePassed(now);
+            case Event.MessageArrived it -> arrived(now, it.message(), it.link());
+            case Event.PingAnswered(NodeName node, List<Message.Text> echo) -> {
+                pings.answered(now, node);
+                condition.tiebreaker().answered(node, PingWatch.askedAt(now, echo));
+            }
+            case Event.CarrierChanged(LinkName link, boolean present) ->
+                    pulse.health().carrier(link, present, policy.links());
+            case Event.HostSeen(NodeName host, HostSign sign, String detail) ->
+                    silentNodes.seen(now, host, sign, detail);
+            case Event.AddressInterfaces known -> condition.checks().watch(now, known);
+            case Event.AddressesBuiltIn(BuiltIn addresses) -> resources.setBuiltIn(addresses);
+            case Event.CheckAnswered answer -> condition.checks().answered(now, answer);
+            case Event.FailbackWindow(boolean open) -> condition.homecoming().window(open);
+            case Event.ScriptEnds ends -> resources.finished(now, ends.all());
+            case Event.AddressLost lost -> resources.lost(lost);
+            case Event.ObstacleGone gone -> resources.tryAgain(gone);
+            case Event.FenceFinished(FenceId attempt, FenceResult result) ->
+                    takeover.fences().finished(now, attempt, result);
+            case Event.OperatorAsked(RequestId request, Event.Order order) ->
+                    asked(now, request, order);
+            case Event.RestartAsked(RequestId request, int seconds) -> {
+                restart.ask(now, request, seconds);
+                nextBeat = now;
+            }
+            case Event.ScriptSaid(List<Message.Text> texts) -> scripts.said(now, texts);
+            case Event.ClientsChanged(List<String> names) -> clients.changed(names);
+            case Event.ClientWanted(NodeName node, String client, String asker) ->
+                    membership.sendTo(node, new Body.ClientQuery(client, asker));
+            case Event.PolicyChanged(Policy changed) -> changePolicy(now, changed);
+            case Event.ShutdownAsked(String why) -> takeover.leave(why);
+        }
+        resources.regroup(isolation.at(now, policy));
+        takeover.heedPings(ipfail.mayFailBack(now), ipfail.mayGiveAway(now));
+        // Before the rules: they may let a group that does not stop run on.
+        stopFailures.settle();
+        takeover.settle(pings.allKnown(membership.communicationUp()));
+        roles.settle(takeover.leaving() && !takeover.silent());
+        restart.settle(now);
+        if (!outbox.ending()) {
+            ipfail.settle(now);
+        }
+        tellHealth(now);
+        if (!takeover.silent()) {
+            silentNodes.settle(now, membership.peers(), policy.timing());
+        }
+        accord.news(outbox);
+        waits.settle(now, membership.communicationUp() ? takeover.waits() : unheard());
+        beat(now);
+        wake = nextWake();
+        pulse.expect(wake);
+        audit();
+        return outbox.drain();
+    }
+
+    /** Nothing is decided before every other node was heard, or was silent for long enough. */
+    private List<Wait> unheard() {
+        return membership.peers().stream()
+                .filter(peer -> !peer.heard() && !peer.dead() && !takeover.silent())
+                .map(
+                        peer ->
+                                Wait.atMostUntil(
+                                        peer.lastStatus().plus(membership.limitFor(peer)),
+                                        "Groups are not taken",
+                                        peer.name() + " was not heard so far, and counts as dead"))
+                .limit(1)
+                .toList();
+    }
+
+    private void tellHealth(Moment now) {
+        LocalHealth health = pulse.health();
+        health.settle(now, policy.timing());
+        health.news(now, policy.timing())
+                .ifPresent(
+                        words -> outbox.announce(health.score() == 0 ? INFO : WARN, words + "."));
+    }
+
+    private void react(OwnPulse.Lateness lateness) {
+        switch (lateness) {
+            case PUNCTUAL -> {}
+            case STALLED ->
+                    outbox.announce(
+                            WARN,
+                            "This node was stalled (%s late): hearing the backlog first."
+                                    .formatted(Words.tenths(pulse.late())));
+            case AWAY -> {
+                if (!policy.peers().isEmpty()) {
+                    outbox.announce(ERROR, "No local heartbeat. Forcing restart.");
+                    takeover.assumeTakenOver("this node was stalled for longer than deadtime");
+                }
+            }
+        }
+    }
+
+    private void timePassed(Moment now) {
+        if (takeover.silent()) {
+            return;
+        }
+        silence.judge(now);
+        for (Peer died : membership.judge(now, pulse)) {
+            if (takeover.concerns(died)) {
+                takeover.peerDied(died);
+                ipfail.forget();
+            }
+            clients.nodeDied(died.name());
+        }
+        foresight.look(now, policy, pulse, takeover);
+        pings.judge(now, pulse);
+        membership.askForMissing(now);
+    }
+
+    private void arrived(Moment now, Message asSent, LinkName link) {
+        if (takeover.silent()) {
+            return;
+        }
+        switch (membership.arrived(now, asSent, link)) {
+            case Membership.Arrival.Ignored _ -> {}
+            case Membership.Arrival.Accepted(
+                            Peer peer,
+                            boolean toUs,
+                            Membership.LifeChange change) -> {
+                Message message = shorthand.writeOut(asSent);
+                accord.heard(peer, message);
+                if (takeover.concerns(peer)) {
+                    takeover.peerChangedLife(peer, change);
+                    ipfail.peerChangedLife(change);
+                }
+                if (toUs) {
+                    ipfail.arrived(now, message);
+                    deliver(now, peer, message);
+                    clients.heard(asSent);
+                    foresight.heard(takeover);
+                }
+            }
+        }
+    }
+
+    /** To those parts that it concerns. */
+    private void deliver(Moment now, Peer peer, Message message) {
+        switch (message.body()) {
+            case Body.Ack(long sequence) -> peer.acknowledge(sequence, transmitter.lastSent());
+            case Body.Retransmit request -> {
+                transmitter.repeat(now, peer, request);
+                tellRules(peer, message);
+            }
+            case Body.CannotRetransmit(long sequence, _) -> peer.window().giveUp(sequence);
+            case Body.RequestNodes _ -> transmitter.sendTo(peer, roster.reply());
+            case Body.ClientQuery query -> transmitter.sendTo(peer, ipfail.answer(query, clients));
+            case Body.Status _,
+                    Body.Starting _,
+                    Body.ResourceReport _,
+                    Body.AskResources _,
+                    Body.MoveRequest _,
+                    Body.ShutdownDone _ ->
+                    tellRules(peer, message);
+            case Body.TakeoverRequest _ -> tellHandler("hb_takeover", peer, message);
+            case Body.FenceReport _ -> tellHandler("stonith", peer, message);
+            case Body.GroupRequest _ -> tellHandler("ip-request", peer, message);
+            case Body.GroupRequestAnswer _ -> tellHandler("ip-request-resp", peer, message);
+            case Body.Custom(String type) -> scripts.heard(now, type, message);
+            case Body.ReplyNodes _, Body.PingStatus _, Body.ClientAnswer _, Body.Unreadable _ -> {}
+        }
+    }
+
+    private void tellHandler(String handler, Peer peer, Message message) {
+        outbox.add(new Action.RunHandler(handler, message));
+        tellRules(peer, message);
+    }
+
+    /** A node that ha.cf does not name has no say. */
+    private void tellRules(Peer peer, Message message) {
+        if (takeover.concerns(peer)) {
+            takeover.arrived(message);
+        }
+    }
+
+    private void asked(Moment now, RequestId request, Event.Order order) {
+        Optional<String> refusal =
+                switch (order) {
+                    case Event.Order.Standby(Holdings scope) ->
+                            takeover.begin(scope, Motive.ORDER, "an operator asked for it");
+                    case Event.Order.Takeover(String scope) -> takeover.askForTakeover(scope);
+                    case Event.Order.Move move -> takeover.move(move);
+                    case Event.Order.Clear(GroupName group) -> resources.clear(group);
+                    case Event.Order.ConfirmFence(NodeName node) -> takeover.fences().confirm(node);
+                    case Event.Order.Fence(NodeName node) -> takeover.fences().order(now, node);
+                };
+        if (refusal.isEmpty() && !(order instanceof Event.Order.Clear)) {
+            ipfail.keepEverything();
+        }
+        outbox.add(
+                new Action.Reply(request, refusal.isEmpty(), refusal.orElse("request accepted")));
+    }
+
+    private void changePolicy(Moment now, Policy ordered) {
+        check(
+                ordered.self().equals(policy.self()) && ordered.nodes().equals(policy.nodes()),
+                "the nodes changed from %s to %s",
+                policy.nodes(),
+                ordered.nodes());
+        Policy changed = takeover.adapt(ordered);
+        policy = changed;
+        transmitter.setPolicy(changed);
+        membership.setPolicy(changed);
+        pings.setPolicy(now, changed.pings());
+        accord.setPolicy(ordered);
+        shorthand.setPolicy(ordered);
+        resources.setPolicy(changed);
+        stopFailures.setPolicy(changed);
+        takeover.setPolicy(changed);
+        restart.setPolicy(changed);
+        ipfail.setPolicy(changed);
+        condition.setPolicy(now, changed);
+        roles.setPolicy(changed);
+        outbox.decide(INFO, "Configuration reloaded.", "an operator asked for it");
+    }
+
+    /** Sends the heartbeat when it is due, and at once when what it says has changed. */
+    private void beat(Moment now) {
+        if (takeover.silent() || outbox.ending()) {
+            return;
+        }
+        if (!announced) {
+            announced = true;
+            send(now, words.heartbeat(now, policy, Peer.INIT));
+            outbox.announce(INFO, "Local status now set to: 'up'");
+        }
+        Body.Status beat = words.heartbeat(now, policy, takeover.active() ? Peer.ACTIVE : Peer.UP);
+        if (takeover.active() && lastBeat.filter(beat::saysTheSame).isEmpty()) {
+            nextBeat = Moment.earlier(nextBeat, now.plus(takeover.gathers()));
+        }
+        if (now.reached(nextBeat)) {
+            send(now, beat);
+            nextBeat = now.plus(policy.timing().keepalive());
+            pings.ask(now);
+            condition.tiebreaker().ask(now);
+        }
+    }
+
+    private void send(Moment now, Body.Status beat) {
+        lastBeat = Optional.of(beat);
+        transmitter.beat(now, accord.alike() ? shorthand.shorten(beat) : beat);
+        words.sent(policy);
+        accord.sent(beat.files(), transmitter.lastSent());
+        pulse.beatSent(now);
+    }
+
+    /** Its heart stands still on purpose: it gives up what others have taken over by now. */
+    public boolean silent() {
+        return takeover.silent();
+    }
+
+    /** How long addresses are to live after a heartbeat; what it tells may be longer. */
+    public OptionalInt lease() {
+        return words.lease();
+    }
+
+    /** When to come back at the latest. */
+    public Moment wakeAt() {
+        return wake;
+    }
+
+    private Moment nextWake() {
+        if (takeover.silent()) {
+            return takeover.wakeAt();
+        }
+        Moment next = Moment.earlier(nextBeat, membership.wakeAt(pulse));
+        next = Moment.earlier(next, foresight.wakeAt(policy));
+        next = Moment.earlier(next, pings.wakeAt(pulse));
+        next = Moment.earlier(next, ipfail.wakeAt());
+        next = Moment.earlier(next, restart.wakeAt());
+        next = Moment.earlier(next, silence.wakeAt());
+        next = Moment.earlier(next, pulse.health().wakeAt(policy.timing()));
+        return Moment.earlier(next, takeover.wakeAt());
+    }
+
+    /**
+     * What its next life is to know.
+     *
+     * @param joined as {@link Action.Rejoin} says
+     */
+    public FormerLife remember(boolean joined) {
+        return new FormerLife(joined, membership.remember());
+    }
+
+    public NodeUuid uuid() {
+        return uuid;
+    }
+
+    public Generation generation() {
+        return transmitter.generation();
+    }
+
+    /** Unknown while that node has not been heard. */
+    public NodeUuid uuid(NodeName node) {
+        return membership.uuid(node);
+    }
+
+    /** So much is unacknowledged that client programs should wait before they send more. */
+    public boolean congested() {
+        return membership.peers().stream().anyMatch(p -> p.lags(transmitter.lastSent()));
+    }
+
+    /** Messages of this life that were not acted on, by reason; all are harmless. */
+    public SortedMap<String, Long> ignored() {
+        return membership.ignored();
+    }
+
+    /** What hb_setweight has set; nothing depends on it. */
+    public int weight(NodeName node) {
+        return roster.weight(node);
+    }
+
+    /** What hb_setsite has set; nothing depends on it. */
+    public String site(NodeName node) {
+        return roster.site(node);
+    }
+
+    /** How peers and scripts hear of this node: up or active. */
+    public String state() {
+        return takeover.active() ? Peer.ACTIVE : Peer.UP;
+    }
+
+    public Status status(Moment now) {
+        return Snapshot.of(
+                now,
+                policy,
+                membership,
+                pings,
+                ipfail,
+                resources,
+                stopFailures,
+                takeover,
+                transmitter,
+                condition,
+                Stream.concat(waits.words(now).stream(), accord.differences().stream()).toList(),
+                silentNodes,
+                outbox);
+    }
+
+    /** Whether this node would reset that one by itself now, and why not; a sentence. */
+    public String fenceAdvice(Moment now, NodeName name) {
+        return FenceLog.refusal(policy, name)
+                .map(why -> "no: " + why)
+                .orElseGet(() -> takeover.fences().advice(now, name));
+    }
+
+    private void audit() {
+        check(
+                takeover.active() || takeover.mine() == Holdings.NONE,
+                "holds %s before it has joined",
+                takeover.mine());
+        membership.audit();
+    }
+}

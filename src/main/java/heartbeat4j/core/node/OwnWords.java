@@ -1,0 +1,98 @@
+package heartbeat4j.core.node;
+
+import heartbeat4j.core.AddressWords;
+import heartbeat4j.core.Body;
+import heartbeat4j.core.FenceWords;
+import heartbeat4j.core.Fitness;
+import heartbeat4j.core.Holdings;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.groups.Accord;
+import heartbeat4j.core.groups.Checks;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.groups.StopFailures;
+import heartbeat4j.core.membership.Membership;
+import heartbeat4j.core.ownership.OwnCondition;
+import heartbeat4j.core.ownership.Takeover;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** What this node says of itself in each heartbeat. */
+final class OwnWords {
+    private final Membership membership;
+    private final Takeover takeover;
+    private final OwnCondition condition;
+    private final StopFailures stopFailures;
+    private final PlannedRestart restart;
+    private final Accord accord;
+    private final ResourceTable resources;
+    private OptionalInt lease = OptionalInt.empty();
+
+    OwnWords(
+            Membership membership,
+            Takeover takeover,
+            OwnCondition condition,
+            StopFailures stopFailures,
+            PlannedRestart restart,
+            Accord accord,
+            ResourceTable resources) {
+        this.membership = membership;
+        this.takeover = takeover;
+        this.condition = condition;
+        this.stopFailures = stopFailures;
+        this.restart = restart;
+        this.accord = accord;
+        this.resources = resources;
+    }
+
+    Body.Status heartbeat(Moment now, Policy policy, String state) {
+        int health = condition.health().score();
+        Checks checks = condition.checks();
+        Fitness alone =
+                new Fitness(
+                        health,
+                        Holdings.NONE,
+                        Optional.empty(),
+                        checks.points(),
+                        checks.undecided(now));
+        Body.Status beat =
+                restart.announce(
+                        takeover.heartbeat(state, policy.timing().deadtime())
+                                .withAddresses(
+                                        new AddressWords(
+                                                longer(lease, ordered(policy)), policy.asks()))
+                                .withFitness(takeover.fitness(alone))
+                                .withFence(
+                                        new FenceWords(
+                                                policy.fence().isPresent(),
+                                                stopFailures.wantsFence(),
+                                                takeover.fences().words()))
+                                .withFiles(accord.words(resources)));
+        beat.deadtimeMillis()
+                .ifPresent(millis -> takeover.fences().tells(now, Duration.ofMillis(millis)));
+        return beat;
+    }
+
+    private OptionalInt ordered(Policy policy) {
+        return policy.lease().seconds(policy.timing(), membership.asksForAddresses());
+    }
+
+    /** A heartbeat has gone out, and a refresh follows it. */
+    void sent(Policy policy) {
+        lease = ordered(policy);
+    }
+
+    /** What was promised before holds until the refresh that follows this heartbeat. */
+    private static OptionalInt longer(OptionalInt before, OptionalInt now) {
+        return before.isPresent() && now.isPresent() && before.getAsInt() > now.getAsInt()
+                ? before
+                : now;
+    }
+
+    /** How long addresses are to live after the last heartbeat; what that tells may be longer. */
+    OptionalInt lease() {
+        return lease;
+    }
+}

@@ -1,0 +1,138 @@
+package heartbeat4j.core.node;
+
+import heartbeat4j.core.LinkName;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.PingNodes;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.Status;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.groups.StopFailures;
+import heartbeat4j.core.membership.LocalHealth;
+import heartbeat4j.core.membership.Membership;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.PingWatch;
+import heartbeat4j.core.membership.SilentNodes;
+import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.ownership.Ipfail;
+import heartbeat4j.core.ownership.OwnCondition;
+import heartbeat4j.core.ownership.Takeover;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/** Writes down what a node knows and has decided, for operators. */
+final class Snapshot {
+    private Snapshot() {}
+
+    static Status of(
+            Moment now,
+            Policy policy,
+            Membership membership,
+            PingWatch pings,
+            Ipfail ipfail,
+            ResourceTable resources,
+            StopFailures stopFailures,
+            Takeover takeover,
+            Transmitter transmitter,
+            OwnCondition condition,
+            List<String> waits,
+            SilentNodes silentNodes,
+            Outbox outbox) {
+        LocalHealth health = condition.health();
+        String state = takeover.active() ? Peer.ACTIVE : Peer.UP;
+        List<Status.Node> nodes = new ArrayList<>();
+        addPings(now, policy, pings, nodes, 0);
+        for (NodeName name : policy.nodes()) {
+            nodes.add(
+                    name.equals(policy.self())
+                            ? self(policy, state, takeover, transmitter)
+                            : peer(now, policy, find(membership, name), takeover));
+            addPings(now, policy, pings, nodes, policy.nodes().indexOf(name) + 1);
+        }
+        membership.peers().stream()
+                .filter(peer -> !policy.nodes().contains(peer.name()))
+                .forEach(peer -> nodes.add(peer(now, policy, peer, takeover)));
+        return new Status(
+                policy.self(),
+                state,
+                takeover.phase().word(),
+                takeover.settled(),
+                takeover.mine(),
+                policy.failback(),
+                transmitter.generation(),
+                nodes,
+                takeover.explained(
+                        resources.views().stream().map(stopFailures::explained).toList()),
+                ipfail.words(),
+                takeover.quorum(),
+                takeover.fences().view(now),
+                Overlaps.of(policy, takeover.other()),
+                new Status.Condition(
+                        health.score(),
+                        health.words(now, policy.timing()),
+                        takeover.tiebreakers(),
+                        waits,
+                        silentNodes.words()),
+                Stream.concat(
+                                condition.checks().views(now).stream(),
+                                resources.monitorViews(now).stream())
+                        .toList(),
+                outbox.decisions());
+    }
+
+    /** Those that stand behind so many cluster members in ha.cf. */
+    private static void addPings(
+            Moment now, Policy policy, PingWatch pings, List<Status.Node> nodes, int members) {
+        for (PingNodes.PingNode ping : policy.pings().nodes()) {
+            if (ping.nodesBefore() == members) {
+                nodes.add(pings.view(now, ping.name()));
+            }
+        }
+    }
+
+    private static Peer find(Membership membership, NodeName name) {
+        return membership.peers().stream()
+                .filter(peer -> peer.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static Status.Node self(
+            Policy policy, String state, Takeover takeover, Transmitter transmitter) {
+        return new Status.Node(
+                policy.self(),
+                Status.Kind.NORMAL,
+                true,
+                state,
+                transmitter.generation(),
+                OptionalLong.empty(),
+                Optional.of(takeover.mine()),
+                policy.links().stream().map(link -> new Status.Link(link, "up")).toList());
+    }
+
+    private static Status.Node peer(Moment now, Policy policy, Peer peer, Takeover takeover) {
+        List<Status.Link> links = new ArrayList<>();
+        for (LinkName link : policy.links()) {
+            Peer.LinkHearing hearing = peer.links().get(link);
+            links.add(new Status.Link(link, hearing != null && hearing.up() ? "up" : "dead"));
+        }
+        OptionalLong silent =
+                peer.heard()
+                        ? OptionalLong.of(now.since(peer.lastStatus()).toMillis())
+                        : OptionalLong.empty();
+        return new Status.Node(
+                peer.name(),
+                Status.Kind.NORMAL,
+                false,
+                peer.state(),
+                peer.generation(),
+                silent,
+                takeover.heldBy(peer),
+                links);
+    }
+}

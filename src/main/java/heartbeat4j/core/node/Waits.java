@@ -1,0 +1,66 @@
+package heartbeat4j.core.node;
+
+import static heartbeat4j.core.Notice.Level.INFO;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Wait;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Tells operators, once, what a decision waits for when that takes longer than a second: at once
+ * where it is certain, otherwise when the second is over.
+ */
+final class Waits {
+    private static final Duration SHORT = Duration.ofSeconds(1);
+
+    private final Outbox outbox;
+    private final Map<String, Moment> began = new TreeMap<>();
+    private final Map<String, Wait> told = new TreeMap<>();
+
+    Waits(Outbox outbox) {
+        this.outbox = outbox;
+    }
+
+    /** Takes all that is waited for now; called at the end of each step. */
+    void settle(Moment now, List<Wait> open) {
+        if (open.isEmpty() && began.isEmpty()) {
+            return;
+        }
+        List<String> kinds = open.stream().map(Waits::kind).toList();
+        began.keySet().retainAll(kinds);
+        told.keySet().retainAll(kinds);
+        for (Wait wait : open) {
+            String kind = kind(wait);
+            began.putIfAbsent(kind, now);
+            if (told.containsKey(kind) || lasts(now, wait)) {
+                if (told.put(kind, wait) == null) {
+                    outbox.decide(INFO, wait.what() + " yet.", wait.words(now));
+                }
+            }
+        }
+    }
+
+    /** Figures change, and are no news. */
+    private static String kind(Wait wait) {
+        return wait.what() + wait.because().replaceAll("[0-9]+", "");
+    }
+
+    private boolean lasts(Moment now, Wait wait) {
+        return wait.certain()
+                ? !now.plus(SHORT).reached(wait.until())
+                : now.reached(began.get(kind(wait)).plus(SHORT));
+    }
+
+    /** For operators, with the time that is left. */
+    List<String> words(Moment now) {
+        List<String> words = new ArrayList<>();
+        told.values().forEach(wait -> words.add(wait.what() + " yet: " + wait.words(now)));
+        return words;
+    }
+}

@@ -1,0 +1,587 @@
+package heartbeat4j.core.ownership;
+
+import static heartbeat4j.core.Notice.Level.ERROR;
+import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.Durations;
+import heartbeat4j.core.Fitness;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Status;
+import heartbeat4j.core.Voice.Handing;
+import heartbeat4j.core.Voice.Stance;
+import heartbeat4j.core.Words;
+import heartbeat4j.core.groups.GroupRunner;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.groups.Wish;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * How this node stands to one group, or to several that move as one.
+ *
+ * <pre>
+ * IDLE --should own it, nobody has it--> ASKING --votes of a majority--> OWNING
+ * OWNING --lost the majority, hands it over, leaves--> RELEASING --all stopped--> IDLE
+ * OWNING --does not start here, another node could--> UNFIT --after a while--> IDLE
+ * found running at the start: FOUND --votes of a majority--> OWNING
+ * </pre>
+ */
+final class Candidacy {
+    /** How long the other nodes leave a group to the one to which it is handed over. */
+    static final Duration HANDING_LIMIT = Duration.ofSeconds(10);
+
+    private Bundle bundle;
+    private final Electorate electorate;
+    private final ResourceTable resources;
+    private final Outbox outbox;
+
+    /** Of these members only promises of that life or a later one count. */
+    private final Map<NodeName, Long> countsFrom = new TreeMap<>();
+
+    private Stance stance = Stance.IDLE;
+    private Moment since;
+    private long askedFrom;
+    private Moment askAgainFrom = Moment.LONG_AGO;
+    private Moment unownedSince = Moment.NEVER;
+    private Optional<Handing> handing = Optional.empty();
+    private Moment handingUntil = Moment.NEVER;
+    private final Preemption preemption;
+    private boolean travels;
+    private boolean had;
+    private boolean regrouped;
+    private boolean foundByOrder;
+    private boolean leftToOthers;
+    private boolean contested;
+    private Moment lookAt = Moment.LONG_AGO;
+
+    Candidacy(
+            Moment now,
+            Bundle bundle,
+            Electorate electorate,
+            ResourceTable resources,
+            Outbox outbox) {
+        this.bundle = bundle;
+        this.electorate = electorate;
+        this.resources = resources;
+        this.outbox = outbox;
+        this.since = now;
+        this.preemption = new Preemption(this, electorate);
+    }
+
+    Bundle bundle() {
+        return bundle;
+    }
+
+    void redefine(Bundle changed) {
+        if (stance == Stance.OWNING
+                && electorate.onlyPeer().isPresent()
+                && !changed.home().equals(bundle.home())) {
+            preemption.rehomed(changed.home());
+        }
+        bundle = changed;
+    }
+
+    GroupName name() {
+        return bundle.name();
+    }
+
+    private boolean running() {
+        return bundle.all(resources::running);
+    }
+
+    /** Nothing of it runs here. */
+    boolean released() {
+        return bundle.all(resources::released);
+    }
+
+    private boolean failedHere() {
+        return bundle.any(resources::failedHere);
+    }
+
+    Stance stance() {
+        return stance;
+    }
+
+    /**
+     * A former daemon left it running here, or other rules did.
+     *
+     * @param ordered an operator wanted it here
+     */
+    void found(Moment now, boolean ordered) {
+        foundByOrder = ordered;
+        enter(now, Stance.FOUND);
+    }
+
+    /** What runs here under another name has got this one from a changed haresources. */
+    void renamed(Moment now) {
+        if ((stance == Stance.IDLE || stance == Stance.ASKING) && bundle.any(resources::holds)) {
+            found(now, false);
+            regrouped = true;
+        }
+    }
+
+    private void enter(Moment now, Stance next) {
+        if (inTheRace(next) && !inTheRace(stance)) {
+            askedFrom = electorate.nextBeat();
+        }
+        // Where nobody has had it before, it has not moved.
+        if (travels && (next == Stance.OWNING || stance == Stance.OWNING)) {
+            preemption.moved(now);
+        }
+        travels |= next == Stance.OWNING;
+        regrouped = false;
+        stance = next;
+        since = now;
+        if (next != Stance.OWNING) {
+            preemption.end();
+        }
+    }
+
+    /** Votes are kept for a node that still has to stop the group. */
+    private static boolean inTheRace(Stance stance) {
+        return stance == Stance.ASKING || stance.occupies();
+    }
+
+    // ---- votes ----
+
+    /** A member has told that it votes for this node, after it had heard that this one asks. */
+    private boolean promised(PeerVoice voter) {
+        long life = countsFrom.getOrDefault(voter.name(), 0L);
+        return inTheRace(stance) && voter.promised(name(), electorate.self(), askedFrom, life);
+    }
+
+    /**
+     * A voter began a new life, and may vote for somebody else as soon as it has heard that this
+     * node only asks. What it promised to an owner it keeps: it hears of the owner first.
+     */
+    void voterRestarted(PeerVoice voter) {
+        if (stance != Stance.OWNING) {
+            countsFrom.put(voter.name(), voter.life());
+        }
+    }
+
+    private long promises() {
+        return electorate.members().stream().filter(this::promised).count();
+    }
+
+    private Moment supportedUntil(boolean ownVote) {
+        boolean has = stance == Stance.OWNING || stance == Stance.RELEASING;
+        return has && !electorate.majority().decides()
+                ? Moment.NEVER
+                : electorate.majority().supportedUntil(this::promised, ownVote);
+    }
+
+    // ---- what follows ----
+
+    /** Returns true when the stance has changed. */
+    boolean settle(Moment now, boolean ownVote, boolean ends) {
+        Stance before = stance;
+        boolean occupied = electorate.occupiedByOther(now, name());
+        travels |= occupied;
+        // Before this node takes part, the others have not had their turn either.
+        boolean unowned = electorate.willing() && !occupied && !stance.occupies();
+        unownedSince = unowned ? Moment.earlier(unownedSince, now) : Moment.NEVER;
+        contested = contested(now);
+        had = had || stance.occupies() || takenByOther(now);
+        settleHanding(now, occupied);
+        boolean majority = inTheRace(stance) && !now.reached(supportedUntil(ownVote));
+        switch (stance) {
+            case IDLE -> settleIdle(now, occupied, ends);
+            case ASKING -> settleAsking(now, occupied, majority, ends);
+            case OWNING -> settleOwning(now, majority, ends);
+            case FOUND -> settleFound(now, occupied, majority, ends);
+            case RELEASING -> settleReleasing(now, majority && !ends);
+            case UNFIT -> {
+                boolean last = !electorate.otherEligible(now, this);
+                Moment until = since.plus(last ? GroupRunner.RETRY : Fitness.UNFIT_FOR);
+                boolean ordered = electorate.handedToUs(name()).filter(Handing::moved).isPresent();
+                boolean again = now.reached(until) || ordered || !electorate.otherPresent(this);
+                if (again || bundle.any(resources::cleared)) {
+                    enter(now, Stance.IDLE);
+                }
+            }
+        }
+        return stance != before;
+    }
+
+    /**
+     * After a partition both may own it: nothing more is started before the other one has ended.
+     */
+    private boolean contested(Moment now) {
+        return !electorate.majority().decides()
+                && electorate.members().stream()
+                        .anyMatch(each -> each.present() && each.hasTaken(now, name()));
+    }
+
+    /**
+     * It did not start here, and a node that is missed may live and go on with it: that is not held
+     * against such a node, nor claimed when it is heard again.
+     */
+    boolean unstarted() {
+        return notBegun() && failedHere();
+    }
+
+    private boolean notBegun() {
+        return stance == Stance.OWNING && !electorate.majority().decides() && released();
+    }
+
+    /** Another node is heard again, and may have what does not run here. */
+    void reconsider(Moment now) {
+        if (notBegun() && !bundle.empty()) {
+            enter(now, Stance.IDLE);
+        }
+    }
+
+    /** Without a majority nothing may be started, whatever else has happened meanwhile. */
+    void lapse(Moment now, boolean ownVote) {
+        if (stance == Stance.OWNING && now.reached(supportedUntil(ownVote))) {
+            lose(now);
+        }
+    }
+
+    /** A line that is gone here is handed to nobody, though others may still have it. */
+    private void end(Moment now) {
+        if (electorate.willing()) {
+            release(now, Optional.empty(), "haresources has changed");
+        } else {
+            release(now, nextOwner(now, false), "this node leaves");
+        }
+    }
+
+    private void lose(Moment now) {
+        release(now, Optional.empty(), electorate.majority().words(now));
+    }
+
+    private void settleHanding(Moment now, boolean occupied) {
+        boolean done = !stance.occupies() && (occupied || now.reached(handingUntil));
+        boolean vain = handing.filter(it -> !electorate.takes(now, it, this)).isPresent();
+        if (done || vain) {
+            endHanding();
+        }
+    }
+
+    private void endHanding() {
+        handing = Optional.empty();
+        handingUntil = Moment.NEVER;
+    }
+
+    private boolean due(Moment now) {
+        return electorate.eligible(now, electorate.self(), this) && now.reached(turn(now));
+    }
+
+    /** Each node that should take the group rather than this one has a while to do so. */
+    private Moment turn(Moment now) {
+        int better =
+                had ? electorate.eligibleBefore(now, this) : electorate.expectedBefore(now, this);
+        if (better > 0 && electorate.peerMayLackLines()) {
+            return Moment.NEVER;
+        }
+        return unownedSince.plus(Durations.times(electorate.patience(), better));
+    }
+
+    private void settleIdle(Moment now, boolean occupied, boolean ends) {
+        boolean free = !ends && !occupied && now.reached(askAgainFrom);
+
+        if (free && due(now) && winnable() && !electorate.betterAsks(now, this)) {
+            enter(now, Stance.ASKING);
+        }
+    }
+
+    private boolean winnable() {
+        return electorate.votesElsewhere(name()) <= electorate.majority().votesToSpare();
+    }
+
+    private void settleAsking(Moment now, boolean occupied, boolean majority, boolean ends) {
+        if (ends || !electorate.eligible(now, electorate.self(), this)) {
+            enter(now, Stance.IDLE);
+        } else if (majority && !occupied) {
+            own(now, whyHere(now) + voters());
+        } else if (occupied || electorate.betterAsks(now, this)) {
+            enter(now, Stance.IDLE);
+        } else if (now.reached(since.plus(electorate.patience()))) {
+            // Votes may be split: the better one asks again earlier.
+            int place = 1 + electorate.place(this);
+            askAgainFrom =
+                    now.plus(Durations.part(Durations.times(electorate.patience(), place), 4));
+            enter(now, Stance.IDLE);
+        }
+    }
+
+    private String whyHere(Moment now) {
+        return wanted(now)
+                .filter(it -> it.node().equals(electorate.self()))
+                .map(Status.Wanted::because)
+                .orElse("no better node has taken it");
+    }
+
+    private String voters() {
+        return electorate.majority().decides() ? "; a majority votes for this node" : "";
+    }
+
+    private void own(Moment now, String because) {
+        Optional<Handing> given = electorate.handedToUs(name());
+        tell(
+                "Taking " + bundle,
+                given.isPresent() ? "it is handed over to this node" + voters() : because);
+        // Whoever was to take it from here did not.
+        endHanding();
+        boolean ordered = stance == Stance.FOUND && foundByOrder;
+        enter(now, Stance.OWNING);
+        preemption.begin(
+                now,
+                ordered ? Optional.of(new Handing(electorate.self(), true, Duration.ZERO)) : given);
+    }
+
+    private void settleOwning(Moment now, boolean majority, boolean ends) {
+        Optional<NodeName> rival = electorate.betterOwner(now, this);
+        Optional<NodeName> deaf = electorate.deafOwner(now, this);
+        if (ends) {
+            end(now);
+        } else if (!majority) {
+            lose(now);
+        } else if (rival.isPresent()) {
+            tellDoubled(rival.get());
+            release(now, Optional.empty(), rival.get() + " owns it too and is preferred");
+        } else if (deaf.isPresent()) {
+            tellDoubled(deaf.get());
+            release(now, Optional.empty(), deaf.get() + " does not hear us and has taken it");
+        } else if (failedHere()) {
+            if (!preemption.held(now) && electorate.otherEligible(now, this)) {
+                leaveToOthers(now);
+            }
+        } else {
+            preemption
+                    .judge(now, running())
+                    .ifPresent(
+                            it -> {
+                                Handing to = new Handing(it.to(), false, Duration.ZERO);
+                                release(now, Optional.of(to), it.because());
+                            });
+        }
+    }
+
+    /** Between two nodes in Heartbeat's words, which monitoring matches. */
+    private void tellDoubled(NodeName rival) {
+        String whose = bundle.home().equals(electorate.self()) ? "our" : "foreign";
+        outbox.announce(
+                ERROR,
+                electorate.onlyPeer().isPresent()
+                        ? "Both machines own %s resources!".formatted(whose)
+                        : "Both %s and this node own %s".formatted(rival, bundle));
+    }
+
+    /** Nothing is said of a side without groups. */
+    void tell(String line, String because) {
+        if (!bundle.empty()) {
+            outbox.decide(INFO, line, because);
+        }
+    }
+
+    /** What moves with the group that failed may run, and is stopped first. */
+    private void leaveToOthers(Moment now) {
+        String failed =
+                bundle.names().stream()
+                        .filter(resources::failedHere)
+                        .map(GroupName::text)
+                        .collect(Collectors.joining(", "));
+        String because = bundle.groups().size() == 1 ? "it does" : failed + " does";
+        outbox.decide(WARN, bundle.are() + " left to another node", because + " not start here");
+        leftToOthers = !released();
+        enter(now, leftToOthers ? Stance.RELEASING : Stance.UNFIT);
+    }
+
+    private void settleFound(Moment now, boolean occupied, boolean majority, boolean ends) {
+        if (ends) {
+            end(now);
+        } else if (majority && !occupied) {
+            own(now, "it runs here" + voters());
+        } else if (!majority && takenByOther(now)) {
+            settleFoundTwice(now);
+        } else if (now.reached(since.plus(electorate.patience()))) {
+            if (electorate.majority().decides()) {
+                lose(now);
+            } else if (!occupied) {
+                own(now, "it runs here, and no other node has it");
+            }
+        }
+    }
+
+    /** A changed line may have parts on both of two nodes: they go to its own when both know it. */
+    private void settleFoundTwice(Moment now) {
+        boolean inParts = regrouped && electorate.onlyPeer().isPresent();
+        if (inParts && electorate.peerMayLackLines()) {
+            return;
+        }
+        if (inParts && bundle.home().equals(electorate.self())) {
+            own(now, "a part of it runs here, on its own node");
+        } else {
+            release(now, Optional.empty(), "another node has taken it meanwhile");
+        }
+    }
+
+    private boolean takenByOther(Moment now) {
+        return electorate.members().stream().anyMatch(member -> member.hasTaken(now, name()));
+    }
+
+    private void settleReleasing(Moment now, boolean mayKeep) {
+        if (released()) {
+            handingUntil = now.plus(HANDING_LIMIT);
+            enter(now, leftToOthers ? Stance.UNFIT : Stance.IDLE);
+            leftToOthers = false;
+        } else if (mayKeep && handing.isPresent() && bundle.any(resources::blocked)) {
+            outbox.decide(WARN, bundle.are() + " kept here", "it does not stop");
+            handing = Optional.empty();
+            enter(now, Stance.OWNING);
+        }
+    }
+
+    /** Gives the group up, and names who should take it. */
+    void release(Moment now, Optional<Handing> to, String because) {
+        if (stance == Stance.RELEASING) {
+            return;
+        }
+        tell(
+                "Giving up %s%s".formatted(bundle, to.map(it -> " to " + it.to()).orElse("")),
+                because);
+        handing = to;
+        handingUntil = Moment.NEVER;
+        enter(now, Stance.RELEASING);
+    }
+
+    /** The best of the others, for a group that leaves this node. */
+    Optional<Handing> nextOwner(Moment now, boolean moved) {
+        Optional<NodeName> best = electorate.bestOther(now, this);
+        return (moved ? best.or(() -> electorate.readyOther(this)) : best)
+                .map(to -> new Handing(to, moved, Duration.ZERO));
+    }
+
+    /** An operator wants it here, although it did not start here lately. */
+    void tryAgain(Moment now) {
+        if (stance == Stance.UNFIT) {
+            enter(now, Stance.IDLE);
+        }
+    }
+
+    /** Why it stays here for now, although ping nodes speak for that node. */
+    Optional<String> heldBack(Moment now, NodeName to) {
+        return stance == Stance.OWNING ? preemption.heldBack(now, to) : Optional.empty();
+    }
+
+    Optional<Handing> handing() {
+        return handing;
+    }
+
+    Wish wish() {
+        return switch (stance) {
+            case OWNING -> contested ? Wish.UNDECIDED : Wish.WANTED;
+            case FOUND -> Wish.UNDECIDED;
+            case IDLE, ASKING, RELEASING, UNFIT -> Wish.UNWANTED;
+        };
+    }
+
+    boolean settled() {
+        return switch (stance) {
+            case IDLE, OWNING, UNFIT -> handing.isEmpty();
+            case ASKING, FOUND, RELEASING -> false;
+        };
+    }
+
+    /** It may change with every heartbeat of another node, whatever that says. */
+    boolean underWay() {
+        boolean starts = stance == Stance.OWNING && !running();
+        return !settled() || starts || preemption.undecided();
+    }
+
+    /** Plans when to look again if nothing happens. */
+    void judged(Moment now, boolean ownVote) {
+        lookAt = wakeAt(now, ownVote);
+    }
+
+    Moment lookAt() {
+        return lookAt;
+    }
+
+    private Moment wakeAt(Moment now, boolean ownVote) {
+        Moment wake = stance.occupies() ? Moment.NEVER : handingUntil;
+        wake = Moment.earlier(wake, preemption.wakeAt(now, stance.occupies()));
+        Moment limit =
+                switch (stance) {
+                    case IDLE -> idleUntil(now);
+                    case ASKING, FOUND -> patienceEnd(now);
+                    case OWNING -> supportedUntil(ownVote);
+                    case RELEASING -> Moment.NEVER;
+                    case UNFIT -> unfitUntil(now);
+                };
+        return Moment.earlier(wake, limit);
+    }
+
+    private Moment patienceEnd(Moment now) {
+        Moment end = since.plus(electorate.patience());
+        return now.reached(end) ? Moment.NEVER : end;
+    }
+
+    private Moment unfitUntil(Moment now) {
+        Moment retry = since.plus(GroupRunner.RETRY);
+        return now.reached(retry) ? since.plus(Fitness.UNFIT_FOR) : retry;
+    }
+
+    private Moment idleUntil(Moment now) {
+        if (unownedSince.equals(Moment.NEVER)
+                || !electorate.eligible(now, electorate.self(), this)) {
+            return Moment.NEVER;
+        }
+        Moment due = Moment.later(askAgainFrom, turn(now));
+        // What is due already waits for something that another node has to tell.
+        return now.reached(due) ? Moment.NEVER : due;
+    }
+
+    boolean staysByOrder() {
+        return (stance == Stance.FOUND && foundByOrder) || preemption.staysByOrder();
+    }
+
+    /** Adds to what operators see of its groups who owns them, where they belong, and why. */
+    UnaryOperator<Status.GroupView> explanation(Moment now) {
+        String words = words(now);
+        var standing = Optional.of(new Status.Standing(electorate.owners(now, this), words));
+        Optional<Status.Wanted> wanted = wanted(now);
+        return view -> view.because(Words.clauses(view.reason(), words)).placed(standing, wanted);
+    }
+
+    private Optional<Status.Wanted> wanted(Moment now) {
+        return electorate
+                .handing(this)
+                .map(it -> new Status.Wanted(it.to(), "it is being handed over"))
+                .or(
+                        () ->
+                                electorate
+                                        .verdict(now, this, preemption::whyAway)
+                                        .map(Placement.Verdict::wanted));
+    }
+
+    /** For operators: a sentence; empty when there is nothing to say. */
+    String words(Moment now) {
+        return switch (stance) {
+            case IDLE ->
+                    Words.clauses(
+                            electorate.against(this),
+                            electorate.votesInTheWay(now, this),
+                            preemption.heldWords(now));
+            case OWNING -> preemption.words(now);
+            case ASKING ->
+                    "asks for it: %d of %d votes"
+                            .formatted(promises() + 1, electorate.majority().votesNeeded());
+            case FOUND -> "found running here; asks for it";
+            case RELEASING -> "gives it up" + handing.map(it -> ", to " + it.to()).orElse("");
+            case UNFIT -> "it did not start here";
+        };
+    }
+}

@@ -1,0 +1,418 @@
+package heartbeat4j.core.ownership;
+
+import static heartbeat4j.core.Notice.Level.INFO;
+
+import heartbeat4j.core.FenceDevice;
+import heartbeat4j.core.FenceId;
+import heartbeat4j.core.FenceResult;
+import heartbeat4j.core.FenceWords;
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.Status;
+import heartbeat4j.core.Wait;
+import heartbeat4j.core.membership.LocalHealth;
+import heartbeat4j.core.membership.OwnPulse;
+import heartbeat4j.core.membership.Transmitter;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Where nodes have a fence device: a member that has fallen silent and may run something stays in
+ * the way of others until it is known to be off. One node resets it, the first of ha.cf that is
+ * ready and has quorum; the others wait for its word, which stands in its heartbeats, and which all
+ * repeat. Of two nodes each could reset the other one: there {@link FenceTurn} says who goes first.
+ */
+public final class Fences {
+    /**
+     * What hangs on a peer, by its last words.
+     *
+     * @param mayHold it did not tell this life of ours that it runs nothing
+     * @param groups so many it has
+     */
+    public record Stakes(OnlyPeer peer, boolean mayHold, IntSupplier groups) {}
+
+    private final Electorate electorate;
+    private final Function<PeerVoice, Stakes> stakes;
+    private final Transmitter transmitter;
+    private final Outbox outbox;
+    private final Map<NodeName, Fence> fences = new TreeMap<>();
+    private final Map<NodeName, Generation> lives = new TreeMap<>();
+    private final Optional<FenceTurn> turn;
+    private List<GroupName> held = List.of();
+    private boolean holdsAll;
+    private Policy policy;
+    private Moment punctualSince = Moment.NEVER;
+    private long attempts;
+    private boolean silent;
+
+    public Fences(
+            Policy policy,
+            Electorate electorate,
+            Function<PeerVoice, Stakes> stakes,
+            LocalHealth health,
+            Transmitter transmitter,
+            Outbox outbox,
+            Moment now) {
+        boolean first = policy.nodes().getFirst().equals(policy.self());
+        this.turn = electorate.onlyPeer().map(_ -> new FenceTurn(first, health, now));
+        this.policy = policy;
+        this.electorate = electorate;
+        this.stakes = stakes;
+        this.transmitter = transmitter;
+        this.outbox = outbox;
+    }
+
+    public void setPolicy(Policy changed) {
+        policy = changed;
+        if (changed.fence().isEmpty()) {
+            // Whoever takes the device away wants to go on without it.
+            fences.values().stream()
+                    .filter(it -> it.pending() && !silent)
+                    .forEach(it -> FenceLog.unprotected(transmitter, outbox, it.victim()));
+            end();
+        }
+    }
+
+    /** The other one of two nodes has died; a reset that follows tells its own result. */
+    public void died(PeerVoice member) {
+        if (member.off()) {
+            // It was heard when its reset began; its silence is what was to be expected.
+            return;
+        }
+        if (member.left() || certain(member)) {
+            FenceLog.report(transmitter, outbox, member.name(), "unneeded");
+        } else if (policy.fence().isEmpty()) {
+            FenceLog.unprotected(transmitter, outbox, member.name());
+        }
+    }
+
+    /** Nobody is reset by these rules any more. */
+    public void end() {
+        fences.values().forEach(Fence::end);
+    }
+
+    public void beginStep(OwnPulse pulse) {
+        punctualSince = pulse.punctualSince();
+    }
+
+    /** This life says nothing any more, whatever still ends in it. */
+    void fallSilent() {
+        silent = true;
+        if (turn.isPresent()) {
+            // The other one of two is about to take over.
+            end();
+        }
+    }
+
+    // ---- what follows ----
+
+    /**
+     * What this node says from now on that it has.
+     *
+     * @param all that is every group that there is
+     */
+    public void holds(Moment now, List<GroupName> groups, boolean all) {
+        holdsAll = all;
+        if (!groups.equals(held)) {
+            held = groups;
+            turn.ifPresent(it -> it.tellsAnew(now));
+        }
+    }
+
+    /** Whatever its silence means, it runs nothing: it was reset, or had told so. */
+    public boolean certain(PeerVoice member) {
+        return member.off() || (holdsAll && !delays() && !stakes.apply(member).mayHold());
+    }
+
+    /**
+     * Derives anew who is in the way, and lets the attempts that are due begin.
+     *
+     * @param undecided this node may be the one that is cut off: it resets nobody
+     */
+    public void settle(Moment now, boolean undecided) {
+        for (PeerVoice member : electorate.members()) {
+            learn(member);
+            boolean needed = policy.fence().isPresent() && needsFence(member);
+            member.awaitFence(needed && member.peer().dead());
+            boolean ours = needed && electorate.fencer(now, member).equals(ours());
+            settle(now, member, ours, undecided);
+        }
+    }
+
+    private Optional<NodeName> ours() {
+        return Optional.of(policy.self());
+    }
+
+    /** What a member says counts for the life that it speaks of, and for those before it. */
+    private void learn(PeerVoice member) {
+        if (member.off() || !(member.peer().dead() || member.asksForFence())) {
+            return;
+        }
+        Optional<Generation> known =
+                electorate.members().stream()
+                        .flatMap(teller -> teller.silent(member.name()).stream())
+                        .filter(FenceWords.Silent::off)
+                        .map(FenceWords.Silent::generation)
+                        .max(Comparator.naturalOrder());
+        if (known.filter(life -> !beyond(member.peer().generation(), life)).isPresent()) {
+            member.confirmOff(known.get());
+            outbox.decide(
+                    INFO, "Node %s is off".formatted(member.name()), "another node has reset it");
+        }
+    }
+
+    private static boolean beyond(Generation one, Generation other) {
+        return one.compareTo(other) > 0;
+    }
+
+    private boolean needsFence(PeerVoice member) {
+        boolean witness = policy.quorum().witnesses().contains(member.name());
+        if (witness || settled(member)) {
+            return false;
+        }
+        // If it was off, another node has heard a later life of it.
+        member.returned();
+        if (member.asksForFence()) {
+            return true;
+        }
+        boolean lost = member.peer().dead() && !electorate.heardElsewhere(member);
+        // Where no majority decides it may have taken something since its last word; and one that
+        // holds nothing may be about to reset this node.
+        boolean open = !electorate.majority().decides() && (!holdsAll || delays());
+        return lost && (open || stakes.apply(member).mayHold() || wantedElsewhere(member));
+    }
+
+    private boolean delays() {
+        return policy.fence().filter(device -> device.delay().isPositive()).isPresent();
+    }
+
+    /** It was reset or has left, and nobody knows of a later life of it. */
+    private boolean settled(PeerVoice member) {
+        Generation life = member.off() ? member.offUpTo() : member.peer().generation();
+        return (member.off() || member.left()) && !beyond(lastLife(member), life);
+    }
+
+    /** The last life of it of which this node has heard or been told. */
+    private Generation lastLife(PeerVoice member) {
+        Stream<Generation> told =
+                electorate.members().stream()
+                        .flatMap(teller -> teller.silent(member.name()).stream())
+                        .map(FenceWords.Silent::generation);
+        return Stream.concat(Stream.of(member.peer().generation()), told)
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    /** Also by one that knows only an older life of it, or none at all. */
+    private boolean wantedElsewhere(PeerVoice member) {
+        return electorate.members().stream()
+                .flatMap(teller -> teller.silent(member.name()).stream())
+                .anyMatch(word -> !word.off());
+    }
+
+    private void settle(Moment now, PeerVoice member, boolean ours, boolean undecided) {
+        Fence fence = fences.get(member.name());
+        boolean pending = fence != null && fence.pending();
+        if (ours && !pending) {
+            fence = of(member.name());
+            begin(now, member, fence);
+            pending = true;
+        } else if (!ours && pending && !goesOn(member, fence)) {
+            outbox.decide(
+                    INFO,
+                    "Resetting node %s ends".formatted(member.name()),
+                    member.peer().alive()
+                            ? "it is heard"
+                            : "this node has to leave that to others");
+            fence.end();
+            pending = false;
+        }
+        if (pending && !undecided && policy.fence().isPresent()) {
+            if (!fence.running()) {
+                lives.put(member.name(), lastLife(member));
+            }
+            fence.settle(now, evidence(member), policy.fence().get());
+        }
+    }
+
+    /** What has begun is not broken off for another node's sake. */
+    private static boolean goesOn(PeerVoice member, Fence fence) {
+        return fence.ordered() || (fence.running() && !member.peer().alive());
+    }
+
+    private void begin(Moment now, PeerVoice member, Fence fence) {
+        FenceDevice device = policy.fence().orElseThrow();
+        if (!member.peer().dead()) {
+            FenceLog.begins(outbox, device, member.name(), "", FenceLog.ASKS);
+            fence.ask(now, FenceLog.ASKS);
+            return;
+        }
+        Stakes theirs = stakes.apply(member);
+        Duration wait =
+                turn.map(
+                                it ->
+                                        it.wait(
+                                                device,
+                                                theirs.peer(),
+                                                held.size(),
+                                                theirs.groups().getAsInt()))
+                        .orElse(Duration.ZERO);
+        FenceLog.beginsAfter(outbox, device, member.name(), wait);
+        fence.want(now.plus(wait), FenceLog.DEAD, FenceLog.goesFirst(wait));
+    }
+
+    /** Nobody is reset for a silence in which this node may have been deaf itself. */
+    private Moment evidence(PeerVoice member) {
+        return punctualSince.plus(member.peer().deadtime());
+    }
+
+    private Fence of(NodeName node) {
+        return fences.computeIfAbsent(node, name -> new Fence(name, this::nextNumber, outbox));
+    }
+
+    private FenceId nextNumber() {
+        return new FenceId(transmitter.generation(), ++attempts);
+    }
+
+    // ---- what happened ----
+
+    /** Among more than two nodes votes decide who resets, whoever judges first. */
+    public void tells(Moment now, Duration deadtime) {
+        turn.ifPresent(it -> it.tells(now, deadtime));
+    }
+
+    /** An attempt has ended. */
+    public void finished(Moment now, FenceId attempt, FenceResult result) {
+        for (Fence fence : fences.values()) {
+            if (fence.finished(now, attempt, result)) {
+                report(fence.victim(), result.verdict());
+                if (fence.confirmed()) {
+                    electorate
+                            .member(fence.victim())
+                            .orElseThrow()
+                            .confirmOff(lives.get(fence.victim()));
+                }
+            }
+        }
+    }
+
+    private void report(NodeName node, FenceResult.Verdict verdict) {
+        if (!silent) {
+            FenceLog.report(transmitter, outbox, node, verdict.word());
+        }
+    }
+
+    /** An operator vouches for the node being off; returns why that changes nothing, if so. */
+    public Optional<String> confirm(NodeName node) {
+        Optional<PeerVoice> member = electorate.member(node).filter(PeerVoice::awaitsFence);
+        if (member.isEmpty()) {
+            return FenceLog.notAwaited(node);
+        }
+        FenceLog.vouched(outbox, node);
+        report(node, FenceResult.Verdict.OK);
+        Optional.ofNullable(fences.get(node)).ifPresent(Fence::confirm);
+        member.get().confirmOff(lastLife(member.get()));
+        return Optional.empty();
+    }
+
+    /** An operator wants it reset, whatever is heard of it; returns why not, if not. */
+    public Optional<String> order(Moment now, NodeName node) {
+        Optional<String> refusal = FenceLog.refusal(policy, node);
+        if (refusal.isEmpty()) {
+            FenceLog.announce(outbox, node);
+            of(node).order(now);
+        }
+        return refusal;
+    }
+
+    /** Whether that node would be reset without an order now, and why not; a sentence. */
+    public String advice(Moment now, NodeName node) {
+        PeerVoice member = electorate.member(node).orElseThrow();
+        if (member.off()) {
+            return "no: it was reset and has not been heard since";
+        }
+        if (member.peer().dead() && turn.isPresent() && certain(member)) {
+            return "no: it is known to run nothing";
+        }
+        if (member.peer().dead() && electorate.heardElsewhere(member)) {
+            return "no: another node hears it";
+        }
+        if (!electorate.quorate(now)) {
+            return "no: this node has no quorum";
+        }
+        Optional<NodeName> by = electorate.fencer(now, member);
+        if (!by.equals(ours())) {
+            return by.map(other -> "no: %s would do it".formatted(other))
+                    .orElse("no: no node with a device is ready");
+        }
+        return member.asksForFence()
+                ? "yes: it asks for it"
+                : FenceLog.advice(now, member.peer(), member.left(), evidence(member));
+    }
+
+    /** Those that do not begin, since this node may have been deaf itself. */
+    public List<Wait> waits(Moment now) {
+        return fences.values().stream().flatMap(it -> it.waits(now).stream()).toList();
+    }
+
+    public Moment wakeAt() {
+        Moment wake = Moment.NEVER;
+        for (Fence fence : fences.values()) {
+            wake = Moment.earlier(wake, fence.wakeAt());
+        }
+        return wake;
+    }
+
+    // ---- what others may know ----
+
+    /** Of the members that this node does not hear, that are reset, or that have left. */
+    public List<FenceWords.Silent> words() {
+        List<FenceWords.Silent> words = new ArrayList<>();
+        for (PeerVoice member : electorate.members()) {
+            boolean nothing = member.off() || member.left();
+            if (nothing || member.awaitsFence()) {
+                Generation life = member.off() ? member.offUpTo() : member.peer().generation();
+                words.add(new FenceWords.Silent(member.name(), life, nothing));
+            }
+        }
+        return words;
+    }
+
+    /** Those that are waited for. */
+    public List<Status.Fence> view(Moment now) {
+        List<Status.Fence> views = new ArrayList<>();
+        for (PeerVoice member : electorate.members()) {
+            Optional<Fence> own = Optional.ofNullable(fences.get(member.name()));
+            if (own.filter(Fence::pending).isPresent()) {
+                policy.fence().flatMap(by -> own.get().view(now, by)).ifPresent(views::add);
+            } else if (member.awaitsFence()) {
+                views.add(waiting(now, member));
+            }
+        }
+        return views;
+    }
+
+    private Status.Fence waiting(Moment now, PeerVoice member) {
+        Optional<NodeName> by = electorate.fencer(now, member);
+        return new Status.Fence(
+                member.name(),
+                by.map(NodeName::text).orElse("nobody"),
+                1,
+                "",
+                Optional.empty(),
+                by.isPresent() ? "that node does it" : "no node with a device has quorum");
+    }
+}

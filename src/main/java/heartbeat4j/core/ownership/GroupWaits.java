@@ -1,0 +1,61 @@
+package heartbeat4j.core.ownership;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Wait;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Says what groups wait for that this node should take, each by itself. */
+final class GroupWaits {
+    private final Electorate electorate;
+    private final Moment now;
+
+    private GroupWaits(Electorate electorate, Moment now) {
+        this.electorate = electorate;
+        this.now = now;
+    }
+
+    static List<Wait> of(Moment now, Electorate electorate, Collection<Candidacy> candidacies) {
+        GroupWaits waits = new GroupWaits(electorate, now);
+        // Nearly always there is nothing to look at.
+        boolean missed = electorate.members().stream().anyMatch(each -> each.missed(now));
+        return candidacies.stream()
+                .filter(each -> !each.bundle().empty() && (missed || !each.settled()))
+                .flatMap(each -> waits.of(each).stream())
+                .toList();
+    }
+
+    private Optional<Wait> of(Candidacy candidacy) {
+        String what = candidacy.bundle().are() + " not taken";
+        return switch (candidacy.stance()) {
+            case IDLE -> next(candidacy) ? awaitedDead(candidacy, what) : Optional.empty();
+            case ASKING, FOUND ->
+                    Optional.of(Wait.atMostUntil(Moment.NEVER, what, candidacy.words(now)));
+            case OWNING, RELEASING, UNFIT -> Optional.empty();
+        };
+    }
+
+    /** It will be this node's turn, and nobody who lives has the group. */
+    private boolean next(Candidacy candidacy) {
+        return electorate.eligible(now, electorate.self(), candidacy)
+                && electorate.eligibleBefore(now, candidacy) == 0
+                && electorate.owners(now, candidacy).stream()
+                        .flatMap(owner -> electorate.member(owner).stream())
+                        .allMatch(owner -> owner.missed(now));
+    }
+
+    private Optional<Wait> awaitedDead(Candidacy candidacy, String what) {
+        return electorate.members().stream()
+                .filter(each -> each.missed(now) && each.mayRun(now, candidacy.name()))
+                .max(Comparator.comparing(PeerVoice::goneAt))
+                .map(
+                        dead ->
+                                Wait.until(
+                                        dead.goneAt(),
+                                        what,
+                                        dead.name() + ", which may still run it, counts as gone"));
+    }
+}

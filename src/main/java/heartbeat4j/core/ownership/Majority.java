@@ -1,0 +1,98 @@
+package heartbeat4j.core.ownership;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.Quorum;
+import heartbeat4j.core.VoteTerm;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * How many votes it takes to own a group, and until when those suffice that there are. With {@code
+ * quorum off}, and of two nodes, a group is taken when all who are heard agree, and no vote is
+ * needed to keep it.
+ */
+final class Majority {
+    private final Collection<PeerVoice> members;
+    private final VoteTerm term;
+    private Policy policy;
+
+    Majority(Policy policy, Collection<PeerVoice> members, VoteTerm term) {
+        this.policy = policy;
+        this.members = members;
+        this.term = term;
+    }
+
+    void setPolicy(Policy changed) {
+        policy = changed;
+    }
+
+    /** False with {@code quorum off}, and between two nodes. */
+    boolean decides() {
+        return policy.majorityDecides();
+    }
+
+    int votesNeeded() {
+        return decides()
+                ? Quorum.majority(policy.nodes().size())
+                : 1 + (int) members.stream().filter(PeerVoice::present).count();
+    }
+
+    /** So many members may vote for somebody else without preventing a majority. */
+    int votesToSpare() {
+        return decides() ? policy.nodes().size() - votesNeeded() : 0;
+    }
+
+    /** Until when a member's vote, or its hearing, can be relied on. */
+    Moment reliedOnUntil(PeerVoice voter) {
+        return term.reliedOnUntil(voter.heardBeat(), voter.heardUsAt());
+    }
+
+    /** Until when the votes that were promised, and perhaps our own, suffice. */
+    Moment supportedUntil(Predicate<PeerVoice> promised, boolean ownVote) {
+        List<Moment> votes = new ArrayList<>();
+        for (PeerVoice member : members) {
+            if ((decides() || member.present()) && promised.test(member)) {
+                votes.add(reliedOnUntil(member));
+            }
+        }
+        if (ownVote) {
+            votes.add(Moment.NEVER);
+        }
+        return last(votes);
+    }
+
+    /** Until when a majority of the members has heard us lately, and told us. */
+    Moment quorateUntil() {
+        List<Moment> hearing = new ArrayList<>(List.of(Moment.NEVER));
+        members.stream().filter(PeerVoice::informed).map(this::reliedOnUntil).forEach(hearing::add);
+        return decides() ? last(hearing) : Moment.NEVER;
+    }
+
+    private Moment last(List<Moment> moments) {
+        int needed = votesNeeded();
+        moments.sort(Collections.reverseOrder());
+        return moments.size() < needed ? Moment.LONG_AGO : moments.get(needed - 1);
+    }
+
+    boolean quorate(Moment now) {
+        return !now.reached(quorateUntil());
+    }
+
+    /** How many of the members hear this node. */
+    String words(Moment now) {
+        long hearing =
+                members.stream()
+                        .filter(each -> each.informed() && !now.reached(reliedOnUntil(each)))
+                        .count();
+        return "%d of %d nodes hear each other here, %s"
+                .formatted(
+                        1 + hearing,
+                        policy.nodes().size(),
+                        decides() ? votesNeeded() + " are needed" : "none is needed: quorum off");
+    }
+}

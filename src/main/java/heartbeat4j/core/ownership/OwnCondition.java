@@ -1,0 +1,29 @@
+package heartbeat4j.core.ownership;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.groups.Checks;
+import heartbeat4j.core.groups.Homecoming;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.membership.LocalHealth;
+import heartbeat4j.core.membership.TiebreakerWatch;
+
+/** What this node knows of its own footing, apart from the other members. */
+public record OwnCondition(
+        LocalHealth health, TiebreakerWatch tiebreaker, Checks checks, Homecoming homecoming) {
+    public static OwnCondition of(
+            Moment now, Policy policy, LocalHealth health, ResourceTable resources, Outbox outbox) {
+        return new OwnCondition(
+                health,
+                new TiebreakerWatch(policy, outbox),
+                new Checks(now, policy.health(), resources, outbox),
+                new Homecoming(policy.health()));
+    }
+
+    public void setPolicy(Moment now, Policy changed) {
+        tiebreaker.setPolicy(changed);
+        checks.setRules(now, changed.health());
+        homecoming.setRules(changed.health());
+    }
+}

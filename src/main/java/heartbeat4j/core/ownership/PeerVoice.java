@@ -1,0 +1,440 @@
+package heartbeat4j.core.ownership;
+
+import heartbeat4j.core.Durations;
+import heartbeat4j.core.FenceWords;
+import heartbeat4j.core.Fitness;
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.Voice;
+import heartbeat4j.core.Voice.Stance;
+import heartbeat4j.core.VoteTerm;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.Transmitter;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** What another node has told of each group, and whether it hears us. */
+public final class PeerVoice implements OnlyPeer {
+    private static final Map<GroupName, Voice.Word> NOTHING = new LinkedHashMap<>();
+
+    /** All that concerns every group alike, for comparing it with what was known before. */
+    record Standing(
+            boolean alive,
+            boolean informed,
+            boolean believed,
+            boolean ready,
+            boolean gone,
+            boolean left,
+            boolean off,
+            boolean awaitsFence,
+            boolean awaitsTiebreak,
+            boolean plain,
+            Duration patience,
+            Fitness fitness) {}
+
+    /**
+     * Whom it votes for, as it told last: it counts on when it leaves or is silent.
+     *
+     * @param life the member's own, counted from the first that was heard
+     * @param heardBeat the newest heartbeat of ours that it had heard
+     */
+    private record Votes(long life, long heardBeat, Map<GroupName, Voice.Word> words) {}
+
+    private final Peer peer;
+    private Optional<Voice> voice = Optional.empty();
+    private Map<GroupName, Voice.Word> words = NOTHING;
+    private List<Voice.Word> handings = List.of();
+    private Votes votes = new Votes(0, 0, NOTHING);
+    private long life;
+    private boolean informed;
+    private boolean believed;
+    private Moment speaksSince = Moment.NEVER;
+    private boolean left;
+    private boolean off;
+    private Generation offUpTo = Generation.UNKNOWN;
+    private boolean awaitsFence;
+    private boolean awaitsTiebreak;
+    private boolean plain;
+    private long toldBy;
+    private long heardBeat;
+    private Moment heardUsAt = Moment.LONG_AGO;
+    private Policy policy;
+    private Duration patience;
+
+    PeerVoice(Peer peer, Policy policy, Duration patience) {
+        this.peer = peer;
+        this.policy = policy;
+        this.patience = patience;
+    }
+
+    public void setPolicy(Policy changed) {
+        policy = changed;
+    }
+
+    @Override
+    public Peer peer() {
+        return peer;
+    }
+
+    Standing standing(Moment now) {
+        return new Standing(
+                peer.alive(),
+                informed,
+                believed,
+                ready(),
+                gone(now),
+                left,
+                off,
+                awaitsFence,
+                awaitsTiebreak,
+                plain,
+                patience,
+                peer.fitness());
+    }
+
+    /** It told this life of ours how it stands. */
+    boolean informed() {
+        return informed && peer.alive();
+    }
+
+    /** It lives, as far as is known, and has not left. */
+    boolean present() {
+        return peer.alive() && !left && !off;
+    }
+
+    /** It lives, and has yet to say that it takes groups. */
+    boolean joins() {
+        return present() && !ready();
+    }
+
+    @Override
+    public boolean left() {
+        return left;
+    }
+
+    @Override
+    public boolean hasTold() {
+        return informed;
+    }
+
+    @Override
+    public boolean heardUsSince(Moment moment) {
+        return heardUsAt.reached(moment);
+    }
+
+    @Override
+    public Moment inTouchAt() {
+        return heardUsAt;
+    }
+
+    @Override
+    public boolean ours() {
+        return !plain;
+    }
+
+    /**
+     * It is active without saying what ours say: a Heartbeat 3, or one whose groups move as one.
+     */
+    @Override
+    public boolean plain() {
+        return plain;
+    }
+
+    /** It is in the way until it was reset: silence proves nothing. */
+    void awaitFence(boolean needed) {
+        awaitsFence = needed;
+    }
+
+    public boolean awaitsFence() {
+        return awaitsFence;
+    }
+
+    /** It is in the way: silence proves nothing while this node may be the one that is cut off. */
+    void awaitTiebreak(boolean undecided) {
+        awaitsTiebreak = undecided;
+    }
+
+    /** It was reset, and has not been heard since. */
+    public boolean off() {
+        return off;
+    }
+
+    /** The last life of it of which that is known. */
+    Generation offUpTo() {
+        return offUpTo;
+    }
+
+    /** It was reset, or somebody vouches for it: its lives up to this one are over. */
+    void confirmOff(Generation life) {
+        off = true;
+        offUpTo = life;
+        awaitsFence = false;
+        forgetWords();
+    }
+
+    /** It is heard after a silence. */
+    void returned() {
+        off = false;
+    }
+
+    /** Something of it does not stop. */
+    boolean asksForFence() {
+        return peer.alive() && peer.fence().me();
+    }
+
+    /** It may run something: it did not tell this life of ours otherwise, or asked for votes. */
+    boolean mayHaveTaken() {
+        return !believed || voice.get().words().stream().anyMatch(word -> inRace(word.stance()));
+    }
+
+    private static boolean inRace(Stance stance) {
+        return stance != Stance.IDLE && stance != Stance.UNFIT;
+    }
+
+    /** What it says of a member that it does not hear. */
+    Optional<FenceWords.Silent> silent(NodeName node) {
+        return informed()
+                ? peer.fence().silent().stream().filter(it -> it.node().equals(node)).findFirst()
+                : Optional.empty();
+    }
+
+    /** It runs nothing that we know of any more, whatever its votes and ours were. */
+    boolean gone(Moment now) {
+        boolean silent = peer.dead() && now.reached(peer.lastStatus().plus(patience()));
+        return left || off || (silent && !awaitsFence && !awaitsTiebreak);
+    }
+
+    /** It is dead, and by its silence alone it will soon be {@link #gone}. */
+    boolean missed(Moment now) {
+        return peer.dead() && !awaitsFence && !awaitsTiebreak && !gone(now);
+    }
+
+    /** When {@link #gone} becomes true by silence alone. */
+    Moment goneAt() {
+        return left || off || awaitsFence || awaitsTiebreak
+                ? Moment.NEVER
+                : peer.lastStatus().plus(patience());
+    }
+
+    /** Its life began: what it said in a former one is void, but not what we owe it. */
+    public void beginLife() {
+        forgetWords();
+        life++;
+        left = false;
+        off = false;
+        plain = false;
+        toldBy = 0;
+        heardBeat = 0;
+    }
+
+    public void leave() {
+        left = true;
+        forgetWords();
+    }
+
+    private void forgetWords() {
+        voice = Optional.empty();
+        words = NOTHING;
+        handings = List.of();
+        informed = false;
+        believed = false;
+        speaksSince = Moment.NEVER;
+    }
+
+    void heardPlain() {
+        plain = true;
+    }
+
+    /** Returns of which groups it says something new; of none when something newer is known. */
+    Collection<GroupName> told(long sequence, Voice said, NodeName self, Transmitter we) {
+        if (sequence <= toldBy || left || off) {
+            return List.of();
+        }
+        toldBy = sequence;
+        plain = false;
+        Collection<GroupName> news = List.of();
+        if (voice.isEmpty() || !said.words().equals(voice.get().words())) {
+            Map<GroupName, Voice.Word> before = words;
+            words = new LinkedHashMap<>();
+            said.words().forEach(word -> words.putIfAbsent(word.group(), word));
+            handings = words.values().stream().filter(it -> it.handing().isPresent()).toList();
+            news = differences(before, words);
+        }
+        voice = Optional.of(said);
+        patience = said.patience();
+        Optional<Voice.Echo> echo =
+                said.echo(self).filter(it -> it.generation().equals(we.generation()));
+        informed = echo.isPresent();
+        believed |= informed || speaksOn();
+        peer.hears(peer.lastStatus(), informed);
+        if (informed) {
+            heardBeat = echo.get().beat();
+            Moment at = we.beatAt(heardBeat);
+            heardUsAt = at.equals(Moment.NEVER) ? heardUsAt : Moment.later(heardUsAt, at);
+        }
+        votes = new Votes(life, heardBeat, informed ? words : NOTHING);
+        return news;
+    }
+
+    private static Collection<GroupName> differences(
+            Map<GroupName, Voice.Word> before, Map<GroupName, Voice.Word> after) {
+        Set<GroupName> groups = new LinkedHashSet<>(before.keySet());
+        groups.addAll(after.keySet());
+        groups.removeIf(group -> Objects.equals(before.get(group), after.get(group)));
+        return groups;
+    }
+
+    /** Grows when it begins a new one. */
+    long life() {
+        return life;
+    }
+
+    /**
+     * It has promised its vote to that node, which can rely on it for a while whatever becomes of
+     * this one.
+     *
+     * @param since the promise was made after that heartbeat of ours was heard
+     * @param inLife and not before that life of this member
+     */
+    boolean promised(GroupName group, NodeName node, long since, long inLife) {
+        Voice.Word word = votes.words().get(group);
+        return word != null
+                && votes.heardBeat() >= since
+                && votes.life() >= inLife
+                && word.vote().equals(Optional.of(node));
+    }
+
+    /**
+     * An old heartbeat may come late, and be the first that this life of ours hears. So what a
+     * member says counts once it has heard us; one that cannot hear us has to go on speaking.
+     */
+    private boolean speaksOn() {
+        speaksSince = Moment.earlier(speaksSince, peer.lastStatus());
+        return peer.lastStatus().reached(speaksSince.plus(patience()));
+    }
+
+    /** After so long a silence it has stopped its groups, and its addresses may be asked for. */
+    Duration patience() {
+        // Where nobody relies on being heard, it is enough that it counts as dead.
+        boolean told = VoteTerm.counts(policy) || !peer.known();
+        return Durations.longer(
+                peer.addressesGone(policy).orElse(Duration.ZERO),
+                told ? patience : peer.deadtime());
+    }
+
+    /** The number of our newest heartbeat that it has heard. */
+    long heardBeat() {
+        return heardBeat;
+    }
+
+    /** When our newest heartbeat that it has heard was sent. */
+    Moment heardUsAt() {
+        return heardUsAt;
+    }
+
+    /** What it said of itself counts although it may not hear us, until it is gone. */
+    Stance stance(Moment now, GroupName group) {
+        return gone(now)
+                ? Stance.IDLE
+                : Optional.ofNullable(words.get(group)).map(Voice.Word::stance).orElse(Stance.IDLE);
+    }
+
+    /** It may be running something of the group: a life that has not told yet runs anything. */
+    boolean mayRun(Moment now, GroupName group) {
+        // Where no votes are needed it may have taken anything since its last word.
+        boolean open = !policy.majorityDecides() && peer.dead() && !gone(now);
+        if (open || (!believed && (awaitsFence || present()))) {
+            return true;
+        }
+        Stance stance = stance(now, group);
+        return awaitsFence ? inRace(stance) : stance.occupies();
+    }
+
+    Optional<NodeName> vote(GroupName group) {
+        return word(group).flatMap(Voice.Word::vote);
+    }
+
+    /** It asks for the group itself, although it could not start it lately. */
+    void wants(GroupName group) {
+        Voice.Word last = words.get(group);
+        if (last != null && last.stance() == Stance.UNFIT) {
+            words.put(group, new Voice.Word(group, Stance.IDLE, last.vote(), last.handing()));
+        }
+    }
+
+    /** What it has, or stops, by its last word. */
+    List<GroupName> occupied() {
+        return words.values().stream()
+                .filter(word -> word.stance().occupies())
+                .map(Voice.Word::group)
+                .toList();
+    }
+
+    /** It has told this life of ours that it has the group, or that it stops it. */
+    boolean hasTaken(Moment now, GroupName group) {
+        return believed && stance(now, group).occupies();
+    }
+
+    /** It has the group, and has not heard this life of ours for so long that it will not now. */
+    boolean ownsDeafly(Moment now, GroupName group, Duration patience) {
+        return peer.deafFor(now, patience) && believed && stance(now, group) == Stance.OWNING;
+    }
+
+    Optional<Voice.Handing> handing(GroupName group) {
+        return word(group).flatMap(Voice.Word::handing);
+    }
+
+    /** The groups that it hands over to that node. */
+    List<GroupName> handedTo(NodeName node) {
+        return informed()
+                ? handings.stream()
+                        .filter(word -> word.handing().orElseThrow().to().equals(node))
+                        .map(Voice.Word::group)
+                        .toList()
+                : List.of();
+    }
+
+    private Optional<Voice.Word> word(GroupName group) {
+        return informed() ? Optional.ofNullable(words.get(group)) : Optional.empty();
+    }
+
+    Optional<Voice> voice() {
+        return informed() ? voice : Optional.empty();
+    }
+
+    /** It would take a group: it told so, and it has a majority itself. */
+    boolean ready() {
+        return unready().isEmpty();
+    }
+
+    /** Why it would not, as in "bob is dead". */
+    Optional<String> unready() {
+        if (!informed()) {
+            return Optional.of(
+                    peer.dead() || off
+                            ? "is dead"
+                            : left
+                                    ? "has left"
+                                    : peer.alive() ? "does not hear this node" : "is not heard");
+        }
+        return unready(voice.orElseThrow().ready(), voice.orElseThrow().quorate());
+    }
+
+    /** The same of any node that says so of itself. */
+    static Optional<String> unready(boolean ready, boolean quorate) {
+        return ready && quorate
+                ? Optional.empty()
+                : Optional.of(ready ? "has no quorum" : "is starting or stopping");
+    }
+}

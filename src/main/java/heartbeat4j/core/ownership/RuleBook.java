@@ -1,0 +1,697 @@
+package heartbeat4j.core.ownership;
+
+import static heartbeat4j.core.Notice.Level.ERROR;
+import static heartbeat4j.core.Notice.Level.INFO;
+
+import heartbeat4j.core.Action;
+import heartbeat4j.core.Body;
+import heartbeat4j.core.Event;
+import heartbeat4j.core.Fitness;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Holdings;
+import heartbeat4j.core.Message;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.Status;
+import heartbeat4j.core.Voice;
+import heartbeat4j.core.Voice.Stance;
+import heartbeat4j.core.Wait;
+import heartbeat4j.core.groups.Accord;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.membership.Membership;
+import heartbeat4j.core.membership.OwnPulse;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.Transmitter;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/**
+ * Decides which groups this node holds, each by itself: those for which a majority of all members
+ * votes, renewed with every heartbeat. A node from which the majority is cut off stops its groups
+ * before the others may take them. Of two nodes, and without quorum, a group is taken when all
+ * agree that are heard; there a tie-breaker may say who is cut off.
+ */
+public final class RuleBook implements Takeover {
+    /** By then what came together has been heard together. */
+    private static final Duration GATHERING = Duration.ofMillis(1);
+
+    private final Transmitter transmitter;
+    private final Outbox outbox;
+    private final ResourceTable resources;
+    private final Electorate electorate;
+    private final Voter voter;
+    private final Moves moves;
+    private final Sides sides;
+    private final Fences fences;
+    private final Tiebreak tiebreak;
+    private final Review review = new Review();
+
+    /** By the names of their bundles, as all that nodes tell each other. */
+    private final Map<GroupName, Candidacy> candidacies = new LinkedHashMap<>();
+
+    /** As haresources has them now. */
+    private final Map<GroupName, Bundle> bundles = new LinkedHashMap<>();
+
+    /** The bundle of each group. */
+    private final Map<GroupName, GroupName> homes = new LinkedHashMap<>();
+
+    private Policy policy;
+    private final Stage stage;
+    private Moment now;
+    private boolean wasQuorate;
+
+    private long revision = -1;
+
+    private List<Voice.Word> said = List.of();
+
+    public RuleBook(
+            Policy policy,
+            Transmitter transmitter,
+            Outbox outbox,
+            ResourceTable resources,
+            Collection<Peer> peers,
+            Accord accord,
+            OwnCondition condition,
+            Stage stage,
+            Moment now) {
+        this.policy = policy;
+        this.transmitter = transmitter;
+        this.outbox = outbox;
+        this.resources = resources;
+        this.now = now;
+        this.stage = stage;
+        this.electorate = new Electorate(policy, peers, accord, transmitter, condition);
+        this.sides = new Sides(electorate, candidacies.values(), resources, outbox);
+        this.voter = new Voter(electorate, now);
+        this.moves = new Moves(electorate, this::of, transmitter, outbox);
+        this.fences =
+                new Fences(
+                        policy,
+                        electorate,
+                        this::stakes,
+                        condition.health(),
+                        transmitter,
+                        outbox,
+                        now);
+        Optional<PeerVoice> other = electorate.onlyPeer();
+        this.tiebreak =
+                new Tiebreak(
+                        policy,
+                        other.map(it -> it),
+                        () -> fences.certain(other.orElseThrow()),
+                        condition.tiebreaker(),
+                        outbox,
+                        now);
+        bundle();
+    }
+
+    /** Follows haresources. */
+    private void bundle() {
+        if (revision != resources.revision()) {
+            revision = resources.revision();
+            bundles.clear();
+            homes.clear();
+            Bundle.of(policy, resources.lines()).forEach(this::add);
+            // What has got another name is not waited for under its old one.
+            candidacies.values().stream()
+                    .filter(each -> !configured(each))
+                    .forEach(each -> each.redefine(each.bundle().without(homes::containsKey)));
+            review.all();
+        }
+    }
+
+    private void add(Bundle bundle) {
+        bundles.put(bundle.name(), bundle);
+        bundle.names().forEach(group -> homes.put(group, bundle.name()));
+        candidacies
+                .computeIfAbsent(
+                        bundle.name(),
+                        _ -> new Candidacy(now, bundle, electorate, resources, outbox))
+                .redefine(bundle);
+    }
+
+    /** By the name of a group, or by its own. */
+    private Optional<Candidacy> of(GroupName group) {
+        return Optional.ofNullable(candidacies.get(homes.getOrDefault(group, group)));
+    }
+
+    /** The groups of haresources in what another node calls by these names. */
+    private List<GroupName> groupsOf(List<GroupName> names) {
+        return names.stream()
+                .map(bundles::get)
+                .filter(Objects::nonNull)
+                .flatMap(bundle -> bundle.names().stream())
+                .toList();
+    }
+
+    @Override
+    public void setPolicy(Policy changed) {
+        policy = changed;
+        electorate.setPolicy(changed);
+        fences.setPolicy(changed);
+        tiebreak.setPolicy(changed);
+        bundle();
+    }
+
+    @Override
+    public void beginStep(Moment moment, OwnPulse pulse, Event event) {
+        now = moment;
+        fences.beginStep(pulse);
+        if (!(event instanceof Event.MessageArrived || event instanceof Event.TimePassed)) {
+            review.all();
+        }
+        // Before anything else: the end of a script must not let the next one start.
+        candidacies.values().stream()
+                .filter(each -> now.reached(each.lookAt()))
+                .forEach(each -> each.lapse(now, ownVote(each)));
+        want();
+    }
+
+    @Override
+    public boolean concerns(Peer peer) {
+        return electorate.member(peer.name()).isPresent();
+    }
+
+    @Override
+    public boolean retire() {
+        fences.end();
+        return sides.within(Holdings.FOREIGN).stream().anyMatch(Candidacy::staysByOrder);
+    }
+
+    // ---- what happened ----
+
+    @Override
+    public void peerDied(Peer peer) {
+        // What follows from a silence is derived from the silence.
+        if (!leaving()) {
+            electorate.onlyPeer().ifPresent(fences::died);
+        }
+        if (electorate.onlyPeer().filter(PeerVoice::left).isPresent()) {
+            outbox.announce(INFO, "Dead node %s gave up resources.".formatted(peer.name()));
+        }
+    }
+
+    @Override
+    public void peerChangedLife(Peer peer, Membership.LifeChange change) {
+        if (change != Membership.LifeChange.NONE) {
+            candidacies.values().forEach(each -> each.reconsider(now));
+        }
+        switch (change) {
+            case NONE -> {}
+            case RETURNED -> electorate.member(peer.name()).orElseThrow().returned();
+            case FIRST_HEARD, RESTARTED -> {
+                PeerVoice member = electorate.member(peer.name()).orElseThrow();
+                member.beginLife();
+                candidacies.values().forEach(each -> each.voterRestarted(member));
+            }
+        }
+    }
+
+    @Override
+    public List<GroupName> coming() {
+        return groupsOf(electorate.handedToUs());
+    }
+
+    @Override
+    public List<GroupName> inheritance(Peer silent) {
+        return candidacies.values().stream()
+                .filter(
+                        each ->
+                                concerns(silent)
+                                        && !leaving()
+                                        && electorate.inherits(now, each, silent.name()))
+                .flatMap(each -> each.bundle().names().stream())
+                .toList();
+    }
+
+    @Override
+    public Moment inherited(Peer silent, Moment death) {
+        return electorate
+                .member(silent.name())
+                .map(member -> Moment.later(death, member.goneAt()))
+                .orElse(death);
+    }
+
+    @Override
+    public void arrived(Message message) {
+        PeerVoice member = electorate.member(message.header().source()).orElseThrow();
+        switch (message.body()) {
+            case Body.Status status -> heartbeat(member, message.header().sequence(), status);
+            case Body.MoveRequest request -> {
+                moves.wanted(now, phase(), member.name(), request);
+                review.all();
+            }
+            case Body.TakeoverRequest(String scope) -> otherWants(scope);
+            case Body.ShutdownDone _ -> left(member);
+            case Body.Ack _,
+                    Body.Retransmit _,
+                    Body.CannotRetransmit _,
+                    Body.PingStatus _,
+                    Body.RequestNodes _,
+                    Body.ReplyNodes _,
+                    Body.Starting _,
+                    Body.ResourceReport _,
+                    Body.AskResources _,
+                    Body.FenceReport _,
+                    Body.GroupRequest _,
+                    Body.GroupRequestAnswer _,
+                    Body.ClientQuery _,
+                    Body.ClientAnswer _,
+                    Body.Custom _,
+                    Body.Unreadable _ -> {}
+        }
+    }
+
+    private void heartbeat(PeerVoice member, long sequence, Body.Status status) {
+        if (status.voice().isEmpty()) {
+            boolean plain = status.state().equals(Peer.ACTIVE) && policy.nodes().size() > 2;
+            if (plain && !member.plain()) {
+                outbox.announce(
+                        ERROR,
+                        "%s runs Heartbeat 3, or its ha.cf names two nodes only: among more than"
+                                        .formatted(member.name())
+                                + " two nodes all must run heartbeat4j with the same nodes");
+                member.heardPlain();
+            }
+            return;
+        }
+        if (sequence == member.peer().lastStatusSequence()) {
+            status.claim().ifPresent(sides::claimed);
+        }
+        Voice voice = status.voice().get();
+        // It has yet to read, or to hear, that groups are others or move otherwise now.
+        boolean understood =
+                electorate.onlyPeer().isEmpty()
+                        || voice.words().stream()
+                                .allMatch(word -> Bundle.called(policy, word.group()));
+        if (understood && voice.runs().isEmpty()) {
+            review.of(member.told(sequence, voice, policy.self(), transmitter));
+        }
+    }
+
+    /** Among more than two nodes each group is asked for by its name. */
+    private void otherWants(String scope) {
+        Optional<Holdings> theirs = Holdings.asked(scope);
+        if (theirs.isPresent() && electorate.onlyPeer().isPresent()) {
+            moves.otherWants(now, phase(), sides.within(theirs.get().swapped()));
+
+            review.all();
+        }
+    }
+
+    private void left(PeerVoice member) {
+        outbox.decide(
+                INFO,
+                "Received shutdown notice from '%s'.".formatted(member.name()),
+                "it has stopped all its resources");
+        member.leave();
+    }
+
+    // ---- what operators want ----
+
+    @Override
+    public Optional<String> begin(Holdings scope, Motive motive, String because) {
+        review.all();
+        return scope == Holdings.NONE
+                ? Optional.of(Moves.NOTHING)
+                : moves.giveAway(
+                        now, phase(), sides.within(scope), motive == Motive.ORDER, because);
+    }
+
+    @Override
+    public Optional<String> holdsBack(Holdings scope, Motive motive) {
+        return electorate
+                .onlyPeer()
+                .flatMap(
+                        other ->
+                                sides.within(scope).stream()
+                                        .flatMap(it -> it.heldBack(now, other.name()).stream())
+                                        .findFirst());
+    }
+
+    @Override
+    public Optional<String> askForTakeover(String scope) {
+        List<Candidacy> groups = sides.within(Holdings.asked(scope).orElse(Holdings.NONE));
+        return Moves.unknown(scope)
+                .or(
+                        () ->
+                                policy.nodes().size() <= 2
+                                        ? moves.fetch(now, phase(), scope, groups)
+                                        : moves.fetch(phase(), groups));
+    }
+
+    @Override
+    public Optional<String> move(Event.Order.Move order) {
+        return moves.order(now, phase(), order);
+    }
+
+    @Override
+    public void leave(String why) {
+        if (stage.leavesOpenly()) {
+            return;
+        }
+        stage.enter(new Phase.Leaving(false, phase().joined(), why), why);
+    }
+
+    @Override
+    public void assumeTakenOver(String why) {
+        if (leaving()) {
+            return;
+        }
+        stage.enter(new Phase.Leaving(true, phase().joined(), why), why);
+        outbox.add(new Action.DropAddresses());
+        fences.fallSilent();
+        candidacies.values().forEach(each -> each.settle(now, ownVote(each), true));
+        want();
+    }
+
+    @Override
+    public void heedPings(boolean home, boolean away) {
+        // Among more than two nodes they are not counted.
+        if (electorate.onlyPeer().isPresent()) {
+            electorate.heedPings(home, away);
+        }
+    }
+
+    // ---- what follows ----
+
+    @Override
+    public void settle(boolean communicationUp) {
+        bundle();
+        settlePhase(communicationUp);
+        electorate.lookAtSelf(willing());
+        settleTiebreak();
+        fences.settle(now, tiebreak.undecided(now));
+        Optional<PeerVoice> partner = electorate.onlyPeer().filter(_ -> phase().stable());
+        partner.ifPresent(other -> sides.tellLoss(now, other));
+        tellQuorum();
+        judge();
+        want();
+        partner.ifPresent(other -> sides.tellHandOver(other, this::settledHere));
+        resources.settle(now);
+        candidacies.values().removeIf(each -> !configured(each) && each.released());
+        switch (phase()) {
+            case Phase.Leaving leaving ->
+                    stage.settleLeaving(
+                            now,
+                            leaving,
+                            electorate.members().stream().anyMatch(PeerVoice::present));
+            case Phase.Left left -> stage.settleLeft(now, left);
+            case Phase.Init _, Phase.Starting _, Phase.Yielding _, Phase.Stable _ -> {}
+        }
+    }
+
+    /** In touch with nobody, this node gives up what the other one may take. */
+    private void settleTiebreak() {
+        if (tiebreak.isolated(now) && holdsAnything()) {
+            assumeTakenOver(tiebreak.isolation());
+        }
+        electorate.onlyPeer().ifPresent(it -> it.awaitTiebreak(tiebreak.awaited(now)));
+        tiebreak.settle(now);
+    }
+
+    /** A start that has failed would be tried again. */
+    private boolean holdsAnything() {
+        return resources.runs(Holdings.ALL)
+                || candidacies.values().stream()
+                        .anyMatch(it -> it.stance() == Stance.OWNING && !it.bundle().empty());
+    }
+
+    /** Votes, and stands for votes, where something may have changed. */
+    private void judge() {
+        boolean chooses = phase().joined() && voter.mayChoose(now);
+        Review.Circumstances circumstances =
+                electorate.circumstances(now, phase(), willing(), chooses);
+        boolean all = review.begin(now, circumstances, policy.timing());
+        Set<GroupName> groups = new LinkedHashSet<>(review.news());
+        if (all) {
+            groups.addAll(voter.named(candidacies));
+        } else {
+            candidacies.values().stream()
+                    .filter(each -> each.underWay() || now.reached(each.lookAt()))
+                    .forEach(each -> groups.add(each.name()));
+        }
+        List<Candidacy> judged =
+                candidacies.values().stream().filter(each -> groups.contains(each.name())).toList();
+        boolean changed = true;
+        // A stance and the own vote follow from each other; each changes once or twice.
+        for (int i = 0; changed && i < 4; i++) {
+            changed = voter.settle(now, groups, chooses, candidacies);
+            for (Candidacy candidacy : judged) {
+                changed |= candidacy.settle(now, ownVote(candidacy), ends(candidacy));
+            }
+        }
+        judged.forEach(each -> each.judged(now, ownVote(each)));
+        if (!groups.isEmpty() || !phase().joined()) {
+            said = words();
+            tellFences();
+        }
+    }
+
+    private Fences.Stakes stakes(PeerVoice member) {
+        return new Fences.Stakes(
+                member, member.mayHaveTaken(), () -> groupsOf(member.occupied()).size());
+    }
+
+    private void tellFences() {
+        List<GroupName> held =
+                said.stream()
+                        .filter(word -> word.stance().occupies())
+                        .map(Voice.Word::group)
+                        .toList();
+        boolean all =
+                candidacies.values().stream().allMatch(each -> each.stance() == Stance.OWNING);
+        fences.holds(now, groupsOf(held), all);
+    }
+
+    /** This node takes groups, once it has a majority. */
+    private boolean willing() {
+        return phase().stable() && !policy.quorum().witnesses().contains(policy.self());
+    }
+
+    private void want() {
+        if (phase().joined() || leaving()) {
+            // A node that leaves stops all that runs here, whoever owned it.
+            candidacies.values().stream()
+                    .filter(each -> !leaving() && !policy.pair() && configured(each))
+                    .forEach(each -> each.renamed(now));
+            resources.wantEach(group -> of(group).orElseThrow().wish());
+        }
+    }
+
+    /** Nothing of the group is wanted here any more. */
+    private boolean ends(Candidacy candidacy) {
+        return leaving() || !configured(candidacy);
+    }
+
+    private boolean configured(Candidacy candidacy) {
+        return bundles.containsKey(candidacy.name());
+    }
+
+    private boolean ownVote(Candidacy candidacy) {
+        return voter.vote(candidacy.name()).equals(Optional.of(policy.self()));
+    }
+
+    @Override
+    public List<Wait> waits() {
+        if (!phase().stable()) {
+            return List.of();
+        }
+        List<Wait> waits = new ArrayList<>(GroupWaits.of(now, electorate, candidacies.values()));
+        waits.addAll(fences.waits(now));
+        electorate
+                .onlyPeer()
+                .map(other -> "Groups of %s are not taken".formatted(other.name()))
+                .flatMap(what -> tiebreak.waits(now, what))
+                .ifPresent(waits::add);
+        return waits;
+    }
+
+    private void settlePhase(boolean communicationUp) {
+        if (!(phase() instanceof Phase.Init) || !communicationUp || !resources.probed()) {
+            return;
+        }
+        candidacies.values().stream()
+                .filter(candidacy -> !candidacy.released())
+                .forEach(candidacy -> candidacy.found(now, stage.keepsByOrder()));
+        stage.joins(new Phase.Stable());
+    }
+
+    private void tellQuorum() {
+        boolean quorate = electorate.quorate(now);
+        if (phase().joined() && quorate != wasQuorate && policy.nodes().size() > 2) {
+            outbox.decide(
+                    quorate ? INFO : ERROR,
+                    quorate ? "This node has quorum." : "This node has lost quorum.",
+                    electorate.majority().words(now));
+            wasQuorate = quorate;
+        }
+    }
+
+    @Override
+    public Moment wakeAt() {
+        Moment wake = Moment.earlier(resources.wakeAt(), electorate.wakeAt(now));
+        wake = Moment.earlier(wake, voter.wakeAt(now));
+        wake = Moment.earlier(wake, fences.wakeAt());
+        wake = Moment.earlier(wake, tiebreak.wakeAt(now, holdsAnything()));
+        for (Candidacy candidacy : candidacies.values()) {
+            wake = Moment.earlier(wake, candidacy.lookAt());
+        }
+        return Moment.earlier(wake, stage.wakeAt());
+    }
+
+    // ---- what others may know ----
+
+    @Override
+    public Duration gathers() {
+        return policy.nodes().size() > 2 ? GATHERING : Duration.ZERO;
+    }
+
+    @Override
+    public Body.Status heartbeat(String state, Duration deadtime) {
+        return new Body.Status(
+                state,
+                OptionalLong.of(deadtime.toMillis()),
+                true,
+                speaks().flatMap(_ -> sides.claim(settledHere())),
+                speaks().map(_ -> voice()));
+    }
+
+    /** Before the scripts have been asked, nothing true can be said. */
+    private Optional<Phase> speaks() {
+        return phase().joined() || resources.probed() ? Optional.of(phase()) : Optional.empty();
+    }
+
+    private Voice voice() {
+        List<Voice.Echo> heard = new ArrayList<>();
+        for (PeerVoice member : electorate.members()) {
+            Peer peer = member.peer();
+            if (peer.alive()) {
+                heard.add(
+                        new Voice.Echo(peer.name(), peer.generation(), peer.lastStatusSequence()));
+            }
+        }
+        return new Voice(willing(), electorate.quorate(now), electorate.patience(), heard, said);
+    }
+
+    private List<Voice.Word> words() {
+        List<Voice.Word> words = new ArrayList<>();
+        for (GroupName group : voter.named(candidacies)) {
+            Optional<Candidacy> own = Optional.ofNullable(candidacies.get(group));
+            Voice.Word word =
+                    new Voice.Word(
+                            group,
+                            own.map(this::said).orElse(Stance.IDLE),
+                            voter.vote(group),
+                            own.flatMap(Candidacy::handing));
+            if (!word.empty() && words.size() < Voice.WORDS_MAX) {
+                words.add(word);
+            }
+        }
+        return words.equals(said) ? said : List.copyOf(words);
+    }
+
+    /** Before this node has joined, what it found may still have to be stopped. */
+    private Stance said(Candidacy candidacy) {
+        boolean found = !phase().joined() && !candidacy.released();
+        if (found) {
+            return Stance.FOUND;
+        }
+        if (candidacy.stance() == Stance.IDLE && policy.pair() && !candidacy.released()) {
+            // A changed haresources has given a group that runs here to the other side.
+            return Stance.RELEASING;
+        }
+        return candidacy.unstarted() && electorate.members().stream().noneMatch(PeerVoice::present)
+                ? Stance.UNFIT
+                : candidacy.stance();
+    }
+
+    @Override
+    public Phase phase() {
+        return stage.phase();
+    }
+
+    @Override
+    public Fitness fitness(Fitness alone) {
+        return new Fitness(
+                alone.health(),
+                alone.unfit(),
+                tiebreak.patience(),
+                alone.points(),
+                alone.undecided());
+    }
+
+    @Override
+    public String tiebreakers() {
+        return tiebreak.words(now);
+    }
+
+    @Override
+    public Holdings mine() {
+        return sides.mine(phase());
+    }
+
+    @Override
+    public Optional<Holdings> heldBy(Peer peer) {
+        return sides.heldBy(now, peer);
+    }
+
+    @Override
+    public boolean settled() {
+        return settledHere() && sides.peerSettled(now);
+    }
+
+    private boolean settledHere() {
+        return phase().stable() && handOverIdle() && resources.settled(Holdings.ALL);
+    }
+
+    @Override
+    public boolean handOverIdle() {
+        return candidacies.values().stream().allMatch(Candidacy::settled);
+    }
+
+    @Override
+    public Optional<Status.Quorate> quorum() {
+        return policy.nodes().size() > 2
+                ? Optional.of(
+                        new Status.Quorate(
+                                electorate.quorate(now), electorate.majority().words(now)))
+                : Optional.empty();
+    }
+
+    @Override
+    public List<Status.GroupView> explained(List<Status.GroupView> views) {
+        Map<GroupName, UnaryOperator<Status.GroupView>> words = new LinkedHashMap<>();
+        candidacies.forEach((name, each) -> words.put(name, each.explanation(now)));
+        return views.stream()
+                .map(view -> words.getOrDefault(homes.get(view.name()), it -> it).apply(view))
+                .toList();
+    }
+
+    @Override
+    public Listeners listeners() {
+        return electorate.listeners();
+    }
+
+    @Override
+    public Optional<OnlyPeer> other() {
+        return electorate.onlyPeer().map(it -> it);
+    }
+
+    @Override
+    public Fences fences() {
+        return fences;
+    }
+}

@@ -1,0 +1,130 @@
+package heartbeat4j.core.ownership;
+
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Voice;
+import heartbeat4j.core.Voice.Stance;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The one vote of this node for each group. It stays with a node until that node has said that it
+ * runs nothing of the group and does not ask for it, or has been silent for its {@code patience}.
+ * So no two nodes have a majority at the same time.
+ */
+final class Voter {
+    private final Electorate electorate;
+    private final Moment born;
+    private final Map<GroupName, NodeName> votes = new LinkedHashMap<>();
+
+    Voter(Electorate electorate, Moment born) {
+        this.electorate = electorate;
+        this.born = born;
+    }
+
+    Optional<NodeName> vote(GroupName group) {
+        return Optional.ofNullable(votes.get(group));
+    }
+
+    /**
+     * Looks at the votes for these groups; returns true when one has changed.
+     *
+     * @param free it may vote for somebody who only asks
+     */
+    boolean settle(
+            Moment now, Collection<GroupName> groups, boolean free, Map<GroupName, Candidacy> own) {
+        boolean changed = false;
+        for (GroupName group : groups) {
+            NodeName before = votes.get(group);
+            if (before != null && free(now, group, before, own)) {
+                votes.remove(group);
+            }
+            if (!votes.containsKey(group) && votes.size() < Voice.WORDS_MAX) {
+                choose(now, group, Optional.ofNullable(own.get(group)), free)
+                        .ifPresent(node -> votes.put(group, node));
+            }
+            changed |= !Objects.equals(before, votes.get(group));
+        }
+        return changed;
+    }
+
+    /** Groups of haresources, and others that some node asks for: its file may be newer. */
+    Set<GroupName> named(Map<GroupName, Candidacy> own) {
+        Set<GroupName> names = new LinkedHashSet<>(own.keySet());
+        names.addAll(votes.keySet());
+        for (PeerVoice member : electorate.members()) {
+            member.voice().ifPresent(said -> said.words().forEach(word -> names.add(word.group())));
+        }
+        return names;
+    }
+
+    private boolean free(
+            Moment now, GroupName group, NodeName node, Map<GroupName, Candidacy> own) {
+        if (node.equals(electorate.self())) {
+            return !own.containsKey(group) || freed(own.get(group).stance());
+        }
+        Optional<PeerVoice> member = electorate.member(node);
+        return member.isEmpty()
+                || member.get().gone(now)
+                || (member.get().informed() && freed(member.get().stance(now, group)));
+    }
+
+    private static boolean freed(Stance stance) {
+        return stance == Stance.IDLE || stance == Stance.UNFIT;
+    }
+
+    /**
+     * What this node promised in a former life is over, or everybody has told this life how it
+     * stands.
+     */
+    boolean mayChoose(Moment now) {
+        boolean told =
+                electorate.members().stream().allMatch(each -> each.informed() || each.gone(now));
+        // What a former life promised to a node that may still run it is kept until that is off.
+        boolean over = now.reached(born.plus(electorate.longestPatience()));
+        return told || (over && !electorate.awaitsFence());
+    }
+
+    /** When that becomes true by itself. */
+    Moment wakeAt(Moment now) {
+        Moment at = born.plus(electorate.longestPatience());
+        return now.reached(at) ? Moment.NEVER : at;
+    }
+
+    /**
+     * An owner gets the vote even from a node that may not choose: while it has a majority, nobody
+     * else can have one.
+     */
+    private Optional<NodeName> choose(
+            Moment now, GroupName group, Optional<Candidacy> own, boolean free) {
+        // Where there are several, the first in the order in which they should own the group.
+        Map<Stance, NodeName> first = new TreeMap<>();
+        for (NodeName node : electorate.order(own)) {
+            first.putIfAbsent(stance(now, node, group, own), node);
+        }
+        if (first.containsKey(Stance.OWNING) || !free) {
+            return Optional.ofNullable(first.get(Stance.OWNING));
+        }
+        boolean runs = first.containsKey(Stance.FOUND) || first.containsKey(Stance.RELEASING);
+        return Optional.ofNullable(first.get(runs ? Stance.FOUND : Stance.ASKING));
+    }
+
+    /** A vote is of no use to a node that does not hear it; an owner may hear it later. */
+    private Stance stance(Moment now, NodeName node, GroupName group, Optional<Candidacy> own) {
+        if (node.equals(electorate.self())) {
+            return own.map(Candidacy::stance).orElse(Stance.IDLE);
+        }
+        PeerVoice member = electorate.member(node).orElseThrow();
+        Stance said = member.stance(now, group);
+        boolean asks = said == Stance.ASKING || said == Stance.FOUND;
+        return asks && !member.informed() ? Stance.IDLE : said;
+    }
+}

@@ -1,0 +1,162 @@
+package heartbeat4j.core.groups;
+
+import static heartbeat4j.core.Fixture.ALICE;
+import static heartbeat4j.core.Fixture.START;
+import static heartbeat4j.core.Fixture.WEB;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.core.Action;
+import heartbeat4j.core.Failback;
+import heartbeat4j.core.Fixture;
+import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupMoves;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.Role;
+import heartbeat4j.core.ScriptResult;
+import heartbeat4j.core.Verb;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+class RolesTest {
+    private final Outbox outbox = new Outbox();
+    private final Policy policy = Fixture.policy(Failback.ON);
+    private final ResourceTable resources =
+            new ResourceTable(
+                    policy, List.of(), new Accord(policy, List.of(), Fixture.OURS), outbox);
+    private final List<String> told = new ArrayList<>();
+    private Optional<String> unfit = Optional.empty();
+    private boolean startsFail;
+    private final Roles roles = new Roles(policy, resources, () -> _ -> unfit, outbox);
+
+    /** Works off that wish for the group "ip", and tells what is to be told after each script. */
+    private void work(Wish wish) {
+        resources.wantEach(group -> group.equals(WEB) ? wish : Wish.UNWANTED);
+        resources.settle(START);
+        settle(false);
+    }
+
+    private void settle(boolean ends) {
+        roles.settle(ends);
+        for (Action action : outbox.drain()) {
+            if (action instanceof Action.RunScript run) {
+                boolean fails = startsFail && run.verb() == Verb.START;
+                resources.finished(
+                        START, run.job(), new ScriptResult(fails ? 1 : 0, false, "", ""));
+                resources.settle(START);
+                settle(ends);
+            } else if (action instanceof Action.TellRole role && role.group().equals(WEB)) {
+                told.add(role.before().map(Role::name).orElse("?") + " " + role.role());
+            }
+        }
+    }
+
+    @Test
+    void eachChangeIsToldOnceAndTheFirstWordToo() {
+        work(Wish.UNWANTED);
+        work(Wish.UNWANTED);
+        assertEquals(List.of("? BACKUP"), told);
+
+        work(Wish.WANTED);
+        work(Wish.WANTED);
+        work(Wish.UNWANTED);
+        assertEquals(List.of("? BACKUP", "BACKUP MASTER", "MASTER BACKUP"), told);
+    }
+
+    @Test
+    void aGroupThatDoesNotStartIsAFault() {
+        startsFail = true;
+        work(Wish.UNWANTED);
+        work(Wish.WANTED);
+        assertEquals(List.of("? BACKUP", "BACKUP FAULT"), told);
+    }
+
+    @Test
+    void anUnfitNodeIsAFaultUntilItIsFitAgain() {
+        work(Wish.UNWANTED);
+        unfit = Optional.of("chk_nginx is bad");
+        settle(false);
+        unfit = Optional.empty();
+        settle(false);
+        assertEquals(List.of("? BACKUP", "BACKUP FAULT", "FAULT BACKUP"), told);
+    }
+
+    @Test
+    void anUnfitNodeThatRunsItAllTheSameIsItsMaster() {
+        unfit = Optional.of("chk_nginx is bad");
+        work(Wish.UNWANTED);
+        work(Wish.WANTED);
+        assertEquals(List.of("? FAULT", "FAULT MASTER"), told);
+    }
+
+    @Test
+    void theDaemonsEndIsToldWhenNothingRunsAnyMore() {
+        work(Wish.WANTED);
+        settle(true);
+        assertEquals("? MASTER", told.getLast());
+
+        work(Wish.UNWANTED);
+        settle(true);
+        assertEquals("BACKUP STOP", told.getLast());
+    }
+
+    @Test
+    void theEndIsToldBeforeTheProcessEnds() {
+        work(Wish.UNWANTED);
+        outbox.add(new Action.Exit("an operator asked for it"));
+        roles.settle(true);
+
+        List<Action> actions = outbox.drain();
+        assertEquals(Action.Exit.class, actions.getLast().getClass());
+        assertEquals(3, actions.size());
+    }
+
+    @Test
+    void aGroupThatHaresourcesNoLongerNamesIsStopped() {
+        work(Wish.WANTED);
+        resources.setPolicy(policy.withoutGroups());
+        roles.setPolicy(policy.withoutGroups());
+        work(Wish.WANTED);
+        assertEquals("MASTER STOP", told.getLast());
+    }
+
+    @Test
+    void aNodeThatCannotHaveAGroupSaysNothingOfIt() {
+        NodeName carol = NodeName.of("carol");
+        Policy three = three(carol);
+        Roles ofCarol = new Roles(three, resources, () -> _ -> unfit, outbox);
+        work(Wish.UNWANTED);
+
+        ofCarol.settle(false);
+        assertEquals(List.of(), outbox.drain());
+    }
+
+    private Policy three(NodeName self) {
+        Group pinned =
+                new Group(WEB, List.of(ALICE, Fixture.BOB), policy.groups().getFirst().resources());
+        return new Policy(
+                self,
+                List.of(ALICE, Fixture.BOB, self),
+                policy.links(),
+                List.of(pinned),
+                policy.timing(),
+                policy.failback(),
+                policy.limits(),
+                1,
+                policy.pings(),
+                policy.quorum(),
+                policy.fencing(),
+                policy.lease(),
+                policy.flaps(),
+                policy.tiebreaker(),
+                policy.health(),
+                false,
+                GroupMoves.TOGETHER);
+    }
+}

@@ -1,0 +1,264 @@
+package heartbeat4j.core.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.core.Failback;
+import heartbeat4j.core.GroupMoves;
+import heartbeat4j.core.Resource;
+import heartbeat4j.core.ResourceKey;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+
+/** What the nodes do when their haresources changes, in whatever order they read it. */
+@ParameterizedClass
+@NullSource
+@EnumSource(GroupMoves.class)
+class ReloadTest {
+    private static final List<String> PAIR = List.of("alice", "bob");
+
+    /** As ha.cf says, if it does. */
+    private final Optional<GroupMoves> moves;
+
+    ReloadTest(GroupMoves moves) {
+        this.moves = Optional.ofNullable(moves);
+    }
+
+    private ReloadedHosts pair(String... lines) {
+        ReloadedHosts hosts = new ReloadedHosts(1, Failback.OFF, moves, PAIR, lines);
+        hosts.run(20);
+        hosts.scripts();
+        return hosts;
+    }
+
+    private static void reloadAll(ReloadedHosts hosts, String... lines) {
+        hosts.hosts().forEach(host -> host.reload(lines));
+        hosts.run(10);
+    }
+
+    @Test
+    void whatIsAddedStartsAndNothingElseIsTouched() {
+        ReloadedHosts hosts = pair("alice 192.0.2.1 web", "bob mail");
+        reloadAll(hosts, "alice 192.0.2.1 disk web 192.0.2.2", "bob mail");
+        assertEquals(List.of("alice start disk", "alice start 192.0.2.2"), hosts.scripts());
+    }
+
+    @Test
+    void whatIsTakenOutStopsFromRightToLeft() {
+        ReloadedHosts hosts = pair("alice 192.0.2.1 a b c d");
+        reloadAll(hosts, "alice 192.0.2.1 c");
+        assertEquals(List.of("alice stop d", "alice stop b", "alice stop a"), hosts.scripts());
+    }
+
+    @Test
+    void anAddressThatIsWrittenInAnotherWayIsTheSame() {
+        ReloadedHosts hosts = pair("alice 192.0.2.1/24/eth0 web");
+        reloadAll(hosts, "alice IPaddr2::192.0.2.1/255.255.255.0/eth0:3 web");
+        assertEquals(List.of(), hosts.scripts());
+    }
+
+    @Test
+    void anAddressWithAnotherInterfaceIsPutAnew() {
+        ReloadedHosts hosts = pair("alice 192.0.2.1/24/eth0 web");
+        reloadAll(hosts, "alice 192.0.2.1/24/eth1 web");
+        assertEquals(
+                List.of("alice stop 192.0.2.1/24/eth0", "alice start 192.0.2.1/24/eth1"),
+                hosts.scripts());
+    }
+
+    @Test
+    void whatMovesToAnotherLineOfItsNodeRunsOn() {
+        ReloadedHosts hosts = pair("alice 192.0.2.1 web", "alice 192.0.2.2 ftp", "bob mail");
+        reloadAll(hosts, "alice 192.0.2.1 192.0.2.2 web", "alice ftp", "bob mail");
+        assertEquals(List.of(), hosts.scripts());
+    }
+
+    @Test
+    void aDeletedLineStops() {
+        ReloadedHosts hosts = pair("alice 192.0.2.1 web", "alice 192.0.2.2 ftp");
+        reloadAll(hosts, "alice 192.0.2.1 web");
+        assertEquals(List.of("alice stop ftp", "alice stop 192.0.2.2"), hosts.scripts());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"alice", "bob"})
+    void whatIsGivenToTheOtherNodeStopsWhenBothHaveReadTheFile(String first) {
+        ReloadedHosts hosts = pair("alice 192.0.2.1 web 192.0.2.2", "bob mail");
+        String[] lines = {"alice 192.0.2.1 web", "bob mail 192.0.2.2"};
+        hosts.host(first).reload(lines);
+        hosts.run(60);
+        assertEquals(List.of(), hosts.scripts());
+
+        reloadAll(hosts, lines);
+
+        assertEquals(List.of("alice stop 192.0.2.2", "bob start 192.0.2.2"), hosts.scripts());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"alice", "bob"})
+    void aWholeLineGoesToTheOtherNode(String first) {
+        ReloadedHosts hosts = pair("alice 192.0.2.1 web", "bob mail");
+        hosts.host(first).reload("bob 192.0.2.1 web", "bob mail");
+        hosts.run(60);
+        assertEquals(List.of(), hosts.scripts());
+
+        reloadAll(hosts, "bob 192.0.2.1 web", "bob mail");
+
+        assertEquals(
+                List.of(
+                        "alice stop web",
+                        "alice stop 192.0.2.1",
+                        "bob start 192.0.2.1",
+                        "bob start web"),
+                hosts.scripts());
+    }
+
+    @Test
+    void aLineThatOneHasDeletedIsNotTakenByTheOther() {
+        ReloadedHosts hosts = pair("alice 192.0.2.1", "alice 192.0.2.2", "alice 192.0.2.3");
+        hosts.host("alice").reload("alice 192.0.2.1", "alice 192.0.2.2");
+        hosts.run(60);
+        assertEquals(List.of("alice stop 192.0.2.3"), hosts.scripts());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"alice", "bob"})
+    void aSecondLineStartsAndNothingElseIsTouched(String first) {
+        ReloadedHosts hosts = pair("alice 192.0.2.1");
+        hosts.host(first).reload("alice 192.0.2.1", "alice 192.0.2.2");
+        hosts.run(60);
+        reloadAll(hosts, "alice 192.0.2.1", "alice 192.0.2.2");
+        assertEquals(List.of("alice start 192.0.2.2"), hosts.scripts());
+    }
+
+    @Test
+    void nodesWhoseFilesPreferEachOtherHandNothingToAndFro() {
+        for (List<String> names : List.of(PAIR, List.of("alice", "bob", "carol"))) {
+            ReloadedHosts hosts = new ReloadedHosts(1, Failback.ON, moves, names, "alice web");
+            hosts.run(20);
+            hosts.host("alice").reload("bob web");
+            hosts.run(60);
+            assertEquals(List.of("alice start web"), hosts.scripts());
+        }
+    }
+
+    @Test
+    void aRestartWithAnotherFileIsLikeAReload() {
+        ReloadedHosts hosts = pair("alice 192.0.2.1 a 192.0.2.2", "bob mail");
+        String[] lines = {"alice 192.0.2.2 b", "bob mail"};
+        hosts.host("alice").write(lines);
+        hosts.host("bob").write(lines);
+        hosts.host("alice").restart();
+        hosts.run(20);
+        hosts.host("bob").restart();
+        hosts.run(20);
+        assertEquals(
+                List.of("alice stop a", "alice stop 192.0.2.1", "alice start b"), hosts.scripts());
+    }
+
+    /** Each seed is a few changes of the file, read in any order, and restarts in between. */
+    @Test
+    void inWhateverOrderTheyReadNothingRunsTwiceAndInTheEndAllRuns() {
+        for (long seed = 1; seed <= 40; seed++) {
+            play(seed, PAIR);
+        }
+    }
+
+    @Test
+    void norAmongThreeNodes() {
+        for (long seed = 1001; seed <= 1010; seed++) {
+            play(seed, List.of("alice", "bob", "carol"));
+        }
+    }
+
+    private void play(long seed, List<String> names) {
+        Random random = new Random(seed);
+        Failback failback = random.nextBoolean() ? Failback.ON : Failback.OFF;
+        ReloadedHosts hosts = new ReloadedHosts(seed, failback, moves, names, file(random, names));
+        hosts.run(random.nextInt(30));
+        String[] lines = {};
+        for (int change = 0; change < 4; change++) {
+            lines = file(random, names);
+            List<ReloadedHosts.Host> order = new ArrayList<>(hosts.hosts());
+            Collections.shuffle(order, random);
+            for (ReloadedHosts.Host host : order) {
+                host.write(lines);
+                if (random.nextInt(4) == 0) {
+                    host.restart();
+                    hosts.run(20);
+                }
+                if (random.nextInt(4) > 0) {
+                    host.reload();
+                }
+                hosts.run(random.nextInt(4) * random.nextInt(8));
+            }
+        }
+        hosts.hosts().forEach(ReloadedHosts.Host::reload);
+        hosts.run(150);
+        String[] last = lines;
+        assertEquals(
+                wanted(lines).toString(),
+                withoutHosts(hosts.places(), names).toString(),
+                () -> "seed " + seed + " " + List.of(last) + "\n" + hosts.story());
+        assertTrue(hosts.hosts().stream().allMatch(ReloadedHosts.Host::lives));
+    }
+
+    private static Map<String, String> wanted(String... lines) {
+        Map<String, String> wanted = new TreeMap<>();
+        for (String line : lines) {
+            for (String text : List.of(line.split(" ")).subList(1, line.split(" ").length)) {
+                ResourceKey key = Resource.parse(text).key();
+                wanted.put(key.what(), key.place());
+            }
+        }
+        return wanted;
+    }
+
+    private static Map<String, String> withoutHosts(
+            Map<String, String> places, List<String> names) {
+        Map<String, String> all = new TreeMap<>(places);
+        all.replaceAll((_, place) -> place.replaceAll(String.join("|", names), ""));
+        return all;
+    }
+
+    /** Some of six resources, in lines of any node. */
+    private static String[] file(Random random, List<String> names) {
+        List<String> resources =
+                new ArrayList<>(
+                        List.of(
+                                random.nextBoolean() ? "192.0.2.1/24/eth0" : "192.0.2.1/24/eth1",
+                                random.nextBoolean()
+                                        ? "192.0.2.2/24/eth0"
+                                        : "IPaddr::192.0.2.2/24/eth0:0",
+                                "192.0.2.3",
+                                "a",
+                                "b",
+                                "c"));
+        Collections.shuffle(resources, random);
+        List<String> lines = new ArrayList<>();
+        StringBuilder line = new StringBuilder();
+        for (String resource : resources.subList(0, random.nextInt(3, 7))) {
+            if (!line.isEmpty() && random.nextInt(2) == 0) {
+                lines.add(line.toString());
+                line.setLength(0);
+            }
+            line.append(line.isEmpty() ? names.get(random.nextInt(names.size())) : "");
+            line.append(' ').append(resource);
+        }
+        lines.add(line.toString());
+        return lines.toArray(String[]::new);
+    }
+}
