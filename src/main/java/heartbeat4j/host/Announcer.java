@@ -14,7 +14,7 @@ import java.util.Map;
  * the caller. Belongs to one thread.
  */
 public final class Announcer implements AutoCloseable {
-    /** Kept for all that are announced in one go: the kernel takes its time to close one. */
+    /** Kept for all that are announced in one go. */
     private final Map<Socket, FrameSocket> sockets = new HashMap<>();
 
     private record Socket(int index, int protocol) {}

@@ -21,6 +21,10 @@ import java.nio.channels.DatagramChannel;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Sends and hears the packets by which neighbours on one interface find each other: ARP, or the
@@ -38,8 +42,19 @@ final class FrameSocket implements AutoCloseable {
     /** Neighbours' packets are far shorter; of a longer one the rest is cut off. */
     private static final int RECEIVE_BYTES = 2048;
 
-    /** The kernel takes a limit of zero for none at all. */
-    private static final Duration LIMIT_MIN = Duration.ofMillis(1);
+    /** So many wait to be closed; whoever brings one more closes it himself. */
+    private static final int CLOSING_MAX = 32;
+
+    /** The kernel takes some 10 ms to close one, for which no address is to wait. */
+    private static final Executor CLOSER =
+            new ThreadPoolExecutor(
+                    0,
+                    1,
+                    1,
+                    TimeUnit.SECONDS,
+                    new ArrayBlockingQueue<>(CLOSING_MAX),
+                    Thread.ofPlatform().daemon().name("socket closer").factory(),
+                    new ThreadPoolExecutor.CallerRunsPolicy());
 
     private static final int ICMP_V6 = 58;
 
@@ -167,7 +182,9 @@ final class FrameSocket implements AutoCloseable {
 
     /** Waits for the next packet; empty when none came in time. */
     Optional<Frame> receive(Duration limit) throws IOException {
-        socket.setReceiveLimit(limit.compareTo(LIMIT_MIN) < 0 ? LIMIT_MIN : limit);
+        if (!socket.await(limit.isNegative() ? Duration.ZERO : limit)) {
+            return Optional.empty();
+        }
         OptionalInt length = socket.receive(buffer, sender);
         if (length.isEmpty() || sender.get(JAVA_BYTE, MAC_LENGTH_AT) != MacAddress.BYTES) {
             return Optional.empty();
@@ -186,7 +203,10 @@ final class FrameSocket implements AutoCloseable {
         } catch (IOException _) {
             // It is closed all the same.
         }
-        socket.close();
-        arena.close();
+        CLOSER.execute(
+                () -> {
+                    socket.close();
+                    arena.close();
+                });
     }
 }

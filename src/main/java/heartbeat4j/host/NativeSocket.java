@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -26,6 +27,7 @@ final class NativeSocket implements AutoCloseable {
 
     private static final int CLOEXEC = 0x80000;
     private static final int SO_RCVTIMEO = 20;
+    private static final short POLLIN = 1;
     private static final int EINTR = 4;
     private static final int EAGAIN = 11;
 
@@ -48,6 +50,10 @@ final class NativeSocket implements AutoCloseable {
             NativeCalls.capturing(
                     "recvfrom",
                     NativeCalls.longOf(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT, ADDRESS, ADDRESS));
+
+    private static final MethodHandle PPOLL =
+            NativeCalls.capturing(
+                    "ppoll", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, ADDRESS, ADDRESS));
 
     private final int descriptor;
 
@@ -88,6 +94,30 @@ final class NativeSocket implements AutoCloseable {
         try (Arena arena = Arena.ofConfined()) {
             long micros = limit.toNanosPart() / 1000;
             set(SOL_SOCKET, SO_RCVTIMEO, arena.allocateFrom(JAVA_LONG, limit.toSeconds(), micros));
+        }
+    }
+
+    /**
+     * Waits until there is something to receive; false when nothing came in time. This is exact,
+     * while a receive limit goes by the kernel's ticks and makes 12 ms of 5.
+     */
+    boolean await(Duration limit) throws NativeCallException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment watched = arena.allocateFrom(JAVA_INT, descriptor, 0);
+            watched.set(JAVA_SHORT, Integer.BYTES, POLLIN);
+            MemorySegment time =
+                    arena.allocateFrom(JAVA_LONG, limit.toSeconds(), limit.toNanosPart());
+            return NativeCalls.checked(
+                            errno ->
+                                    (int)
+                                            PPOLL.invokeExact(
+                                                    errno, watched, 1L, time, MemorySegment.NULL))
+                    > 0;
+        } catch (NativeCallException e) {
+            if (e.errno() == EINTR) {
+                return false;
+            }
+            throw e;
         }
     }
 
