@@ -139,7 +139,13 @@ enum Contender {
     void comeBack(LabHost owner) {
         switch (this) {
             case HEARTBEAT4J, HEARTBEAT -> owner.command("hb_takeover").mustSucceed();
-            case KEEPALIVED -> owner.startDaemon();
+            case KEEPALIVED -> {
+                Await.until(
+                        "keepalived has ended",
+                        () -> owner.log("console"),
+                        () -> !owner.daemonRuns());
+                owner.startDaemon();
+            }
         }
     }
 

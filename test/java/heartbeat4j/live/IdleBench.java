@@ -68,7 +68,7 @@ final class IdleBench {
     private final Map<Contender, Lab> labs = new EnumMap<>(Contender.class);
 
     /** Of all its processes; the time of the processor in milliseconds. */
-    private record Cost(int processes, long rss, long pss, long busy) {
+    record Cost(int processes, long rss, long pss, long busy) {
         static Cost of(LabHost host) {
             String[] words = host.run("bash", "-c", COUNT).mustSucceed().line().split(" ");
             return new Cost(

@@ -22,10 +22,10 @@ final class ManyBench {
             logfile /var/log/ha-log
             keepalive 500ms
             deadtime 5
-            initdead 30
+            initdead 60
             auto_failback on
             bcast eth1
-            node primary secondary
+            node %s
             """;
 
     /** All announcements of a start are out, and the translated code is at rest. */
@@ -63,7 +63,7 @@ final class ManyBench {
 
     private void round(String shape) throws InterruptedException {
         try (Lab lab = Lab.build(Pair.JJ, 2, "primary", "secondary")) {
-            lab.hosts().forEach(host -> write(host, resources(shape)));
+            lab.hosts().forEach(host -> write(host, "primary secondary", resources(shape)));
             watchNeighbour(lab.client());
             LabHost owner = lab.hosts().getFirst();
             LabHost other = lab.hosts().getLast();
@@ -94,9 +94,9 @@ final class ManyBench {
                                 shape.equals("line") ? " \\\n" : "\nprimary ", "primary ", "\n"));
     }
 
-    private static void write(LabHost host, String resources) {
+    static void write(LabHost host, String nodes, String resources) {
         String readable = "rw-r--r--";
-        host.write("ha.d/ha.cf", readable, SETTINGS);
+        host.write("ha.d/ha.cf", readable, SETTINGS.formatted(nodes));
         host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 only-a-benchmark\n");
         host.write("ha.d/haresources", readable, resources);
         host.runBehind(MONITOR, "ip", "-ts", "-o", "monitor", "address");
@@ -124,7 +124,7 @@ final class ManyBench {
         return first(lab.client(), TOLD);
     }
 
-    private static List<Long> added(LabHost host) {
+    static List<Long> added(LabHost host) {
         return first(host, ADDED);
     }
 
@@ -141,7 +141,7 @@ final class ManyBench {
         return LocalDateTime.parse(line.group(1)).toInstant(ZoneOffset.UTC).toEpochMilli();
     }
 
-    private static void print(String format, Object... values) {
+    static void print(String format, Object... values) {
         System.out.println(String.format(Locale.ROOT, format, values));
     }
 }

@@ -76,6 +76,7 @@ enum Sabotage {
     /** The rule counts for addresses that nobody asks for: whoever asks finds the owner there. */
     boolean hiddenByQuestions() {
         return this == LEASE_IS_NOT_AWAITED
+                || this == LEASE_IS_REFRESHED_IN_A_STALL
                 || this == RESTART_FORGETS_WHAT_IT_PROMISED
                 || this == VOTE_IS_FREED_EARLY;
     }

@@ -24,12 +24,20 @@ class SabotageTest {
     /** Where the search begins for what few worlds show; elsewhere with the first one. */
     private static final Map<Sabotage, Long> FIRST =
             Map.of(
-                    Sabotage.LEASE_IS_NOT_AWAITED, 92L,
-                    Sabotage.LEASE_IS_REFRESHED_IN_A_STALL, 93L,
-                    Sabotage.RESTART_KEEPS_WITHOUT_ASKING, 93L,
-                    Sabotage.RESTART_FORGETS_WHAT_IT_PROMISED, 408L,
-                    Sabotage.VOTE_IS_GIVEN_TWICE, 12L,
-                    Sabotage.VOTE_IS_FREED_EARLY, 99L);
+                    Sabotage.LEASE_IS_NOT_AWAITED,
+                    92L,
+                    Sabotage.RESTART_KEEPS_WITHOUT_ASKING,
+                    93L,
+                    Sabotage.RESTART_FORGETS_WHAT_IT_PROMISED,
+                    408L,
+                    Sabotage.SIGNATURE_IS_NOT_CHECKED,
+                    174L,
+                    Sabotage.FENCING_IS_CONFIRMED_EARLY,
+                    41L,
+                    Sabotage.VOTE_IS_GIVEN_TWICE,
+                    12L,
+                    Sabotage.VOTE_IS_FREED_EARLY,
+                    99L);
 
     @ParameterizedTest
     @EnumSource(

@@ -366,26 +366,14 @@ final class Scenario {
     }
 
     private void showReason(GroupName group, Machine machine) {
-        Status status = machine.status().orElseThrow();
-        status.groups().stream()
-                .filter(view -> view.name().equals(group))
-                .forEach(
-                        view ->
-                                output.add(
-                                        "      %s: %s"
-                                                .formatted(
-                                                        machine.name(),
-                                                        view.reason()
-                                                                + view.wanted()
-                                                                        .map(
-                                                                                it ->
-                                                                                        "  (wanted on %s: %s)"
-                                                                                                .formatted(
-                                                                                                        it
-                                                                                                                .node(),
-                                                                                                        it
-                                                                                                                .because()))
-                                                                        .orElse(""))));
+        for (Status.GroupView view : machine.status().orElseThrow().groups()) {
+            if (view.name().equals(group)) {
+                String wanted = view.wanted().map(it -> it.node() + ": " + it.because()).orElse("");
+                output.add(
+                        "      %s: %s  (wanted on %s)"
+                                .formatted(machine.name(), view.reason(), wanted));
+            }
+        }
     }
 
     /** What the operator's programs on that machine were told last. */

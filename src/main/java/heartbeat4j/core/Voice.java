@@ -118,8 +118,9 @@ public record Voice(
             return this == OWNING || this == FOUND || this == RELEASING;
         }
 
-        boolean wantsVotes() {
-            return this == ASKING || this == OWNING || this == FOUND;
+        /** Votes are kept for it, also while it still has to stop the group. */
+        public boolean inTheRace() {
+            return this == ASKING || occupies();
         }
     }
 

@@ -327,12 +327,12 @@ final class Addresses implements AutoCloseable {
     }
 
     /** Level-triggered: also what was found running when the daemon started is announced. */
-    void look(Status status) {
+    void look(List<Status.GroupView> groups) {
         if (!announces || configured.isEmpty()) {
             return;
         }
         List<AddressResource> wanted = new ArrayList<>();
-        for (Status.GroupView group : status.groups()) {
+        for (Status.GroupView group : groups) {
             List<AddressResource> addresses =
                     group.resources().stream()
                             .flatMap(r -> of(r.text()).stream())

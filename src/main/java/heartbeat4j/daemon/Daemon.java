@@ -96,18 +96,7 @@ public final class Daemon {
         RealEffects effects = new RealEffects(site, parts);
         Generation generation = effects.nextGeneration().orElseThrow(Refusal::alreadySaid);
         process.say(INFO, "Heartbeat generation: " + generation);
-        // The last of all: by then everything that others wait for has been sent.
-        process.closeAtEnd(parts.health());
-        process.closeAtEnd(parts.director());
-        process.closeAtEnd(() -> parts.links().close());
-        process.closeAtEnd(() -> parts.pings().close());
-        // After the programs of respawn lines, which would complain that they are cut off.
-        process.closeAtEnd(effects.clients());
-        process.closeAtEnd(() -> parts.silentHosts().close());
-        process.closeAtEnd(() -> parts.helpers().close());
-        process.closeAtEnd(() -> parts.leases().close());
-        process.closeAtEnd(effects.calls());
-        process.closeAtEnd(parts.addresses());
+        closeAtEnd(parts, effects);
         parts.addresses().changed();
         startLinks(parts);
         Reload reload = new Reload(site, parts, uuid);
@@ -142,6 +131,21 @@ public final class Daemon {
                         leftRunning,
                         effects);
         return loop(site, parts, engine, configuration);
+    }
+
+    private void closeAtEnd(Parts parts, RealEffects effects) {
+        // The last of all: by then everything that others wait for has been sent.
+        process.closeAtEnd(parts.health());
+        process.closeAtEnd(parts.director());
+        process.closeAtEnd(() -> parts.links().close());
+        process.closeAtEnd(() -> parts.pings().close());
+        // After the programs of respawn lines, which would complain that they are cut off.
+        process.closeAtEnd(effects.clients());
+        process.closeAtEnd(() -> parts.silentHosts().close());
+        process.closeAtEnd(() -> parts.helpers().close());
+        process.closeAtEnd(() -> parts.leases().close());
+        process.closeAtEnd(effects.calls());
+        process.closeAtEnd(parts.addresses());
     }
 
     private int loop(Site site, Parts parts, Engine engine, Configuration configuration)

@@ -262,6 +262,11 @@ public final class Engine implements EventLoop.Driven {
         return node.status(now);
     }
 
+    /** See {@link Node#groups}. */
+    List<Status.GroupView> groups() {
+        return node.groups();
+    }
+
     /** Whether that node would be reset by itself now, a sentence. */
     public String fenceAdvice(Moment now, NodeName name) {
         return node.fenceAdvice(now, name);

@@ -337,7 +337,7 @@ final class ResourceCalls implements AutoCloseable {
 
     private void look(Engine engine) {
         looks = false;
-        addresses.look(engine.status(site.now()));
+        addresses.look(engine.groups());
     }
 
     /** As an event of its own. */

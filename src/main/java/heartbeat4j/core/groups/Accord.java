@@ -29,6 +29,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Whether the nodes have read the same haresources, and what of ours must wait while they have not.
@@ -144,7 +145,19 @@ public final class Accord {
     }
 
     private List<Peer> others() {
-        return members.stream().filter(peer -> !peer.dead() && !peer.leaves()).toList();
+        List<Peer> others = new ArrayList<>(members);
+        others.removeIf(peer -> peer.dead() || peer.leaves());
+        return others;
+    }
+
+    /** Of those that live; asked several times in every step. */
+    private boolean any(Predicate<Peer> rule) {
+        for (Peer peer : members) {
+            if (!peer.dead() && !peer.leaves() && rule.test(peer)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private Optional<Heard> said(Peer peer) {
@@ -193,7 +206,7 @@ public final class Accord {
 
     /** Another node does not tell what it has read, and lives as it did before ours changed. */
     boolean silence() {
-        return others().stream().anyMatch(this::keepsSilent);
+        return any(this::keepsSilent);
     }
 
     /** Another node says that it may run that group. */
@@ -206,23 +219,21 @@ public final class Accord {
 
     /** All others that live have read the same haresources. */
     public boolean agreed() {
-        return others().stream().noneMatch(peer -> differs(peer) || keepsSilent(peer));
+        return !any(peer -> differs(peer) || keepsSilent(peer));
     }
 
     /** There are others, and all their files say what ours say, to programs like this one. */
     public boolean alike() {
-        List<Peer> others = others();
+
         return sums.containsKey(Files.MOVES)
-                && !others.isEmpty()
-                && others.stream().allMatch(peer -> said(peer).filter(Heard::alike).isPresent());
+                && any(_ -> true)
+                && !any(peer -> said(peer).filter(Heard::alike).isEmpty());
     }
 
     /** All have read the same haresources, and run what it says: nothing of ours has to wait. */
     boolean complete() {
         return agreed()
-                && others().stream()
-                        .flatMap(peer -> said(peer).stream())
-                        .allMatch(word -> word.files().held().isEmpty());
+                && !any(peer -> said(peer).flatMap(word -> word.files().held()).isPresent());
     }
 
     private String sum(Resource resource) {
@@ -274,7 +285,7 @@ public final class Accord {
 
     public Files words(ResourceTable resources) {
         boolean changing = resources.changing();
-        boolean differ = changing || others().stream().anyMatch(this::differs);
+        boolean differ = changing || any(this::differs);
         return new Files(sums, differ ? Optional.of(held(resources)) : Optional.empty());
     }
 

@@ -7,10 +7,10 @@ import heartbeat4j.core.Outbox;
 import heartbeat4j.core.Policy;
 import heartbeat4j.core.Role;
 
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -22,7 +22,7 @@ public final class Roles {
     private final ResourceTable resources;
     private final Supplier<Function<GroupName, Optional<String>>> unfit;
     private final Outbox outbox;
-    private final SortedMap<GroupName, Role> told = new TreeMap<>();
+    private final Map<GroupName, Role> told = new LinkedHashMap<>();
     private Policy policy;
 
     /**
@@ -59,7 +59,7 @@ public final class Roles {
                 resources.find(group.name()).ifPresent(runner -> settle(runner, whyUnfit, ends));
             }
         }
-        for (GroupName group : new TreeSet<>(told.keySet())) {
+        for (GroupName group : List.copyOf(told.keySet())) {
             if (resources.find(group).isEmpty()) {
                 tell(group, Role.STOP, "haresources does not name it any more");
                 told.remove(group);

@@ -76,6 +76,10 @@ public final class Peer {
     private NodeUuid uuid = NodeUuid.UNKNOWN;
     private Generation generation = Generation.UNKNOWN;
     private String state = INIT;
+
+    /** As the state says; asked for each group and node. */
+    private boolean dead;
+
     private boolean heard;
     private boolean remembered;
     private boolean left;
@@ -125,7 +129,7 @@ public final class Peer {
     }
 
     public boolean dead() {
-        return state.equals(DEAD);
+        return dead;
     }
 
     /** Heard in this life of ours and not dead. */
@@ -209,7 +213,9 @@ public final class Peer {
 
     /** So long after its last heartbeat its addresses are gone for sure; empty for never. */
     public Optional<Duration> addressesGone() {
-        return lease().stream().mapToObj(AddressLease::gone).findFirst();
+        return lease().isPresent()
+                ? Optional.of(AddressLease.gone(lease().getAsInt()))
+                : Optional.empty();
     }
 
     /** As above, for a node that would otherwise take addresses that are still there. */
@@ -279,11 +285,16 @@ public final class Peer {
         departed = false;
         lastStatus = now;
         lastStatusSequence = sequence;
-        state = status.state();
+        enter(status.state());
         status.deadtimeMillis().ifPresent(millis -> deadtime = Duration.ofMillis(millis));
         addresses = status.addresses();
         fence = status.fence();
         fitness = status.fitness();
+    }
+
+    private void enter(String next) {
+        state = next;
+        dead = next.equals(DEAD);
     }
 
     /** Its silence so far proves nothing: nobody was heard. */
@@ -326,7 +337,7 @@ public final class Peer {
     /** Returns true when it had said that it stops. */
     public boolean die(Moment now) {
         boolean said = left;
-        state = DEAD;
+        enter(DEAD);
         departed = left;
         left = false;
         deafSince = Moment.NEVER;

@@ -64,8 +64,8 @@ final class Foresight {
 
     /** From then on it is more likely dead than late. */
     private Moment doubtful(Peer peer, Policy policy) {
-        Duration half = membership.limitFor(peer).dividedBy(2);
-        Duration usual = policy.timing().keepalives(3).dividedBy(2);
+        Duration half = Durations.part(membership.limitFor(peer), 2);
+        Duration usual = Durations.part(policy.timing().keepalives(3), 2);
         return peer.lastStatus().plus(Durations.longer(half, usual));
     }
 

@@ -91,6 +91,7 @@ public final class Node {
     private final SilentNodes silentNodes = new SilentNodes(outbox);
     private Policy policy;
     private Moment nextBeat;
+    private Moment lastBeatAt = Moment.LONG_AGO;
     private Moment wake;
     private boolean announced;
     private Optional<Body.Status> lastBeat = Optional.empty();
@@ -413,7 +414,7 @@ public final class Node {
         }
         Body.Status beat = words.heartbeat(now, policy, takeover.active() ? Peer.ACTIVE : Peer.UP);
         if (takeover.active() && lastBeat.filter(beat::saysTheSame).isEmpty()) {
-            nextBeat = Moment.earlier(nextBeat, now.plus(takeover.gathers()));
+            nextBeat = Moment.earlier(nextBeat, lastBeatAt.plus(takeover.gathers()));
         }
         if (now.reached(nextBeat)) {
             send(now, beat);
@@ -425,6 +426,7 @@ public final class Node {
 
     private void send(Moment now, Body.Status beat) {
         lastBeat = Optional.of(beat);
+        lastBeatAt = now;
         transmitter.beat(now, accord.alike() ? shorthand.shorten(beat) : beat);
         words.sent(policy);
         accord.sent(beat.files(), transmitter.lastSent());
@@ -505,6 +507,11 @@ public final class Node {
     /** How peers and scripts hear of this node: up or active. */
     public String state() {
         return takeover.active() ? Peer.ACTIVE : Peer.UP;
+    }
+
+    /** What the scripts have achieved here: far less work than a whole status. */
+    public List<Status.GroupView> groups() {
+        return resources.views();
     }
 
     public Status status(Moment now) {

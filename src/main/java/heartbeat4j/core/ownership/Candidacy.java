@@ -130,7 +130,7 @@ final class Candidacy {
     }
 
     private void enter(Moment now, Stance next) {
-        if (inTheRace(next) && !inTheRace(stance)) {
+        if (next.inTheRace() && !stance.inTheRace()) {
             askedFrom = electorate.nextBeat();
         }
         // Where nobody has had it before, it has not moved.
@@ -146,17 +146,12 @@ final class Candidacy {
         }
     }
 
-    /** Votes are kept for a node that still has to stop the group. */
-    private static boolean inTheRace(Stance stance) {
-        return stance == Stance.ASKING || stance.occupies();
-    }
-
     // ---- votes ----
 
     /** A member has told that it votes for this node, after it had heard that this one asks. */
     private boolean promised(PeerVoice voter) {
         long life = countsFrom.getOrDefault(voter.name(), 0L);
-        return inTheRace(stance) && voter.promised(name(), electorate.self(), askedFrom, life);
+        return stance.inTheRace() && voter.promised(name(), electorate.self(), askedFrom, life);
     }
 
     /**
@@ -193,7 +188,7 @@ final class Candidacy {
         contested = contested(now);
         had = had || stance.occupies() || takenByOther(now);
         settleHanding(now, occupied);
-        boolean majority = inTheRace(stance) && !now.reached(supportedUntil(ownVote));
+        boolean majority = stance.inTheRace() && !now.reached(supportedUntil(ownVote));
         switch (stance) {
             case IDLE -> settleIdle(now, occupied, ends);
             case ASKING -> settleAsking(now, occupied, majority, ends);
@@ -241,11 +236,13 @@ final class Candidacy {
         }
     }
 
-    /** Without a majority nothing may be started, whatever else has happened meanwhile. */
-    void lapse(Moment now, boolean ownVote) {
-        if (stance == Stance.OWNING && now.reached(supportedUntil(ownVote))) {
+    /** Without a majority nothing may be started, whatever else happens; true when it is lost. */
+    boolean lapse(Moment now, boolean ownVote) {
+        boolean lost = stance == Stance.OWNING && now.reached(supportedUntil(ownVote));
+        if (lost) {
             lose(now);
         }
+        return lost;
     }
 
     /** A line that is gone here is handed to nobody, though others may still have it. */
@@ -280,6 +277,11 @@ final class Candidacy {
 
     /** Each node that should take the group rather than this one has a while to do so. */
     private Moment turn(Moment now) {
+        Moment second = unownedSince.plus(electorate.patience());
+        if (!had && !now.reached(second) && electorate.expected(now, bundle.home(), this)) {
+            // Not before then: at a cold start that spares each node the order of all groups.
+            return second;
+        }
         int better =
                 had ? electorate.eligibleBefore(now, this) : electorate.expectedBefore(now, this);
         if (better > 0 && electorate.peerMayLackLines()) {
@@ -429,7 +431,7 @@ final class Candidacy {
     }
 
     private boolean takenByOther(Moment now) {
-        return electorate.members().stream().anyMatch(member -> member.hasTaken(now, name()));
+        return electorate.any(member -> member.hasTaken(now, name()));
     }
 
     private void settleReleasing(Moment now, boolean mayKeep) {

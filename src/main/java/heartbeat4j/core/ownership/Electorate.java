@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -268,7 +269,22 @@ public final class Electorate {
 
     /** Another node owns the group, or may still be running it. */
     boolean occupiedByOther(Moment now, GroupName group) {
-        return members.values().stream().anyMatch(member -> member.mayRun(now, group));
+        return any(member -> member.mayRun(now, group));
+    }
+
+    /** Another node asks for the group, or has it. */
+    boolean wantedByOther(Moment now, GroupName group) {
+        return any(member -> member.stance(now, group).inTheRace());
+    }
+
+    /** Asked for each group in a step, which is too often for a stream. */
+    boolean any(Predicate<PeerVoice> rule) {
+        for (PeerVoice member : members.values()) {
+            if (rule.test(member)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The nodes that own the group, as far as this one knows; two only without quorum. */
@@ -383,6 +399,9 @@ public final class Electorate {
 
     /** By this node, or by another one. */
     Optional<Handing> handing(Candidacy candidacy) {
+        if (!any(PeerVoice::handsOver)) {
+            return candidacy.handing();
+        }
         return candidacy
                 .handing()
                 .or(
@@ -421,8 +440,14 @@ public final class Electorate {
         return (int)
                 candidates(candidacy).stream()
                         .filter(node -> home.contains(node) || order.contains(node))
-                        .filter(node -> eligible(now, node, candidacy) || members.get(node).joins())
+                        .filter(node -> expected(now, node, candidacy))
                         .count();
+    }
+
+    /** Another node that would take the group, or is about to join. */
+    boolean expected(Moment now, NodeName node, Candidacy candidacy) {
+        return !node.equals(self())
+                && (eligible(now, node, candidacy) || members.get(node).joins());
     }
 
     /** That node owns the group, and this one is the next that would take it. */

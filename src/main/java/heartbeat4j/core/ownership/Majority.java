@@ -68,9 +68,16 @@ final class Majority {
 
     /** Until when a majority of the members has heard us lately, and told us. */
     Moment quorateUntil() {
+        if (!decides()) {
+            return Moment.NEVER;
+        }
         List<Moment> hearing = new ArrayList<>(List.of(Moment.NEVER));
-        members.stream().filter(PeerVoice::informed).map(this::reliedOnUntil).forEach(hearing::add);
-        return decides() ? last(hearing) : Moment.NEVER;
+        for (PeerVoice member : members) {
+            if (member.informed()) {
+                hearing.add(reliedOnUntil(member));
+            }
+        }
+        return last(hearing);
     }
 
     private Moment last(List<Moment> moments) {
@@ -80,18 +87,25 @@ final class Majority {
     }
 
     boolean quorate(Moment now) {
-        return !now.reached(quorateUntil());
+        return !decides() || 1 + hearing(now) >= votesNeeded();
+    }
+
+    private int hearing(Moment now) {
+        int hearing = 0;
+        for (PeerVoice member : members) {
+            if (member.informed() && !now.reached(reliedOnUntil(member))) {
+                hearing++;
+            }
+        }
+        return hearing;
     }
 
     /** How many of the members hear this node. */
     String words(Moment now) {
-        long hearing =
-                members.stream()
-                        .filter(each -> each.informed() && !now.reached(reliedOnUntil(each)))
-                        .count();
+
         return "%d of %d nodes hear each other here, %s"
                 .formatted(
-                        1 + hearing,
+                        1 + hearing(now),
                         policy.nodes().size(),
                         decides() ? votesNeeded() + " are needed" : "none is needed: quorum off");
     }

@@ -195,11 +195,8 @@ public final class PeerVoice implements OnlyPeer {
 
     /** It may run something: it did not tell this life of ours otherwise, or asked for votes. */
     boolean mayHaveTaken() {
-        return !believed || voice.get().words().stream().anyMatch(word -> inRace(word.stance()));
-    }
-
-    private static boolean inRace(Stance stance) {
-        return stance != Stance.IDLE && stance != Stance.UNFIT;
+        return !believed
+                || voice.get().words().stream().anyMatch(word -> word.stance().inTheRace());
     }
 
     /** What it says of a member that it does not hear. */
@@ -345,9 +342,8 @@ public final class PeerVoice implements OnlyPeer {
 
     /** What it said of itself counts although it may not hear us, until it is gone. */
     Stance stance(Moment now, GroupName group) {
-        return gone(now)
-                ? Stance.IDLE
-                : Optional.ofNullable(words.get(group)).map(Voice.Word::stance).orElse(Stance.IDLE);
+        Voice.Word word = words.get(group);
+        return word == null || gone(now) ? Stance.IDLE : word.stance();
     }
 
     /** It may be running something of the group: a life that has not told yet runs anything. */
@@ -358,7 +354,7 @@ public final class PeerVoice implements OnlyPeer {
             return true;
         }
         Stance stance = stance(now, group);
-        return awaitsFence ? inRace(stance) : stance.occupies();
+        return awaitsFence ? stance.inTheRace() : stance.occupies();
     }
 
     Optional<NodeName> vote(GroupName group) {
@@ -389,6 +385,10 @@ public final class PeerVoice implements OnlyPeer {
     /** It has the group, and has not heard this life of ours for so long that it will not now. */
     boolean ownsDeafly(Moment now, GroupName group, Duration patience) {
         return peer.deafFor(now, patience) && believed && stance(now, group) == Stance.OWNING;
+    }
+
+    boolean handsOver() {
+        return !handings.isEmpty();
     }
 
     Optional<Voice.Handing> handing(GroupName group) {

@@ -1,5 +1,6 @@
 package heartbeat4j.core.ownership;
 
+import heartbeat4j.core.Event;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Points;
@@ -35,12 +36,23 @@ final class Review {
     private boolean all = true;
     private Moment allAgain = Moment.LONG_AGO;
 
-    /** Something happened on this node itself: a script has ended, an operator wants something. */
+    /** Something happened on this node itself: an operator wants something. */
     void all() {
         all = true;
     }
 
-    /** Another node says something else of these groups. */
+    /** What comes all the time counts only where it changes the circumstances, or is named. */
+    void happened(Event event) {
+        all |=
+                !(event instanceof Event.MessageArrived
+                        || event instanceof Event.TimePassed
+                        || event instanceof Event.PingAnswered
+                        || event instanceof Event.CheckAnswered
+                        || event instanceof Event.AddressInterfaces
+                        || event instanceof Event.ScriptEnds);
+    }
+
+    /** Something is new of these groups. */
     void of(Collection<GroupName> groups) {
         news.addAll(groups);
     }

@@ -5,6 +5,7 @@ import static heartbeat4j.core.Notice.Level.INFO;
 
 import heartbeat4j.core.Action;
 import heartbeat4j.core.Body;
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Event;
 import heartbeat4j.core.Fitness;
 import heartbeat4j.core.GroupName;
@@ -44,7 +45,7 @@ import java.util.function.UnaryOperator;
  * agree that are heard; there a tie-breaker may say who is cut off.
  */
 public final class RuleBook implements Takeover {
-    /** By then what came together has been heard together. */
+    /** For each answer of a peer that another peer has to read: among 16 nodes there are 210. */
     private static final Duration GATHERING = Duration.ofMillis(1);
 
     private final Transmitter transmitter;
@@ -129,6 +130,7 @@ public final class RuleBook implements Takeover {
                     .filter(each -> !configured(each))
                     .forEach(each -> each.redefine(each.bundle().without(homes::containsKey)));
             review.all();
+            tellFences();
         }
     }
 
@@ -169,14 +171,22 @@ public final class RuleBook implements Takeover {
     public void beginStep(Moment moment, OwnPulse pulse, Event event) {
         now = moment;
         fences.beginStep(pulse);
-        if (!(event instanceof Event.MessageArrived || event instanceof Event.TimePassed)) {
-            review.all();
+        review.happened(event);
+        if (event instanceof Event.ScriptEnds) {
+            review.of(
+                    said.stream()
+                            .filter(word -> word.stance() != Stance.IDLE)
+                            .map(Voice.Word::group)
+                            .toList());
         }
         // Before anything else: the end of a script must not let the next one start.
-        candidacies.values().stream()
-                .filter(each -> now.reached(each.lookAt()))
-                .forEach(each -> each.lapse(now, ownVote(each)));
-        want();
+        boolean lapsed = false;
+        for (Candidacy each : candidacies.values()) {
+            lapsed |= now.reached(each.lookAt()) && each.lapse(now, ownVote(each));
+        }
+        if (lapsed) {
+            want();
+        }
     }
 
     @Override
@@ -443,6 +453,9 @@ public final class RuleBook implements Takeover {
                     .filter(each -> each.underWay() || now.reached(each.lookAt()))
                     .forEach(each -> groups.add(each.name()));
         }
+        if (groups.isEmpty() && phase().joined()) {
+            return;
+        }
         List<Candidacy> judged =
                 candidacies.values().stream().filter(each -> groups.contains(each.name())).toList();
         boolean changed = true;
@@ -454,8 +467,9 @@ public final class RuleBook implements Takeover {
             }
         }
         judged.forEach(each -> each.judged(now, ownVote(each)));
-        if (!groups.isEmpty() || !phase().joined()) {
-            said = words();
+        List<Voice.Word> words = words();
+        if (!words.equals(said)) {
+            said = List.copyOf(words);
             tellFences();
         }
     }
@@ -556,7 +570,10 @@ public final class RuleBook implements Takeover {
 
     @Override
     public Duration gathers() {
-        return policy.nodes().size() > 2 ? GATHERING : Duration.ZERO;
+        int peers = electorate.members().size();
+        return Durations.shorter(
+                Durations.times(GATHERING, peers * (peers - 1)),
+                Durations.part(policy.timing().keepalive(), 2));
     }
 
     @Override
@@ -600,7 +617,7 @@ public final class RuleBook implements Takeover {
                 words.add(word);
             }
         }
-        return words.equals(said) ? said : List.copyOf(words);
+        return words;
     }
 
     /** Before this node has joined, what it found may still have to be stopped. */

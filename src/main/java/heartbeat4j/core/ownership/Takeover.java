@@ -113,7 +113,7 @@ public interface Takeover {
 
     // ---- what others may know ----
 
-    /** So long news wait for more of them: all nodes answer each. */
+    /** So long after a heartbeat news wait for more of them: all nodes answer each. */
     default Duration gathers() {
         return Duration.ZERO;
     }

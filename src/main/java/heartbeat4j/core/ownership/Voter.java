@@ -69,16 +69,12 @@ final class Voter {
     private boolean free(
             Moment now, GroupName group, NodeName node, Map<GroupName, Candidacy> own) {
         if (node.equals(electorate.self())) {
-            return !own.containsKey(group) || freed(own.get(group).stance());
+            return !own.containsKey(group) || !own.get(group).stance().inTheRace();
         }
         Optional<PeerVoice> member = electorate.member(node);
         return member.isEmpty()
                 || member.get().gone(now)
-                || (member.get().informed() && freed(member.get().stance(now, group)));
-    }
-
-    private static boolean freed(Stance stance) {
-        return stance == Stance.IDLE || stance == Stance.UNFIT;
+                || (member.get().informed() && !member.get().stance(now, group).inTheRace());
     }
 
     /**
@@ -105,6 +101,10 @@ final class Voter {
      */
     private Optional<NodeName> choose(
             Moment now, GroupName group, Optional<Candidacy> own, boolean free) {
+        if (own.filter(it -> it.stance().inTheRace()).isEmpty()
+                && !electorate.wantedByOther(now, group)) {
+            return Optional.empty();
+        }
         // Where there are several, the first in the order in which they should own the group.
         Map<Stance, NodeName> first = new TreeMap<>();
         for (NodeName node : electorate.order(own)) {

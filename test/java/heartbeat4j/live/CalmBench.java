@@ -1,0 +1,72 @@
+package heartbeat4j.live;
+
+import static heartbeat4j.live.ManyBench.print;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * A pair to which nothing happens, for a long time: whether it takes a node for dead all the same,
+ * and whether its memory grows. Started by test/bench/calm.sh.
+ */
+final class CalmBench {
+    private static final int LOOKS = 10;
+
+    private CalmBench() {}
+
+    /** Arguments: minutes, milliseconds between two beats (0 for the default), busy processes. */
+    public static void main(String[] arguments) throws InterruptedException {
+        Duration time = Duration.ofMinutes(Integer.parseInt(arguments[0]));
+        Contender.Settings settings =
+                Trial.of(Trial.Course.POWER_CUT, Integer.parseInt(arguments[1]), 1).settings();
+        try (Lab ours = Contender.HEARTBEAT4J.build(settings);
+                Lab theirs = Contender.KEEPALIVED.build(settings)) {
+            for (Lab lab : List.of(ours, theirs)) {
+                lab.hosts().forEach(LabHost::startDaemon);
+                lab.await(
+                        "the address is up", () -> lab.hosts().getFirst().holds(Cluster.FLOATING));
+            }
+            Thread.sleep(Duration.ofSeconds(10));
+            for (int i = 0; i < Integer.parseInt(arguments[2]); i++) {
+                ours.client()
+                        .runBehind(
+                                "busy",
+                                "timeout",
+                                "" + time.toSeconds(),
+                                "sh",
+                                "-c",
+                                "while :; do :; done");
+            }
+            print("| second | RSS MB | PSS MB | false deaths so far | of keepalived |");
+            print("| ---: | ---: | ---: | ---: | ---: |");
+            look(Duration.ZERO, ours, theirs);
+            for (int i = 1; i <= LOOKS; i++) {
+                Thread.sleep(time.dividedBy(LOOKS));
+                look(time.multipliedBy(i).dividedBy(LOOKS), ours, theirs);
+            }
+        }
+    }
+
+    private static void look(Duration after, Lab ours, Lab theirs) {
+        IdleBench.Cost cost = IdleBench.Cost.of(ours.hosts().getFirst());
+        // A node that was late by deadtime takes itself for dead.
+        long deaths =
+                ours.hosts().stream()
+                        .flatMap(host -> host.log("ha-log").lines())
+                        .filter(
+                                line ->
+                                        line.contains(": is dead")
+                                                || line.contains("No local heartbeat"))
+                        .count();
+        long takeovers =
+                theirs.hosts()
+                        .getLast()
+                        .log("console")
+                        .lines()
+                        .filter(line -> line.contains("Entering MASTER"))
+                        .count();
+        print(
+                "| %d | %.1f | %.1f | %d | %d |",
+                after.toSeconds(), cost.rss() / 1024.0, cost.pss() / 1024.0, deaths, takeovers);
+    }
+}
