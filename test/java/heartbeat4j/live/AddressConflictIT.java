@@ -229,6 +229,32 @@ class AddressConflictIT {
         }
     }
 
+    @Test
+    void anAddressThatIsWaitedForIsNotTakenOnceItsOwnerIsHeardAgain() {
+        try (Cluster cluster =
+                Cluster.build(Pair.JJ, "off", 2, "initdead 120", "address_lease 60")) {
+            for (LabHost host : cluster.lab.hosts()) {
+                host.write(
+                        "ha.d/ha.cf",
+                        "rw-r--r--",
+                        host.read("ha.d/ha.cf").replace("eth0 eth1", "eth1"));
+            }
+            cluster.started();
+            cluster.primary.silence("eth1");
+            cluster.lab.await(
+                    "secondary waits", () -> log(cluster.secondary).contains("it is waited for"));
+
+            cluster.primary.heal("eth1");
+
+            cluster.lab.await(
+                    "it gives up", () -> log(cluster.secondary).contains("was given up meanwhile"));
+            cluster.awaitHoldings("local", "local");
+            assertFalse(
+                    log(cluster.secondary).contains("is taken although"), cluster.lab::diagnostics);
+            cluster.assertAddressOn(cluster.primary);
+        }
+    }
+
     private static long count(String text, String part) {
         return text.lines().filter(line -> line.contains(part)).count();
     }

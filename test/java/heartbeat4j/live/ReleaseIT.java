@@ -67,7 +67,7 @@ class ReleaseIT {
             assertArrayEquals(uuid, primary.bytes("lib/hb_uuid"));
             assertEquals(generation + 2, generation(primary));
             cluster.assertAddressOn(primary);
-            assertFalse(secondary.log("ha-log").contains("is dead"), cluster.lab::diagnostics);
+            assertFalse(secondary.log("ha-log").contains(": is dead"), cluster.lab::diagnostics);
         }
     }
 

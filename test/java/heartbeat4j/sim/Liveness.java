@@ -108,6 +108,11 @@ final class Liveness {
                         "%s runs on %s, which may not".formatted(group.name(), owner.get().name()));
             }
         }
+        // A witness that is left alone resets nobody, and cannot know that the owners are off.
+        if (world.fences().isPresent()
+                && present.stream().allMatch(it -> world.cast().witness(it.index()))) {
+            return Optional.empty();
+        }
         for (Machine machine : present) {
             Optional<String> different = differentView(machine, present);
             if (different.isPresent()) {

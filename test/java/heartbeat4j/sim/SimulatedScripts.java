@@ -200,6 +200,10 @@ final class SimulatedScripts {
             world.agenda().in(ASKS_AGAIN, () -> ask(job, whenDone, since, life));
             return;
         }
+        if (world.now() > since && givenUp(job.group())) {
+            whenDone.accept(new ScriptResult(1, false, "", "its group was given up meanwhile"));
+            return;
+        }
         switch (world.verifier().ask(machine, job.group(), indexOf(job), since)) {
             case FREE -> launch(job, whenDone);
             case USED -> world.agenda().in(ASKS_AGAIN, () -> ask(job, whenDone, since, life));
@@ -211,6 +215,12 @@ final class SimulatedScripts {
                 world.agenda().in(ASKS_AGAIN, () -> look(job, question, life));
             }
         }
+    }
+
+    private boolean givenUp(GroupName group) {
+        return machine.status().stream()
+                .flatMap(status -> status.groups().stream())
+                .anyMatch(view -> view.name().equals(group) && !view.claimed());
     }
 
     /** As the daemon does: a start that waits for nothing else is tried when nobody answers. */

@@ -163,7 +163,11 @@ final class Simulation {
     /** So many that heartbeats have them in short. */
     private static List<Group> manyGroups() {
         return IntStream.range(0, 12)
-                .mapToObj(i -> World.group(i % 3 == 0 ? "bob" : "alice", "service" + i))
+                .mapToObj(
+                        i ->
+                                World.group(
+                                        i % 3 == 0 ? "bob" : "alice",
+                                        i == 0 ? "192.0.2.10" : "service" + i))
                 .toList();
     }
 

@@ -84,6 +84,11 @@ class SimulationTest {
         202496194585521L, // the verifier took a heartbeat sent once more for a sign of life
         -700069L, // held a failback for ever when the other's new count of ping nodes was overtaken
         93, // the verifier took an address behind a pulled cable for one that is reached
+        1798159129008L, // took an address that it had waited for, and given up meanwhile
+        1798159130414L, // as 1798159129008, after a suspend
+        4002615505738493L, // a witness owned what a lying status said to run there
+        4002615506543631L, // the verifier wanted a lone witness to know what only a reset could
+                           // tell
     };
 
     private static final int FIXED = 300;

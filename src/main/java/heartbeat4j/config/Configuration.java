@@ -19,7 +19,6 @@ import heartbeat4j.core.Timing;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -36,6 +35,7 @@ import java.util.TreeSet;
  * @param clients respawn and failfast lines in their order
  * @param apiauth by client, Heartbeat's built-in permissions included
  * @param env what env lines set, without the prefix {@code HA_}; values may be secret
+ * @param groupMoves whether the groups of a node stay together
  * @param quorum counts among more than two nodes
  * @param flaps how often a group may move before moves that nobody needs are held
  * @param tiebreaker decides between two nodes that miss each other
@@ -61,6 +61,7 @@ public record Configuration(
         Map<String, String> env,
         AuthKeys keys,
         List<Group> groups,
+        GroupMoves groupMoves,
         ScriptLimits limits,
         AddressRules addressRules,
         Quorum quorum,
@@ -182,13 +183,6 @@ public record Configuration(
     /** The clients that are started as programs; the work of ipfail is built in. */
     public List<Client> programs() {
         return clients.stream().filter(client -> !client.ipfail()).toList();
-    }
-
-    /** Whether the groups of a node stay together. */
-    public GroupMoves groupMoves() {
-        return Optional.ofNullable(parameters.get("groups_move"))
-                .map(word -> GroupMoves.valueOf(word.toUpperCase(Locale.ROOT)))
-                .orElseGet(() -> GroupMoves.usual(nodes.size(), groups));
     }
 
     /** The part of it that the protocol core needs. */

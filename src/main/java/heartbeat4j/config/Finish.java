@@ -10,6 +10,7 @@ import heartbeat4j.config.Configuration.Source;
 import heartbeat4j.config.Configuration.Wire;
 import heartbeat4j.core.Failback;
 import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupMoves;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.PingNodes;
 import heartbeat4j.core.Quorum;
@@ -73,6 +74,7 @@ final class Finish {
                 draft.env,
                 keys,
                 groups,
+                groupMoves(groups),
                 limits(),
                 addressRules(),
                 new Quorum(
@@ -84,6 +86,12 @@ final class Finish {
                 health,
                 draft.parameters,
                 draft.places.keySet());
+    }
+
+    private GroupMoves groupMoves(List<Group> groups) {
+        return Optional.ofNullable(draft.parameters.get("groups_move"))
+                .map(word -> GroupMoves.valueOf(word.toUpperCase(Locale.ROOT)))
+                .orElseGet(() -> GroupMoves.usual(draft.nodes.size(), groups));
     }
 
     private Duration millis(String name) {

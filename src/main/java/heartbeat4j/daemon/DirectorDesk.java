@@ -256,7 +256,7 @@ final class DirectorDesk implements AutoCloseable {
         return new Director(
                 all,
                 new Director.Host(
-                        site.configuration().policy().self().text(),
+                        site.configuration().self().text(),
                         site::now,
                         programs(commands.get()),
                         this::say,
@@ -472,7 +472,7 @@ final class DirectorDesk implements AutoCloseable {
     /** A message or a change of state, as scripts hear of it; on the loop's thread. */
     void heard(String type, Map<String, String> texts) {
         String node = texts.getOrDefault("src", "");
-        if (node.equals(site.configuration().policy().self().text())) {
+        if (node.equals(site.configuration().self().text())) {
             return;
         }
         if (type.equals(ORDERS)) {

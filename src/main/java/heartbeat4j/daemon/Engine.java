@@ -262,6 +262,11 @@ public final class Engine implements EventLoop.Driven {
         return node.status(now);
     }
 
+    /** See {@link Node#wants}. */
+    boolean wants(GroupName group) {
+        return node.wants(group);
+    }
+
     /** See {@link Node#groups}. */
     List<Status.GroupView> groups() {
         return node.groups();

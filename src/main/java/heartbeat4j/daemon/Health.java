@@ -267,7 +267,7 @@ final class Health implements AutoCloseable {
 
     /** The last command of each group, in the order of haresources. */
     List<Notified> notified() {
-        return site.configuration().policy().groups().stream()
+        return site.configuration().groups().stream()
                 .flatMap(group -> notifier.last(group.name()).stream())
                 .toList();
     }

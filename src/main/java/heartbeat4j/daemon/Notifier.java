@@ -79,7 +79,13 @@ final class Notifier implements AutoCloseable {
     void tell(Action.TellRole change) {
         AtomicReference<Turn> turn =
                 turns.computeIfAbsent(change.group(), _ -> new AtomicReference<>(Turn.NONE));
-        if (!turn.getAndUpdate(now -> now.changed(change)).busy()) {
+        if (turn.getAndUpdate(now -> now.changed(change)).busy()) {
+            return;
+        }
+        if (concerned(orders.get().notifies(), change).isEmpty()) {
+            // Nothing is run, and a takeover of hundreds of groups needs no thread for each.
+            work(turn);
+        } else {
             Thread.ofPlatform().daemon().name("notify " + change.group()).start(() -> work(turn));
         }
     }

@@ -175,7 +175,7 @@ final class RealEffects implements Effects {
         parts.director().heard(type, texts);
         Map<String, String> ours = new LinkedHashMap<>();
         ours.put("HA_OSTATUS", ownState);
-        if (site.configuration().policy().failback() != Failback.LEGACY) {
+        if (site.configuration().failback() != Failback.LEGACY) {
             ours.put("HA_NICEFAILBACK", "yes");
         }
         if (ANSWERED_BY_US.contains(type)) {

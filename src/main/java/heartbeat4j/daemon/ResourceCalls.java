@@ -21,8 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -222,8 +220,7 @@ final class ResourceCalls implements AutoCloseable {
     }
 
     private void tryAgain(Call call) {
-        CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS)
-                .execute(() -> later(_ -> run(call.job(), call.script())));
+        site.loop().later(PAUSE, _ -> run(call.job(), call.script()));
     }
 
     /**

@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -229,7 +228,7 @@ final class Rivals implements AutoCloseable {
                                 reason,
                                 there ? "; a dead node's lease is waited for" : ""));
         if (there) {
-            at(end, () -> wish.then().accept(Optional.empty()));
+            at(end, () -> goOn(wish, () -> wish.then().accept(Optional.empty())));
         } else {
             wish.then().accept(Optional.empty());
         }
@@ -245,9 +244,7 @@ final class Rivals implements AutoCloseable {
 
     /** On the loop's thread. */
     private void at(Moment when, Runnable what) {
-        Duration pause = when.since(site.now());
-        CompletableFuture.delayedExecutor(pause.toNanos(), TimeUnit.NANOSECONDS)
-                .execute(() -> site.loop().post(_ -> what.run()));
+        site.loop().later(when.since(site.now()), _ -> what.run());
     }
 
     private void judge(Wish wish, String mac, RivalSearch.Finding finding, boolean onlyAsks) {
@@ -346,7 +343,21 @@ final class Rivals implements AutoCloseable {
                                     .formatted(Math.ceilDiv(end.since(now).toMillis(), 1000)));
         }
         questions.askAgain(wish.address(), time(), time().dividedBy(2));
-        wait(wish);
+        questions.answer(wish.address(), time(), finding -> goOn(wish, () -> judge(wish, finding)));
+    }
+
+    /** After a wait: the node that was taken for dead may be back, and keep the group. */
+    private void goOn(Wish wish, Runnable next) {
+        String givenUp = "address %s is not taken: its group was given up meanwhile";
+        site.loop()
+                .later(
+                        engine -> {
+                            if (engine.wants(wish.group())) {
+                                next.run();
+                            } else {
+                                wish.then().accept(Optional.of(givenUp.formatted(wish.address())));
+                            }
+                        });
     }
 
     private void stranger(Wish wish, String mac, String on) {

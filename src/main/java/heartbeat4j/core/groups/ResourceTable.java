@@ -329,6 +329,11 @@ public final class ResourceTable {
         return runner != null && runner.change().holds();
     }
 
+    /** It was not given up, though it may have to wait. */
+    public boolean wanted(GroupName name) {
+        return find(name).filter(GroupRunner::wanted).isPresent();
+    }
+
     /** Its last start failed. */
     public boolean failedHere(GroupName name) {
         return in(name, GroupState.FAILED);

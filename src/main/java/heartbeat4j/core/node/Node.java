@@ -8,6 +8,7 @@ import static heartbeat4j.core.Notice.Level.WARN;
 import heartbeat4j.core.Action;
 import heartbeat4j.core.Body;
 import heartbeat4j.core.BuiltIn;
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Event;
 import heartbeat4j.core.FenceId;
 import heartbeat4j.core.FenceResult;
@@ -65,6 +66,9 @@ import java.util.stream.Stream;
  * waiting input has been given.
  */
 public final class Node {
+    /** So often what was heard is judged while news wait for each other. */
+    private static final int LOOKS_PER_ANSWER = 3;
+
     private final NodeUuid uuid;
     private final Outbox outbox = new Outbox();
     private final Transmitter transmitter;
@@ -217,6 +221,32 @@ public final class Node {
             case Event.PolicyChanged(Policy changed) -> changePolicy(now, changed);
             case Event.ShutdownAsked(String why) -> takeover.leave(why);
         }
+        if (waitsForMore(now, event)) {
+            wake =
+                    Moment.earlier(
+                            wake, now.plus(Durations.part(takeover.gathers(), LOOKS_PER_ANSWER)));
+        } else {
+            settle(now);
+            wake = nextWake();
+        }
+        pulse.expect(wake);
+        audit();
+        return outbox.drain();
+    }
+
+    /**
+     * Among many nodes heartbeats come in bursts. A node that went through all groups after each
+     * would fall behind, lose its votes for that, and so give the others still more to read.
+     */
+    private boolean waitsForMore(Moment now, Event event) {
+        return event instanceof Event.MessageArrived(Message message, _)
+                && message.body() instanceof Body.Status
+                && takeover.gathers().isPositive()
+                && !now.reached(wake);
+    }
+
+    /** Derives anew what follows from all that is known. */
+    private void settle(Moment now) {
         resources.regroup(isolation.at(now, policy));
         takeover.heedPings(ipfail.mayFailBack(now), ipfail.mayGiveAway(now));
         // Before the rules: they may let a group that does not stop run on.
@@ -234,10 +264,6 @@ public final class Node {
         accord.news(outbox);
         waits.settle(now, membership.communicationUp() ? takeover.waits() : unheard());
         beat(now);
-        wake = nextWake();
-        pulse.expect(wake);
-        audit();
-        return outbox.drain();
     }
 
     /** Nothing is decided before every other node was heard, or was silent for long enough. */
@@ -507,6 +533,11 @@ public final class Node {
     /** How peers and scripts hear of this node: up or active. */
     public String state() {
         return takeover.active() ? Peer.ACTIVE : Peer.UP;
+    }
+
+    /** A start that has waited for another host goes on only while this holds. */
+    public boolean wants(GroupName group) {
+        return resources.wanted(group);
     }
 
     /** What the scripts have achieved here: far less work than a whole status. */

@@ -404,6 +404,8 @@ final class Candidacy {
     private void settleFound(Moment now, boolean occupied, boolean majority, boolean ends) {
         if (ends) {
             end(now);
+        } else if (!regrouped && !electorate.mayOwn(electorate.self(), this)) {
+            release(now, Optional.empty(), "this node may not own it");
         } else if (majority && !occupied) {
             own(now, "it runs here" + voters());
         } else if (!majority && takenByOther(now)) {
@@ -480,6 +482,21 @@ final class Candidacy {
 
     Optional<Handing> handing() {
         return handing;
+    }
+
+    /**
+     * The stance that others hear of.
+     *
+     * @param bySides a changed haresources may have given a group that runs here to this side
+     */
+    Stance told(Phase phase, boolean bySides) {
+        if (!phase.joined() && !released()) {
+            return Stance.FOUND;
+        }
+        if (stance == Stance.IDLE && bySides && !released()) {
+            return Stance.RELEASING;
+        }
+        return unstarted() && !electorate.any(PeerVoice::present) ? Stance.UNFIT : stance;
     }
 
     Wish wish() {

@@ -10,6 +10,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Points;
 import heartbeat4j.core.Policy;
+import heartbeat4j.core.Voice;
 import heartbeat4j.core.Voice.Handing;
 import heartbeat4j.core.Voice.Stance;
 import heartbeat4j.core.VoteTerm;
@@ -174,6 +175,19 @@ public final class Electorate {
                         .min()
                         .orElse(Listeners.NOBODY),
                 living.stream().filter(PeerVoice::plain).map(PeerVoice::name).findFirst());
+    }
+
+    /** What this node says, with these words on the groups. */
+    Voice voice(Moment now, List<Voice.Word> said) {
+        List<Voice.Echo> heard = new ArrayList<>();
+        for (PeerVoice member : members()) {
+            Peer peer = member.peer();
+            if (peer.alive()) {
+                heard.add(
+                        new Voice.Echo(peer.name(), peer.generation(), peer.lastStatusSequence()));
+            }
+        }
+        return new Voice(willing, quorate(now), patience(), heard, said);
     }
 
     // ---- votes ----

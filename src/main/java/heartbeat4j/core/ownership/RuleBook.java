@@ -39,10 +39,10 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * Decides which groups this node holds, each by itself: those for which a majority of all members
- * votes, renewed with every heartbeat. A node from which the majority is cut off stops its groups
- * before the others may take them. Of two nodes, and without quorum, a group is taken when all
- * agree that are heard; there a tie-breaker may say who is cut off.
+ * Decides which groups this node holds: those for which a majority of all members votes, renewed
+ * with every heartbeat. A node from which the majority is cut off stops its groups before the
+ * others may take them. Of two nodes, and without quorum, a group is taken when all agree that are
+ * heard; there a tie-breaker may say who is cut off.
  */
 public final class RuleBook implements Takeover {
     /** For each answer of a peer that another peer has to read: among 16 nodes there are 210. */
@@ -383,6 +383,7 @@ public final class RuleBook implements Takeover {
         stage.enter(new Phase.Leaving(true, phase().joined(), why), why);
         outbox.add(new Action.DropAddresses());
         fences.fallSilent();
+        electorate.lookAtSelf(false);
         candidacies.values().forEach(each -> each.settle(now, ownVote(each), true));
         want();
     }
@@ -570,7 +571,7 @@ public final class RuleBook implements Takeover {
 
     @Override
     public Duration gathers() {
-        int peers = electorate.members().size();
+        long peers = electorate.members().size();
         return Durations.shorter(
                 Durations.times(GATHERING, peers * (peers - 1)),
                 Durations.part(policy.timing().keepalive(), 2));
@@ -583,24 +584,12 @@ public final class RuleBook implements Takeover {
                 OptionalLong.of(deadtime.toMillis()),
                 true,
                 speaks().flatMap(_ -> sides.claim(settledHere())),
-                speaks().map(_ -> voice()));
+                speaks().map(_ -> electorate.voice(now, said)));
     }
 
     /** Before the scripts have been asked, nothing true can be said. */
     private Optional<Phase> speaks() {
         return phase().joined() || resources.probed() ? Optional.of(phase()) : Optional.empty();
-    }
-
-    private Voice voice() {
-        List<Voice.Echo> heard = new ArrayList<>();
-        for (PeerVoice member : electorate.members()) {
-            Peer peer = member.peer();
-            if (peer.alive()) {
-                heard.add(
-                        new Voice.Echo(peer.name(), peer.generation(), peer.lastStatusSequence()));
-            }
-        }
-        return new Voice(willing(), electorate.quorate(now), electorate.patience(), heard, said);
     }
 
     private List<Voice.Word> words() {
@@ -610,7 +599,7 @@ public final class RuleBook implements Takeover {
             Voice.Word word =
                     new Voice.Word(
                             group,
-                            own.map(this::said).orElse(Stance.IDLE),
+                            own.map(it -> it.told(phase(), policy.pair())).orElse(Stance.IDLE),
                             voter.vote(group),
                             own.flatMap(Candidacy::handing));
             if (!word.empty() && words.size() < Voice.WORDS_MAX) {
@@ -618,21 +607,6 @@ public final class RuleBook implements Takeover {
             }
         }
         return words;
-    }
-
-    /** Before this node has joined, what it found may still have to be stopped. */
-    private Stance said(Candidacy candidacy) {
-        boolean found = !phase().joined() && !candidacy.released();
-        if (found) {
-            return Stance.FOUND;
-        }
-        if (candidacy.stance() == Stance.IDLE && policy.pair() && !candidacy.released()) {
-            // A changed haresources has given a group that runs here to the other side.
-            return Stance.RELEASING;
-        }
-        return candidacy.unstarted() && electorate.members().stream().noneMatch(PeerVoice::present)
-                ? Stance.UNFIT
-                : candidacy.stance();
     }
 
     @Override
