@@ -174,4 +174,20 @@ class TwoNodesTest {
         step(new Event.PolicyChanged(policy));
         assertEquals(List.of(TOGETHER, ALONE), said());
     }
+
+    @Test
+    void whileThePeerIsDeadTheRulesStayUntilItIsBack() {
+        step(new Event.TimePassed());
+        hears(THEIRS, 1, Peer.UP, SPEAKS);
+        for (int beat = 0; beat < 6; beat++) {
+            now = now.plus(seconds(1));
+            step(new Event.TimePassed());
+        }
+
+        step(new Event.PolicyChanged(policy.with(GroupMoves.TOGETHER)));
+        assertEquals(List.of(), said());
+
+        hears(THEIRS, 2, Peer.UP, SPEAKS);
+        assertEquals(List.of(TOGETHER), said());
+    }
 }

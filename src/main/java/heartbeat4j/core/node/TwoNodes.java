@@ -105,7 +105,8 @@ final class TwoNodes implements Takeover {
      */
     private void choose(GroupMoves theirs) {
         GroupMoves next = wanted.and(theirs);
-        if (next == moves || leaving()) {
+        // New rules would not know that an absent peer has left or was reset, and reset it.
+        if (next == moves || leaving() || peer.dead() || peer.leaves()) {
             return;
         }
         moves = next;

@@ -193,7 +193,7 @@ final class Candidacy {
             case IDLE -> settleIdle(now, occupied, ends);
             case ASKING -> settleAsking(now, occupied, majority, ends);
             case OWNING -> settleOwning(now, majority, ends);
-            case FOUND -> settleFound(now, occupied, majority, ends);
+            case FOUND -> settleFound(now, occupied, majority, ownVote, ends);
             case RELEASING -> settleReleasing(now, majority && !ends);
             case UNFIT -> {
                 boolean last = !electorate.otherEligible(now, this);
@@ -401,7 +401,8 @@ final class Candidacy {
         enter(now, leftToOthers ? Stance.RELEASING : Stance.UNFIT);
     }
 
-    private void settleFound(Moment now, boolean occupied, boolean majority, boolean ends) {
+    private void settleFound(
+            Moment now, boolean occupied, boolean majority, boolean ownVote, boolean ends) {
         if (ends) {
             end(now);
         } else if (!regrouped && !electorate.mayOwn(electorate.self(), this)) {
@@ -409,7 +410,7 @@ final class Candidacy {
         } else if (majority && !occupied) {
             own(now, "it runs here" + voters());
         } else if (!majority && takenByOther(now)) {
-            settleFoundTwice(now);
+            settleFoundTwice(now, ownVote);
         } else if (now.reached(since.plus(electorate.patience()))) {
             if (electorate.majority().decides()) {
                 lose(now);
@@ -419,15 +420,17 @@ final class Candidacy {
         }
     }
 
-    /** A changed line may have parts on both of two nodes: they go to its own when both know it. */
-    private void settleFoundTwice(Moment now) {
-        boolean inParts = regrouped && electorate.onlyPeer().isPresent();
-        if (inParts && electorate.peerMayLackLines()) {
+    /** Where both of two nodes have found it, or parts of a changed line, its own one goes on. */
+    private void settleFoundTwice(Moment now, boolean ownVote) {
+        if (regrouped && electorate.peerMayLackLines()) {
             return;
         }
-        if (inParts && bundle.home().equals(electorate.self())) {
+        boolean atHome =
+                electorate.onlyPeer().isPresent() && bundle.home().equals(electorate.self());
+        boolean peerYields = atHome && ownVote && electorate.owners(now, this).isEmpty();
+        if (atHome && regrouped) {
             own(now, "a part of it runs here, on its own node");
-        } else {
+        } else if (!peerYields) {
             release(now, Optional.empty(), "another node has taken it meanwhile");
         }
     }

@@ -316,7 +316,6 @@ public final class RuleBook implements Takeover {
         Optional<Holdings> theirs = Holdings.asked(scope);
         if (theirs.isPresent() && electorate.onlyPeer().isPresent()) {
             moves.otherWants(now, phase(), sides.within(theirs.get().swapped()));
-
             review.all();
         }
     }
