@@ -1,6 +1,7 @@
 package heartbeat4j.sim;
 
 import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupName;
 
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -31,11 +32,36 @@ final class Operators {
         if (node.legacy()) {
             repairUntold(machine, other);
         }
+        repairLeftOver(machine, node, other);
         for (Group group : node.resources().failedGroups()) {
             boolean elsewhere = other.scripts().runsAny(group.name()) || tries(other, group);
             if (node.resources().holds(group) && !elsewhere) {
                 world.trace(machine.name(), "OPERATOR starts " + group.name());
                 machine.scripts().repair(group.name());
+            }
+        }
+    }
+
+    /** What a killed Heartbeat has left running, the next one neither completes nor stops. */
+    private void repairLeftOver(Machine machine, CNode node, Machine other) {
+        if (world.now() < healedAt + Duration.ofMinutes(3).toNanos()) {
+            return;
+        }
+        for (Group group : world.groups()) {
+            GroupName name = group.name();
+            boolean left =
+                    machine.scripts().runsAny(name)
+                            && world.verifier().startedAt(machine, name) < machine.startedAt();
+            boolean there = other.scripts().runsAny(name);
+            if (left && there && !node.resources().holds(group)) {
+                world.trace(machine.name(), "OPERATOR stops " + name);
+                machine.scripts().tidy(name);
+            } else if (left
+                    && !there
+                    && node.resources().holds(group)
+                    && !machine.scripts().runsAll(name)) {
+                world.trace(machine.name(), "OPERATOR starts " + name);
+                machine.scripts().repair(name);
             }
         }
     }

@@ -396,7 +396,10 @@ public final class GroupRunner {
         }
         boolean wanted = standing.is(GroupState.RUNNING) && wish == Wish.WANTED;
         Moment change = wanted ? line.wakeAt() : Moment.NEVER;
-        Moment retry = standing.is(GroupState.STOPPING) ? stops.wakeAt() : standing.retryAt();
+        // Nothing is tried again while it is open whether it should run here.
+        Moment again =
+                wish == Wish.WANTED || wish == Wish.UNWANTED ? standing.retryAt() : Moment.NEVER;
+        Moment retry = standing.is(GroupState.STOPPING) ? stops.wakeAt() : again;
         return Moment.earlier(Moment.earlier(retry, change), services.wakeAt(wanted));
     }
 
