@@ -1,5 +1,6 @@
 package heartbeat4j.sim;
 
+import heartbeat4j.core.Failback;
 import heartbeat4j.core.Group;
 
 import java.util.List;
@@ -33,12 +34,22 @@ final class Bystander {
             return;
         }
         Map<String, Long> before = starts();
+        boolean hadFailed = failedLately(idle.get());
         idle.get().powerCut();
         pass(3);
         requireSame(before, idle.get(), "died");
         start.accept(idle.get());
         pass(2);
-        requireSame(before, idle.get(), "came back");
+        // Its new daemon has forgotten what did not start there lately, which may go home now.
+        if (world.failback() == Failback.OFF || !hadFailed) {
+            requireSame(before, idle.get(), "came back");
+        }
+    }
+
+    private static boolean failedLately(Machine machine) {
+        return machine.status().stream()
+                .flatMap(status -> status.groups().stream())
+                .anyMatch(group -> group.reason().contains("it did not start here"));
     }
 
     private boolean runsNothing(Machine machine) {

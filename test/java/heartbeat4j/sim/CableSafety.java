@@ -2,6 +2,7 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Verifier.require;
 
+import heartbeat4j.core.Failback;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupName;
 
@@ -30,7 +31,8 @@ final class CableSafety {
     /** Called once in every keepalive. */
     void audit(Machine machine) {
         boolean ours = world.kind(machine.index()) == Program.Kind.OURS;
-        if (!ours || !machine.attentive()) {
+        boolean untold = world.bySides() && world.cast().failbacks().contains(Failback.LEGACY);
+        if (!ours || untold || !machine.attentive()) {
             return;
         }
         long limit = world.timing().deadtime().toNanos() + world.checks().longest();

@@ -89,6 +89,8 @@ final class PingChaos {
                     fit.status());
             world.agenda().runUntil(world.now() + world.timing().keepalive().toNanos());
         }
+        // Where all ran there before, a side without groups has yet to follow.
+        settleCounts();
         awaitLiveness.run();
         world.pings().unplugAll(fit);
         settleCounts();

@@ -87,8 +87,12 @@ class SimulationTest {
         1798159129008L, // took an address that it had waited for, and given up meanwhile
         1798159130414L, // as 1798159129008, after a suspend
         4002615505738493L, // a witness owned what a lying status said to run there
-        4002615506543631L, // the verifier wanted a lone witness to know what only a reset could
-                           // tell
+        4002615506543631L, // the verifier wanted a lone witness to know who is off
+        1001798161664028L, // did not come to rest when a failed group was due, and contested
+        1001798161662542L, // the verifier blamed us for half a group that a Heartbeat left
+        -1798161781551L, // with auto_failback legacy it kept an address on a dead interface
+        -1798162163439L, // the verifier did not wait for a side without groups
+        3000040867328698L, // the verifier took a failback after a failed start for a needless move
     };
 
     private static final int FIXED = 300;

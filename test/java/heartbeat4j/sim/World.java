@@ -228,6 +228,11 @@ final class World {
         versions.ifPresent(random -> install(machine, random.nextInt(3) > 0));
     }
 
+    /** A machine knows only sides, or may have when the other one heard it last. */
+    boolean bySides() {
+        return cast.mixed() || versions.isPresent() || cast.moves() == GroupMoves.AS_HEARTBEAT;
+    }
+
     /** Each group moves by itself, also between two machines. */
     boolean groupwise() {
         return !cast.mixed() && moves[0] == GroupMoves.ALONE && moves[1] == GroupMoves.ALONE;

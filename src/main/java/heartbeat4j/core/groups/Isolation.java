@@ -26,11 +26,13 @@ public final class Isolation {
     }
 
     /**
-     * None in legacy mode: nobody tells there what it holds, so that a group that was not started
-     * would be when the other node is back, and runs it.
+     * None in Heartbeat's legacy mode: nobody tells there what it holds, so that a group that was
+     * not started would be when the other node is back, and runs it.
+     *
+     * @param bySides Heartbeat's rules are in force
      */
-    public Predicate<GroupName> at(Moment now, Policy policy) {
-        boolean told = policy.failback() != Failback.LEGACY;
+    public Predicate<GroupName> at(Moment now, Policy policy, boolean bySides) {
+        boolean told = !bySides || policy.failback() != Failback.LEGACY;
         return told && alone(now, policy.timing()) ? checks::unreachable : _ -> false;
     }
 

@@ -509,6 +509,11 @@ public final class Pair implements Takeover {
     }
 
     @Override
+    public boolean bySides() {
+        return true;
+    }
+
+    @Override
     public Phase phase() {
         return stage.phase();
     }

@@ -247,7 +247,7 @@ public final class Node {
 
     /** Derives anew what follows from all that is known. */
     private void settle(Moment now) {
-        resources.regroup(isolation.at(now, policy));
+        resources.regroup(isolation.at(now, policy, takeover.bySides()));
         takeover.heedPings(ipfail.mayFailBack(now), ipfail.mayGiveAway(now));
         // Before the rules: they may let a group that does not stop run on.
         stopFailures.settle();

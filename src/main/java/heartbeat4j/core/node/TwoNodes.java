@@ -309,6 +309,11 @@ final class TwoNodes implements Takeover {
     }
 
     @Override
+    public boolean bySides() {
+        return rules.bySides();
+    }
+
+    @Override
     public Phase phase() {
         return stage.phase();
     }

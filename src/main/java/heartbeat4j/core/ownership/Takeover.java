@@ -131,6 +131,11 @@ public interface Takeover {
         return "";
     }
 
+    /** These are Heartbeat's rules, for a peer that knows no others. */
+    default boolean bySides() {
+        return false;
+    }
+
     Phase phase();
 
     Holdings mine();
