@@ -1,6 +1,6 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Failback;
+import heartbeat4j.core.Fitness;
 import heartbeat4j.core.Group;
 
 import java.util.List;
@@ -28,22 +28,24 @@ final class Bystander {
      * @param start of a machine, which then runs the daemon
      */
     void dies(Consumer<Machine> start) {
+        if (planned && world.machines().stream().anyMatch(Bystander::failedLately)) {
+            // What did not start at home goes there when that is forgotten, whoever dies then.
+            world.agenda().runUntil(world.now() + Fitness.UNFIT_FOR.toNanos());
+            pass(3);
+        }
         Optional<Machine> idle =
                 world.machines().stream().filter(this::runsNothing).reduce((_, last) -> last);
         if (!planned || idle.isEmpty()) {
             return;
         }
         Map<String, Long> before = starts();
-        boolean hadFailed = failedLately(idle.get());
+
         idle.get().powerCut();
         pass(3);
         requireSame(before, idle.get(), "died");
         start.accept(idle.get());
         pass(2);
-        // Its new daemon has forgotten what did not start there lately, which may go home now.
-        if (world.failback() == Failback.OFF || !hadFailed) {
-            requireSame(before, idle.get(), "came back");
-        }
+        requireSame(before, idle.get(), "came back");
     }
 
     private static boolean failedLately(Machine machine) {
