@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A cluster of hosts in namespaces, made by test/lab/hosts.sh; closing removes it. */
-final class Lab implements AutoCloseable {
+final class Lab implements Lives.Life {
     static final Path FOLDER = Path.of("test/lab").toAbsolutePath();
 
     /** The client's seat is the hosts' router too. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,15 +37,18 @@ class UpgradeIT {
     private static final String HARESOURCES = "alice 198.51.100.100/24/eth0 Svc::p\nbob Svc::s\n";
 
     @Test
-    void everyCommandOfTheGuideWorksAndTheAddressStaysAlive() throws IOException {
-        try (Lab lab = Lab.withSystemd(Pair.CJ, "alice", "bob")) {
+    void everyCommandOfTheGuideWorksAndTheAddressStaysAlive() {
+        Lives.play(() -> Lab.withSystemd(Pair.CJ, "alice", "bob"), UpgradeIT::thereAndBack);
+    }
+
+    private static void thereAndBack(Lab lab) {
+        try {
             lab.hosts().forEach(UpgradeIT::prepare);
             Map<String, Identity> before = identities(lab);
             ClientProbe probe = ClientProbe.start(lab, Cluster.FLOATING);
             lab.await("the client gets answers", () -> !probe.answers().isEmpty());
 
-            Guide guide = Guide.of(PAGE, lab);
-            guide.follow();
+            follow(Guide.of(PAGE, lab), lab);
 
             probe.awaitAnswerFrom("alice");
             report(probe);
@@ -55,6 +59,23 @@ class UpgradeIT {
                 // Between two C nodes too a report may overtake the last word of a hand-over.
                 CLog.assertClean(host, CLog.Tolerated.LOSS);
             }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A Heartbeat that has lost the word of its own mach_down is in transition for ever. */
+    private static void follow(Guide guide, Lab lab) {
+        try {
+            guide.follow();
+        } catch (AssertionError e) {
+            boolean stuck =
+                    lab.hosts().stream()
+                            .anyMatch(
+                                    host ->
+                                            CLog.spoiledMessages(host) > 0
+                                                    && host.holdings().equals("transition"));
+            throw stuck ? new Lives.LostByC("the next step of the guide", e.getMessage()) : e;
         }
     }
 
