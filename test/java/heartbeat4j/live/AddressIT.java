@@ -27,6 +27,7 @@ class AddressIT {
         rows.lab
                 .client()
                 .runBehind("arp", "tcpdump", "-nlei", "br0", "arp and host " + Cluster.FLOATING);
+        rows.await("the tap is open", () -> rows.lab.client().log("arp").contains("listening on"));
         ClientProbe probe = ClientProbe.start(rows.lab, Cluster.FLOATING);
         probe.awaitAnswerFrom("primary");
 
@@ -37,8 +38,8 @@ class AddressIT {
         rows.await("secondary has announced it", () -> announced(rows));
 
         rows.secondary.powerCut();
-        probe.awaitAnswerFrom("primary");
         rows.await("p and s run", () -> rows.runsOnce("p") && rows.runsOnce("s"));
+        probe.awaitAnswerFrom("primary");
         rows.awaitAll(rows.primary);
         rows.assertAddressOn(rows.primary);
         assertEquals(List.of("primary", "secondary", "primary"), probe.owners());

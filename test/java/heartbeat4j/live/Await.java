@@ -14,6 +14,15 @@ final class Await {
     /** A look may cost a process or two: waiting tests must not keep the machine busy. */
     private static final int PAUSE_PER_LOOK = 3;
 
+    /** The state did not come in time. */
+    static final class Never extends AssertionError {
+        private static final long serialVersionUID = 1L;
+
+        Never(String message) {
+            super(message);
+        }
+    }
+
     private Await() {}
 
     static void until(String fact, Supplier<String> diagnostics, BooleanSupplier holds) {
@@ -21,8 +30,7 @@ final class Await {
         long look = System.nanoTime();
         while (!holds.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                throw new AssertionError(
-                        "not within " + GENEROUS + ": " + fact + "\n" + diagnostics.get());
+                throw new Never("not within " + GENEROUS + ": " + fact + "\n" + diagnostics.get());
             }
             pause(Math.max(PAUSE_NANOS, PAUSE_PER_LOOK * (System.nanoTime() - look)));
             look = System.nanoTime();

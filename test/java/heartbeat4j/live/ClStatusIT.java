@@ -262,7 +262,15 @@ class ClStatusIT {
                 resources::text);
 
         // Ours is a script, which cannot be set-group-id: our daemon answers it all the same.
-        Shell.Output ours = asNobody(host, Program.JAVA.command("cl_status"), "hbstatus", "-v");
+        // The build may lie in a folder that is closed to others.
+        host.run(
+                        "mount",
+                        "--mkdir",
+                        "--bind",
+                        Program.HOME.toAbsolutePath().toString(),
+                        "/run/built")
+                .mustSucceed();
+        Shell.Output ours = asNobody(host, "/run/built/bin/cl_status", "hbstatus", "-v");
         if (host.program() == Program.C) {
             assertEquals(verbose.text(), ours.text());
         } else {

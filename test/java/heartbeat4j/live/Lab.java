@@ -176,8 +176,17 @@ final class Lab implements Lives.Life {
         return command;
     }
 
+    /** What never comes after C has lost a word of its own scripts, {@link Lives} plays again. */
     void await(String fact, BooleanSupplier holds) {
-        Await.until(fact, this::diagnostics, holds);
+        try {
+            Await.until(fact, this::diagnostics, holds);
+        } catch (Await.Never never) {
+            throw cLostAMessage() ? new Lives.LostByC(fact, never.getMessage()) : never;
+        }
+    }
+
+    boolean cLostAMessage() {
+        return hosts.stream().anyMatch(host -> CLog.spoiledMessages(host) > 0);
     }
 
     /** Everything that helps to see why a state did not come. */

@@ -94,17 +94,19 @@ class PlannedMovesIT {
         rows.await("the other command is back", () -> !other.isAlive());
         rows.await("a hand-over is done or given up", () -> settled(rows));
         rows.record(18, "ok");
-        if (rows.primary.holdings().equals("foreign")) {
+        if (rows.primary.serves("s1") && rows.secondary.serves("p1")) {
             rows.record(18, "ok, better: both do as they are told, the groups change places");
         }
-        if (List.of("none", "foreign").contains(rows.primary.holdings())) {
-            rows.primary.command("hb_takeover", "local").mustSucceed();
-        }
-        rows.await("primary has its own", () -> !rows.primary.holdings().equals("foreign"));
-        if (List.of("none", "foreign").contains(rows.secondary.holdings())) {
-            rows.secondary.command("hb_takeover", "local").mustSucceed();
-        }
+        fetchHome(rows, rows.primary, "p1");
+        fetchHome(rows, rows.secondary, "s1");
         rows.awaitHoldings("local", "local");
+    }
+
+    private static void fetchHome(RowCluster rows, LabHost host, String service) {
+        if (!host.serves(service)) {
+            host.command("hb_takeover", "local").mustSucceed();
+            rows.await(service + " is at home", () -> host.serves(service) && settled(rows));
+        }
     }
 
     private static boolean settled(RowCluster rows) {

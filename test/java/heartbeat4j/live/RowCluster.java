@@ -192,7 +192,7 @@ final class RowCluster implements Lives.Life {
                 fact,
                 () -> {
                     boolean there = holds.getAsBoolean();
-                    if (!there && System.nanoTime() - begin > LOST_AFTER && cLostAMessage()) {
+                    if (!there && System.nanoTime() - begin > LOST_AFTER && lab.cLostAMessage()) {
                         throw new Lives.LostByC(fact, lab.diagnostics());
                     }
                     return there;
@@ -201,10 +201,6 @@ final class RowCluster implements Lives.Life {
 
     /** What takes longer than this is not merely slow. */
     private static final long LOST_AFTER = Duration.ofSeconds(25).toNanos();
-
-    private boolean cLostAMessage() {
-        return lab.hosts().stream().anyMatch(h -> CLog.spoiledMessages(h) > 0);
-    }
 
     /** Waits until both have settled on these answers of cl_status rscstatus. */
     void awaitHoldings(String ofPrimary, String ofSecondary) {
