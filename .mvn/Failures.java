@@ -1,0 +1,62 @@
+import org.w3c.dom.Element;
+import org.w3c.dom.NodeList;
+import org.xml.sax.SAXException;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.parsers.ParserConfigurationException;
+
+/** Names the tests that failed in the last run, each try with its first words and its place. */
+final class Failures {
+    private static final List<String> KINDS =
+            List.of("flakyFailure", "flakyError", "failure", "error", "rerunFailure", "rerunError");
+    private static final int PLACES_MAX = 6;
+    private static final int LINE_MAX = 300;
+
+    private Failures() {}
+
+    public static void main(String[] arguments)
+            throws IOException, ParserConfigurationException, SAXException {
+        var parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
+        for (Path report : reports()) {
+            var tests = parser.parse(report.toFile());
+            for (String kind : KINDS) {
+                NodeList tries = tests.getElementsByTagName(kind);
+                for (int i = 0; i < tries.getLength(); i++) {
+                    tell((Element) tries.item(i));
+                }
+            }
+        }
+    }
+
+    private static List<Path> reports() throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of("."), 3)) {
+            return files.filter(it -> it.toString().matches("./target/.*-reports/TEST-.*\\.xml"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private static void tell(Element failed) {
+        Element test = (Element) failed.getParentNode();
+        System.out.printf(
+                "%s: %s %s%n",
+                failed.getTagName(), test.getAttribute("classname"), test.getAttribute("name"));
+        List<String> lines = failed.getTextContent().strip().lines().map(String::strip).toList();
+        Stream.of(
+                        lines.stream().limit(2),
+                        lines.stream().filter(it -> it.contains("==> expected")).limit(1),
+                        lines.stream()
+                                .filter(it -> it.startsWith("at heartbeat4j."))
+                                .limit(PLACES_MAX))
+                .flatMap(some -> some)
+                .distinct()
+                .map(it -> "    " + it.substring(0, Math.min(it.length(), LINE_MAX)))
+                .forEach(System.out::println);
+    }
+}
