@@ -9,10 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Policy;
+import heartbeat4j.core.Voice;
 
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 class MoreThanTwoNodesTest {
     private static Checked checked(String lines, String haresources) {
@@ -99,5 +102,23 @@ class MoreThanTwoNodesTest {
         assertEquals(
                 List.of("haresources:1: \"primary\" is named twice"),
                 errors(checked("node third\n", "primary,primary httpd\n")));
+    }
+
+    @Test
+    void groupsForWhichNoHeartbeatHasRoomAreTold() {
+        String lines =
+                IntStream.rangeClosed(0, Voice.WORDS_MAX)
+                        .mapToObj("primary httpd::%d\n"::formatted)
+                        .collect(Collectors.joining());
+
+        assertEquals(1001, accepted(checked("", lines)).policy().groups().size());
+        assertTrue(
+                Judged.warnings(checked("node third\n", lines))
+                        .toString()
+                        .contains("1001 groups, but nodes vote on 1000 at most"));
+        assertTrue(
+                errors(checked("groups_move alone\n", lines))
+                        .getFirst()
+                        .contains("at most 1000 can move alone"));
     }
 }

@@ -4,6 +4,7 @@ import heartbeat4j.config.Problems.Place;
 import heartbeat4j.config.Surroundings.Entry;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Voice;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -46,6 +47,7 @@ public record ConfigFiles(
                 present(problems, HARESOURCES, haresources)
                         .map(text -> HaResourcesParser.parse(HARESOURCES, text, draft))
                         .orElse(List.of());
+        count(draft, groups.size(), problems.at(HARESOURCES, 0));
         // Names cannot be judged by a haresources that is itself wrong.
         HealthOrders health =
                 problems.failed(HARESOURCES)
@@ -56,6 +58,24 @@ public record ConfigFiles(
         }
         return new Checked.Accepted(
                 Finish.of(draft, keys.get(), groups, health), problems.sorted());
+    }
+
+    /** A heartbeat has room for so many groups; beyond that a group gets no votes. */
+    private static void count(Draft draft, int groups, Problems.Place file) {
+        if (groups <= Voice.WORDS_MAX) {
+            return;
+        }
+        if (draft.nodes.size() > 2) {
+            file.warn(
+                    "%d groups, but nodes vote on %d at most, and start no others; put"
+                            + " several resources into one line",
+                    groups, Voice.WORDS_MAX);
+        } else if ("alone".equals(draft.parameters.get("groups_move"))) {
+            file.error(
+                    "%d groups, but at most %d can move alone; put several resources into one"
+                            + " line, or say groups_move together in ha.cf",
+                    groups, Voice.WORDS_MAX);
+        }
     }
 
     private static NodeName selfOf(Surroundings surroundings, Problems problems) {
