@@ -26,6 +26,8 @@ final class CLog {
                 "CRIT: Cluster node \\S+ returning after partition",
                 "ERROR: Both machines own (our|foreign) resources!",
                 "ERROR: No one owns (our|foreign) resources!"),
+        /** It was told to take nothing, so that it does not wait for a hand-over that is off. */
+        CANCELLED("ERROR: no resources to acquire"),
         /** A ping node answers again after deadping: C takes that for a late heartbeat. */
         PING_NODE_BACK("CRIT: Late heartbeat: Node [0-9.]+: interval"),
         /** Its operator gave it a file that is not right. */

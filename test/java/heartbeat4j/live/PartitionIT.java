@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.List;
@@ -91,6 +92,33 @@ class PartitionIT {
 
                     rows.primary.heal("eth0");
                     rows.await("each group runs once", () -> oneOwnerEach(rows));
+                });
+    }
+
+    /** Heartbeat hears all the time, and knows no word for a hand-over that is cancelled. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aHeartbeatThatWasNotHeardInAHandOverTakesPartInTheNext(boolean itGives) {
+        RowCluster.play(
+                () -> RowCluster.build(Pair.JC, "off"),
+                rows -> {
+                    rows.coldStart();
+                    LabHost giver = itGives ? rows.secondary : rows.primary;
+                    String slow = itGives ? "s1" : "p1";
+                    giver.order(slow, "stop", "sleep", "9");
+                    giver.command("hb_standby", "local").mustSucceed();
+                    rows.awaitBegin(giver, slow, "stop");
+                    rows.secondary.part(rows.primary, "out");
+                    rows.awaitLog(rows.primary, "Cancelling pending standby operation");
+                    giver.cancelOrder(slow, "stop", "sleep");
+
+                    rows.secondary.join(rows.primary);
+
+                    rows.awaitLog(rows.primary, "The cancelled hand-over is ended for secondary");
+                    rows.await("each group runs once, both agree", () -> oneOwnerEach(rows));
+                    rows.primary.command("hb_standby", "all").mustSucceed();
+                    rows.awaitHoldings("none", "all");
+                    rows.awaitRuns(rows.secondary, "p1", "p2", "s1");
                 });
     }
 

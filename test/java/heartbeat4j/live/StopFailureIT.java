@@ -67,12 +67,13 @@ class StopFailureIT {
                     "primary keeps it", () -> rows.primary.log("ha-log").contains("does not stop"));
             assertEquals("on", rows.primary.power());
             assertTrue(rows.primary.serves("p1") && rows.primary.serves("p2"));
+            rows.awaitHoldings("local", "local");
             assertEquals(0, rows.calls("secondary p1 start"));
         } else {
             rows.await("primary is off", () -> rows.primary.power().equals("off"));
             rows.awaitRuns(rows.secondary, "p1", "p2");
         }
-        CLog.assertClean(rows.lab, CLog.Tolerated.SCRIPT);
+        CLog.assertClean(rows.lab, CLog.Tolerated.SCRIPT, CLog.Tolerated.CANCELLED);
         rows.record(
                 30, rows.primary, "the group stays and is reported; no reboot of all the others");
     }

@@ -60,6 +60,10 @@ abstract class CAccount {
     long failbackAt = UNSET;
     long localTakeoverAt = UNSET;
     boolean wantsToStop;
+    long tookAt;
+
+    /** The end of its takeover script has made it count as its own what it had given away. */
+    boolean miscounted;
 
     CAccount(CNode node, Policy policy, CHearing peer, CHost host) {
         this.node = node;

@@ -5,12 +5,15 @@ import heartbeat4j.core.Body.AskResources.Step;
 import heartbeat4j.core.Event;
 import heartbeat4j.core.Failback;
 import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.Policy;
+import heartbeat4j.core.ownership.Phase;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -18,6 +21,8 @@ import java.util.function.Consumer;
  * before scripts have run, only one pair of sides is known, and each step waits for its answer.
  */
 final class CResources extends CAccount {
+    private final TreeSet<GroupName> overtaken = new TreeSet<>();
+
     CResources(CNode node, Policy policy, CHearing peer, CHost host) {
         super(node, policy, peer, host);
     }
@@ -131,9 +136,19 @@ final class CResources extends CAccount {
                 }
             }
             case Body.GroupRequestAnswer(String key, _, _) ->
-                    jobs.notify(jobs.takeAll(group(key)), () -> {});
+                    jobs.notify(then -> takeQueued(group(key), then), () -> {});
             default -> {}
         }
+    }
+
+    /** Their turn has come, whatever has become of them meanwhile. */
+    private void takeQueued(List<Group> groups, Runnable then) {
+        for (Group group : groups) {
+            if (phase == Phase.SHUTDOWN || !(legacy || holds(group))) {
+                overtaken.add(group.name());
+            }
+        }
+        jobs.takeAll(groups).accept(then);
     }
 
     private void peerStarts() {
@@ -164,6 +179,7 @@ final class CResources extends CAccount {
         if (phase == Phase.STARTING || phase == Phase.BOTHSTARTING) {
             phase = Phase.RSCRCVD;
         }
+        miscounted |= report.info().equals("mach_down") && !mine.foreign();
         mine = updated(mine, report);
         if (report.info().equals("mach_down")) {
             takeoverRunning = false;
@@ -230,7 +246,7 @@ final class CResources extends CAccount {
         peerStable = true;
         takeoverRunning = !legacy;
         jobs.notify(
-                jobs.takeAll(groups(Holdings.FOREIGN)),
+                then -> takeQueued(groups(Holdings.FOREIGN), then),
                 () -> {
                     if (!legacy) {
                         node.send(
@@ -354,13 +370,18 @@ final class CResources extends CAccount {
             }
             case OTHER -> {
                 standby = Place.DONE;
-                work(jobs.takeAll(groups(scope.swapped())), scope);
+                if (scope == Holdings.NONE) {
+                    log(Notice.Level.ERROR, "no resources to acquire");
+                } else {
+                    work(jobs.takeAll(groups(scope.swapped())), scope);
+                }
             }
             case DONE -> {
                 standby = Place.NOT;
                 deadline = UNSET;
                 if (byUs) {
                     mine = mine.plus(scope.swapped());
+                    tookAt = node.now();
                 }
                 tell(true, "");
             }
@@ -384,6 +405,11 @@ final class CResources extends CAccount {
     /** It waits for words of a life of the other node that is over; so would two of its kind. */
     boolean hangsInFormerLife() {
         return standby != Place.NOT && !standbyWith.equals(peer.generation);
+    }
+
+    /** In this life a start of it stood in the queue while it was given away, and came after. */
+    boolean overtaken(GroupName group) {
+        return overtaken.contains(group);
     }
 
     boolean holds(Group group) {

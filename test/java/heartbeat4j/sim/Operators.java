@@ -42,7 +42,10 @@ final class Operators {
         }
     }
 
-    /** What a killed Heartbeat has left running, the next one neither completes nor stops. */
+    /**
+     * What a killed Heartbeat has left running, the next one neither completes nor stops; nor does
+     * one stop what it has started after giving it away.
+     */
     private void repairLeftOver(Machine machine, CNode node, Machine other) {
         if (world.now() < healedAt + Duration.ofMinutes(3).toNanos()) {
             return;
@@ -51,7 +54,8 @@ final class Operators {
             GroupName name = group.name();
             boolean left =
                     machine.scripts().runsAny(name)
-                            && world.verifier().startedAt(machine, name) < machine.startedAt();
+                            && (world.verifier().startedAt(machine, name) < machine.startedAt()
+                                    || ToldHeartbeat.brokeItsWord(machine, name));
             boolean there = other.scripts().runsAny(name);
             if (left && there && !node.resources().holds(group)) {
                 world.trace(machine.name(), "OPERATOR stops " + name);

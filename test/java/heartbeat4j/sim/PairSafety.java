@@ -41,7 +41,11 @@ final class PairSafety implements Safety {
         boolean orphan = !machine.daemonRuns();
         boolean goesOn = overlapsElsewhere(machine, other, group, index);
         long began = acquisitions.began(key(machine, group));
-        boolean otherBeganLater = acquisitions.began(key(other, group)) > began;
+        // A Heartbeat that takes over goes through what it runs already, too.
+        boolean onlyLooked =
+                world.kind(other.index()) == Program.Kind.C
+                        && acquisitions.startedAt(key(other, group)) < began;
+        boolean otherBeganLater = acquisitions.began(key(other, group)) > began && !onlyLooked;
         long silence =
                 otherBeganLater
                         ? acquisitions.silence(key(other, group), machine)
@@ -65,20 +69,30 @@ final class PairSafety implements Safety {
 
     /**
      * What a Heartbeat did wrong by itself. It does not tell what a former daemon left running, nor
-     * what its takeover script is still starting. It starts what it has just given away, when it
-     * was asked to while it was still starting its own. In legacy mode it takes groups from a node
-     * that it believes dead, tells nobody, and a late answer to an earlier request looks as if it
-     * had given them away.
+     * what its takeover script or a hand-over is still starting. It starts what it has just given
+     * away, when it was asked to while it was still starting its own. In legacy mode it takes
+     * groups from a node that it believes dead, tells nobody, and a late answer to an earlier
+     * request looks as if it had given them away.
      */
     private boolean theirs(Machine heartbeat, Machine ours, GroupName group) {
-        if (world.kind(heartbeat.index()) != Program.Kind.C || world.faults().harmless()) {
+        if (world.kind(heartbeat.index()) != Program.Kind.C) {
             return false;
         }
         String key = key(heartbeat, group);
         boolean untold = world.cast().failbacks().contains(Failback.LEGACY);
-        return !ToldHeartbeat.holds(heartbeat, world.group(group))
+        // Its verdict on a former daemon of ours stands, although the next one is heard by now.
+        long verdict = told.declaredDeadAt();
+        boolean former =
+                Math.max(heartbeat.startedAt(), acquisitions.startedAt(key(ours, group))) < verdict
+                        && verdict < ours.startedAt();
+        if (world.faults().harmless()) {
+            return former || ToldHeartbeat.brokeItsWord(heartbeat, group);
+        }
+        return former
+                || !ToldHeartbeat.holds(heartbeat, world.group(group))
                 || acquisitions.startedAt(key) > acquisitions.began(key(ours, group))
-                || (untold && acquisitions.began(key) > told.declaredDeadAt());
+                || ToldHeartbeat.tookAt(heartbeat) > acquisitions.began(key(ours, group))
+                || (untold && acquisitions.began(key) >= verdict);
     }
 
     /** An overlap that was excused continues with the group's other resources. */

@@ -33,7 +33,8 @@ class ScenarioTest {
     }
 
     /**
-     * Stories that end otherwise by the rule book than beside a Heartbeat, and why that is right.
+     * Stories that end otherwise among our own nodes than beside a Heartbeat, and why that is
+     * right.
      */
     private static final Map<String, String> DIFFERENT =
             Map.of(
@@ -42,7 +43,7 @@ class ScenarioTest {
                     "standby-on-both.txt",
                     "both get what they are asked for: the groups change places");
 
-    /** Whether they move alone or together, by the rule book or as beside a Heartbeat. */
+    /** Whether they move alone or together, in our words or as beside a Heartbeat. */
     @ParameterizedTest
     @MethodSource("scenarios")
     void groupsThatMoveOtherwiseEndInTheSamePlaces(String name) throws IOException {

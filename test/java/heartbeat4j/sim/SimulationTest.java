@@ -93,6 +93,30 @@ class SimulationTest {
         -1798161781551L, // with auto_failback legacy it kept an address on a dead interface
         -1798162163439L, // the verifier did not wait for a side without groups
         3000040867328698L, // the verifier took a failback after a failed start for a needless move
+        1001798162733015L, // a Heartbeat agreed to a cancelled hand-over, and waited for an hour
+        1001798161663754L, // as 1001798162733015, and it held nothing
+        1001798160141226L, // as 1001798162733015, and its word was lost
+        1001798162733428L, // as 1001798162733015, but it was the one that gave
+        1001798169595529L, // as 1001798162733015; it held nothing, and its word was lost
+        1001798170472509L, // as 1001798162733015; its word was overtaken
+        1001798170651428L, // as 1001798169595529; the request was given up before its death
+        1001798162731440L, // the verifier blamed us when a Heartbeat started what it had given
+        1001798160141072L, // as 1001798162731440, when it stopped
+        1001798169594596L, // as 1001798162731440, queued during the hand-over
+        1001798170883627L, // as 1001798162731440, by its mach_down
+        1001798169594871L, // as 1000000007900325, in the very moment of its verdict
+        1001798169595321L, // the verifier blamed us for what a Heartbeat took from a former life
+        1001798169597009L, // the verifier blamed us when its mach_down ended in a failback
+        1001798170475163L, // the verifier took its look at its own group for a takeover
+        1001798170660244L, // the verifier minded what was told to a Heartbeat that stops
+        1001798170880763L, // took a group on a Heartbeat's report while a later one was missing
+        1001798170886123L, // as 1001798170880763, and gave one up
+        1001798170883371L, // left a group to a Heartbeat that only counted it as its own
+        1001798170880372L, // a Heartbeat had not heard the one report, and stayed in transition
+        1001798171127755L, // called itself settled while it was about to give up everything
+        1001798171135250L, // the verifier missed a Heartbeat's verdict on our former daemon
+        6001798171970269L, // tried a failed start again while a deaf peer said that it runs it
+        6001798171970400L, // took what an earlier release could not start for an operator's order
     };
 
     private static final int FIXED = 300;
@@ -128,7 +152,7 @@ class SimulationTest {
         assertEquals(List.of(), Campaign.failures(LongStream.rangeClosed(1, FIXED)));
     }
 
-    /** Most of their stories are about the rules that hold beside such a release. */
+    /** Most of their stories are about what is said to a peer that knows only sides. */
     @Test
     @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
     void keptSeedsOfPairsHoldBySidesToo() {

@@ -5,6 +5,7 @@ import static heartbeat4j.sim.Verifier.require;
 import heartbeat4j.core.Body;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Message;
 
@@ -24,8 +25,14 @@ final class ToldHeartbeat {
      * operators ask on both nodes at once, two Heartbeats say this of each other too.
      */
     void complains(Machine machine, String line) {
+        boolean miscounted =
+                machine.program().orElse(null) instanceof CNode heartbeat
+                        && heartbeat.resources().miscounted
+                        && line.startsWith("Both machines own foreign");
         require(
-                !world.faults().harmless() || line.startsWith("Ignored standby message"),
+                !world.faults().harmless()
+                        || miscounted
+                        || line.startsWith("Ignored standby message"),
                 "%s logs at %s s: %s",
                 machine.name(),
                 Time.text(world.now()),
@@ -89,14 +96,32 @@ final class ToldHeartbeat {
         }
     }
 
-    /** A Heartbeat holds it since it has taken over from a former life, or has just died. */
+    /**
+     * A Heartbeat holds it since it has taken over from a former life, or stops, or has just died.
+     */
     private boolean othersAlready(Machine machine, Group group) {
         Machine other = world.other(machine);
-        return !other.daemonRuns() || holds(other, group);
+        boolean stops =
+                other.program().orElse(null) instanceof CNode heartbeat
+                        && heartbeat.resources().phase == CAccount.Phase.SHUTDOWN;
+        return !other.daemonRuns() || stops || holds(other, group);
     }
 
     static boolean holds(Machine machine, Group group) {
         return machine.program().orElse(null) instanceof CNode heartbeat
                 && heartbeat.resources().holds(group);
+    }
+
+    /** See {@link CResources#overtaken}. */
+    static boolean brokeItsWord(Machine machine, GroupName group) {
+        return machine.program().orElse(null) instanceof CNode heartbeat
+                && heartbeat.resources().overtaken(group);
+    }
+
+    /** When it last began to count as its own what a hand-over had started there; 0 for never. */
+    static long tookAt(Machine machine) {
+        return machine.program().orElse(null) instanceof CNode heartbeat
+                ? heartbeat.resources().tookAt
+                : 0;
     }
 }

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** Whether the groups of a node stay together; where two nodes differ, the first word holds. */
 public enum GroupMoves {
-    /** Together, by the rules and in the words of a Heartbeat: the other node knows no others. */
+    /** Together, and in the words of a Heartbeat: the other node knows no others. */
     AS_HEARTBEAT,
     /** Of two nodes they move as one; among more, the same node is the next for all of them. */
     TOGETHER,

@@ -71,9 +71,11 @@ class StandbyTest {
 
     private final Outbox outbox = new Outbox();
     private final Groups groups = new Groups();
+    private boolean calledOff;
     private final Transmitter transmitter =
             new Transmitter(Fixture.policy(Failback.ON), OUR_UUID, OURS, outbox);
-    private final Standby standby = new Standby(groups, transmitter, outbox);
+    private final Standby standby =
+            new Standby(groups, () -> calledOff = true, transmitter, outbox);
     private final PeerSides bob = new PeerSides(new Peer(BOB, START, seconds(5), new Jitter(1)));
     private long sequence = 10;
 
@@ -187,6 +189,7 @@ class StandbyTest {
         var _ = settle(START);
         assertTrue(standby.idle());
         assertEquals(Holdings.LOCAL, groups.mine, "no more than it held before");
+        assertTrue(calledOff);
     }
 
     @Test

@@ -20,11 +20,13 @@ import heartbeat4j.core.FenceResult;
 import heartbeat4j.core.FenceRules;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Generation;
+import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Outbox;
 import heartbeat4j.core.Policy;
 import heartbeat4j.core.Status;
 import heartbeat4j.core.StopFailure;
+import heartbeat4j.core.Voice.Stance;
 
 import org.junit.jupiter.api.Test;
 
@@ -47,7 +49,7 @@ class FencesTest {
             new Fences(
                     policy(DEVICE),
                     chamber.electorate,
-                    bob -> new Fences.Stakes(bob, mayHold, () -> 1),
+                    _ -> 1,
                     chamber.pulse.health(),
                     chamber.transmitter,
                     outbox,
@@ -63,7 +65,8 @@ class FencesTest {
     }
 
     private void dies() {
-        chamber.says(BOB);
+        Stance stance = mayHold ? Stance.ASKING : Stance.IDLE;
+        chamber.says(BOB, Chamber.word(new GroupName("@bob"), stance, BOB));
         chamber.pass(seconds(5));
         outbox.drain();
         fences.beginStep(chamber.pulse);

@@ -224,7 +224,6 @@ public final class Accord {
 
     /** There are others, and all their files say what ours say, to programs like this one. */
     public boolean alike() {
-
         return sums.containsKey(Files.MOVES)
                 && any(_ -> true)
                 && !any(peer -> said(peer).filter(Heard::alike).isEmpty());

@@ -29,7 +29,7 @@ public final class Isolation {
      * None in Heartbeat's legacy mode: nobody tells there what it holds, so that a group that was
      * not started would be when the other node is back, and runs it.
      *
-     * @param bySides Heartbeat's rules are in force
+     * @param bySides the only peer knows only sides
      */
     public Predicate<GroupName> at(Moment now, Policy policy, boolean bySides) {
         boolean told = !bySides || policy.failback() != Failback.LEGACY;

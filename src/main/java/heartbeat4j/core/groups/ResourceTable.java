@@ -21,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -143,30 +142,12 @@ public final class ResourceTable {
         return local(runner) ? scope.local() : scope.foreign();
     }
 
-    /**
-     * Every group is wanted exactly if its side is in {@code mine}; of the contested sides nothing
-     * is started before the other node has released them, nor of the awaited groups.
-     */
-    public void want(Holdings mine, Holdings contested, Set<GroupName> awaited) {
-        want(
-                runner -> {
-                    boolean free =
-                            !within(runner, contested) && !awaited.contains(runner.group().name());
-                    return !within(runner, mine)
-                            ? Wish.UNWANTED
-                            : free ? Wish.WANTED : Wish.UNDECIDED;
-                });
-    }
-
     /** Every group that haresources still names is wanted as that says. */
     public void wantEach(Function<GroupName, Wish> wishes) {
-        want(runner -> wishes.apply(runner.group().name()));
-    }
 
-    private void want(Function<GroupRunner, Wish> wishes) {
         for (GroupRunner runner : runners.values()) {
             GroupName name = runner.group().name();
-            Wish wish = configured(runner) ? wishes.apply(runner) : Wish.UNWANTED;
+            Wish wish = configured(runner) ? wishes.apply(name) : Wish.UNWANTED;
             if (wish != Wish.UNWANTED && cutOff.test(name)) {
                 wish = Wish.CUT_OFF;
             }

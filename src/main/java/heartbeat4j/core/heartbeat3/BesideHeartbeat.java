@@ -112,8 +112,10 @@ final class BesideHeartbeat {
      */
     Holdings firstHoldings(Holdings found) {
         boolean before = other.peer().state().equals(Peer.ACTIVE);
-        groups.askForLocal();
-        return (before ? found.minus(Holdings.FOREIGN) : found).plus(Holdings.LOCAL);
+        if (found.local()) {
+            groups.askForLocal();
+        }
+        return before ? found.minus(Holdings.FOREIGN) : found;
     }
 
     /** What this node should hold while groups are asked for one by one. */
@@ -132,7 +134,7 @@ final class BesideHeartbeat {
     }
 
     boolean settled() {
-        return groupwise() && groups.awaited().isEmpty() && !groups.owes();
+        return groupwise() && groups.awaited().isEmpty() && !groups.owes() && !other.doubted();
     }
 
     /** Returns why this node must give up everything and ask afterwards, if it must. */
@@ -145,7 +147,7 @@ final class BesideHeartbeat {
         boolean joined =
                 switch (phase) {
                     case Phase.Init _, Phase.Leaving _, Phase.Left _ -> false;
-                    case Phase.Starting _, Phase.Yielding _, Phase.Stable _ -> true;
+                    case Phase.Starting _, Phase.Stable _ -> true;
                 };
         if (!joined) {
             query.rest();

@@ -16,7 +16,7 @@ import java.util.Optional;
  * What the other node of a pair holds, as far as it told this life of ours. All holdings here are
  * from its viewpoint: its local groups are our foreign ones.
  */
-public final class PeerSides implements OnlyPeer {
+final class PeerSides implements OnlyPeer {
     private final Peer peer;
     private Holdings holdings = Holdings.NONE;
     private boolean informed;
@@ -27,13 +27,15 @@ public final class PeerSides implements OnlyPeer {
     private boolean negotiates;
     private boolean doubted;
     private boolean releasing;
+    private boolean givesBack;
+    private boolean miscounts;
     private boolean leaving;
     private boolean starts;
     private long askedAfter;
     private long toldBy;
     private long firstToldBy = Long.MAX_VALUE;
     private long lastWord;
-    private Moment deafSince = Moment.NEVER;
+
     private Holdings deafClaim = Holdings.NONE;
     private Moment heardUsSince = Moment.NEVER;
     private Moment inTouchAt = Moment.LONG_AGO;
@@ -50,11 +52,6 @@ public final class PeerSides implements OnlyPeer {
 
     Holdings holdings() {
         return holdings;
-    }
-
-    /** It has said something just now. */
-    boolean heardLately(Moment now) {
-        return peer.heardLately(now);
     }
 
     /**
@@ -82,7 +79,7 @@ public final class PeerSides implements OnlyPeer {
     }
 
     /** It will not run anything until it starts anew: dead, or gone in peace. */
-    public boolean absent() {
+    boolean absent() {
         return gone || peer.dead();
     }
 
@@ -125,6 +122,18 @@ public final class PeerSides implements OnlyPeer {
         return claims || stable || starts;
     }
 
+    /** A C node tells a change once, and that may be among the messages that are missing. */
+    boolean outdated() {
+        return plain() && peer.window().missesAfter(toldBy);
+    }
+
+    /**
+     * A C node whose mach_down ended while it gave our groups back counts them as its own again.
+     */
+    boolean miscounts() {
+        return miscounts && holdings.foreign();
+    }
+
     /** A C node that stops, but has not stopped yet. */
     boolean leaving() {
         return leaving;
@@ -145,12 +154,14 @@ public final class PeerSides implements OnlyPeer {
         doubted = inDoubt;
     }
 
-    /**
-     * It may still run something after its death: it did not tell this life of ours that it holds
-     * nothing, or it was about to change that.
-     */
-    boolean mayHold() {
+    @Override
+    public boolean mayHold() {
         return !gone && !(informed && stable && holdings == Holdings.NONE);
+    }
+
+    /** It has died in the midst of a hand-over: nobody can tell what it holds. */
+    void unsettle() {
+        stable = false;
     }
 
     /** It can take part in a hand-over. */
@@ -207,7 +218,7 @@ public final class PeerSides implements OnlyPeer {
         askedAfter = peer.window().highest();
     }
 
-    /** Its life began, ended or was interrupted: what it said before is void. */
+    /** Its life began or was interrupted: what it said before is void. */
     void forget() {
         holdings = Holdings.NONE;
         informed = false;
@@ -216,6 +227,8 @@ public final class PeerSides implements OnlyPeer {
         negotiates = false;
         doubted = false;
         releasing = false;
+        givesBack = false;
+        miscounts = false;
         leaving = false;
         starts = false;
         askedAfter = 0;
@@ -224,11 +237,6 @@ public final class PeerSides implements OnlyPeer {
         lastWord = 0;
         heardUsSince = Moment.NEVER;
         heardBeat = 0;
-        heardUs();
-    }
-
-    private void heardUs() {
-        deafSince = Moment.NEVER;
         deafClaim = Holdings.NONE;
     }
 
@@ -246,13 +254,13 @@ public final class PeerSides implements OnlyPeer {
         toldBy = sequence;
         peer.hears(now, toUs);
         if (!toUs) {
-            deafSince = Moment.earlier(deafSince, now);
+
             deafClaim = claim.holdings();
             informed = false;
             stable = false;
             return;
         }
-        heardUs();
+        deafClaim = Holdings.NONE;
         heardBeat = claim.heardBeat();
         heardUsSince = we.beatAt(heardBeat);
         if (!heardUsSince.equals(Moment.NEVER)) {
@@ -284,11 +292,16 @@ public final class PeerSides implements OnlyPeer {
         if (report.full()) {
             releasing = report.info().equals("standby");
             leaving = report.info().equals("shutdown");
+            if (releasing) {
+                givesBack = !report.holdings().foreign();
+                miscounts &= !givesBack;
+            }
             boolean still = releasing || leaving;
             holdings = still ? holdings.plus(report.holdings()) : report.holdings();
         } else if (report.holdings() == Holdings.NONE) {
             holdings = Holdings.NONE;
         } else {
+            miscounts |= givesBack;
             holdings = holdings.plus(report.holdings());
         }
     }
@@ -329,6 +342,7 @@ public final class PeerSides implements OnlyPeer {
         toldBy = Math.max(toldBy, sequence);
         holdings = holdings.minus(scope);
         releasing = false;
+        givesBack = false;
     }
 
     void took(long sequence, Holdings scope) {
@@ -348,12 +362,6 @@ public final class PeerSides implements OnlyPeer {
      * dead, and only we can end the double ownership.
      */
     Holdings takenDeafly(Moment now, Duration patience) {
-        return deafSince.equals(Moment.NEVER) || !now.reached(deafSince.plus(patience))
-                ? Holdings.NONE
-                : deafClaim;
-    }
-
-    Moment wakeAt(Duration patience) {
-        return deafSince.plus(patience);
+        return peer.deafFor(now, patience) ? deafClaim : Holdings.NONE;
     }
 }

@@ -1,11 +1,9 @@
 package heartbeat4j.core.heartbeat3;
 
 import heartbeat4j.core.Body;
-import heartbeat4j.core.Generation;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.groups.ResourceTable;
-import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.ownership.Phase;
 
@@ -25,6 +23,7 @@ final class Reports {
     private final PeerSides other;
     private Optional<Body.ResourceReport> last = Optional.empty();
     private boolean wasIdle = true;
+    private boolean wasHeard;
     private Moment sayAgainAt = Moment.NEVER;
     private long reports;
     private long reportsSeen;
@@ -60,7 +59,7 @@ final class Reports {
             again();
         }
         wasIdle = idle;
-        boolean early = phase instanceof Phase.Starting && !other.informed();
+        boolean early = phase instanceof Phase.Starting && (!other.informed() || other.outdated());
         if (!toPlain()) {
             report(mine, phase, idle, "");
             sayAgainAt = Moment.NEVER;
@@ -72,6 +71,12 @@ final class Reports {
     }
 
     private void reportToPlain(Moment now, Holdings mine, Phase phase) {
+        // What it has missed before its first heartbeat of ours, it never asks for.
+        boolean heard = other.peer().acknowledged() > 0;
+        if (heard && !wasHeard) {
+            repeated(now);
+        }
+        wasHeard = heard;
         boolean again = now.reached(sayAgainAt);
         if (again) {
             again();
@@ -111,7 +116,7 @@ final class Reports {
      * that already.
      */
     private Holdings saidToPlain(Holdings mine, Phase phase) {
-        return phase instanceof Phase.Starting || phase instanceof Phase.Yielding
+        return phase instanceof Phase.Starting
                 ? mine.plus(resources.held()).minus(other.holdings().swapped())
                 : mine.plus(resources.held());
     }
@@ -124,13 +129,7 @@ final class Reports {
         if (!phase.joined() && !resources.probed()) {
             return Optional.empty();
         }
-        Optional<Peer> alive = Optional.of(other.peer()).filter(Peer::alive);
-        return Optional.of(
-                new Body.Claim(
-                        mine.plus(resources.held()),
-                        phase.stable() && idle,
-                        alive.map(Peer::generation).orElse(Generation.UNKNOWN),
-                        alive.map(Peer::lastStatusSequence).orElse(0L)));
+        return Optional.of(other.peer().claim(mine.plus(resources.held()), phase.stable() && idle));
     }
 
     /** While {@link #settle} is called. */

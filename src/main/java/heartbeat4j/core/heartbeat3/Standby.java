@@ -30,7 +30,7 @@ import java.util.Optional;
  * </pre>
  *
  * Each side that closes the dialogue early says so by being stable again; the other then closes it
- * too, and the rules of {@link Takeover} give each group an owner.
+ * too, and the rule book gives each group an owner.
  */
 public final class Standby {
     /** How long the other node may take to answer, as in Heartbeat. */
@@ -83,11 +83,21 @@ public final class Standby {
     }
 
     private final Hands hands;
+    private final Runnable calledOff;
     private final Transmitter transmitter;
     private final Outbox outbox;
     private Place place = new Place.Idle();
 
-    Standby(Hands hands, Transmitter transmitter, Outbox outbox) {
+    /** A request had no answer since the last hand-over; one may have been lost. */
+    private boolean unanswered;
+
+    /**
+     * Begins idle.
+     *
+     * @param calledOff this node cannot give what the other one waits for
+     */
+    Standby(Hands hands, Runnable calledOff, Transmitter transmitter, Outbox outbox) {
+        this.calledOff = calledOff;
         this.hands = hands;
         this.transmitter = transmitter;
         this.outbox = outbox;
@@ -108,6 +118,19 @@ public final class Standby {
                     case Place.Released _, Place.Agreed _, Place.Taking _ -> true;
                 };
         return amidst && other.plain();
+    }
+
+    /** Both nodes are known to take part: groups stop or start for it here, or have. */
+    boolean moves() {
+        return switch (place) {
+            case Place.Idle _, Place.Asked _, Place.Agreed _ -> false;
+            case Place.Releasing _, Place.Released _, Place.Taking _ -> true;
+        };
+    }
+
+    /** The other node may wait for a word that this one has not said. */
+    boolean owesAWord() {
+        return unanswered || !(idle() || place instanceof Place.Released);
     }
 
     void delaysShutdown() {
@@ -193,7 +216,7 @@ public final class Standby {
                             .formatted(
                                     other.name(),
                                     idle() ? "Other side is in flux." : "Standby in progress."),
-                    "this node is " + word());
+                    idle() ? "one of the two nodes is not stable" : "this node is " + word());
             refuse(other, scope);
             return false;
         }
@@ -283,6 +306,7 @@ public final class Standby {
             case Place.Idle _ -> {}
             case Place.Asked(_, Moment deadline) -> {
                 if (now.reached(deadline)) {
+                    unanswered = true;
                     close(
                             WARN,
                             "No reply to standby request.  Standby request cancelled.",
@@ -341,17 +365,7 @@ public final class Standby {
         } else if (hands.blocked(at.scope())) {
             close(ERROR, "Standby request cancelled.", "a resource of ours does not stop");
             hands.take(at.given());
-            releaseTaker(other, at.scope());
-        }
-    }
-
-    /**
-     * A C node would wait for an hour. This makes it "take" its own groups, which it runs, and be
-     * done; when only those were to be given back, there is no such word.
-     */
-    private void releaseTaker(PeerSides other, Holdings scope) {
-        if (other.plain() && scope != Holdings.FOREIGN) {
-            transmitter.send(new Body.AskResources(Holdings.FOREIGN, Step.DONE));
+            calledOff.run();
         }
     }
 
@@ -369,6 +383,7 @@ public final class Standby {
 
     /** The other node died, left or started again, or this node stops. */
     void cancel(String because) {
+        unanswered = false;
         if (!idle()) {
             close(INFO, "Cancelling pending standby operation", because);
         }
@@ -388,6 +403,7 @@ public final class Standby {
                 };
         check(follows, "hand-over goes from %s to %s", place, next);
         place = next;
+        unanswered &= !moves();
     }
 
     private void close(Notice.Level level, String line, String because) {

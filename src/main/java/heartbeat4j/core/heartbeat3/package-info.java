@@ -1,5 +1,2 @@
-/**
- * Shares the groups of two nodes by sides, in the words of Heartbeat 3: in force only beside one,
- * or beside a release of ours that knows no other way.
- */
+/** Translates between the rule book and a peer that knows only sides, as Heartbeat 3 does. */
 package heartbeat4j.core.heartbeat3;

@@ -6,6 +6,7 @@ import heartbeat4j.core.Body;
 import heartbeat4j.core.FenceWords;
 import heartbeat4j.core.Fitness;
 import heartbeat4j.core.Generation;
+import heartbeat4j.core.Holdings;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
@@ -26,6 +27,9 @@ public final class Peer {
     public static final String UP = "up";
     public static final String ACTIVE = "active";
     public static final String DEAD = "dead";
+
+    /** After a cut both need so many heartbeats to hear each other again. */
+    public static final int DEAF_BEATS = 3;
 
     /** Half of what can be repeated; from here on client programs wait, as with Heartbeat. */
     static final int UNACKNOWLEDGED_MAX = Transmitter.HISTORY_MAX / 2;
@@ -188,6 +192,13 @@ public final class Peer {
 
     public long lastStatusSequence() {
         return lastStatusSequence;
+    }
+
+    /** What this node tells it of sides, with the newest heartbeat that was heard of it. */
+    public Body.Claim claim(Holdings held, boolean stable) {
+        return alive()
+                ? new Body.Claim(held, stable, generation, lastStatusSequence)
+                : new Body.Claim(held, stable, Generation.UNKNOWN, 0);
     }
 
     /** A heartbeat of that life and number is newer than all that were heard here. */

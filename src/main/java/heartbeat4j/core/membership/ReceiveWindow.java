@@ -170,6 +170,11 @@ public final class ReceiveWindow {
         return highest;
     }
 
+    /** Something that was said after that number is known to be on its way. */
+    public boolean missesAfter(long sequence) {
+        return missing.higherKey(sequence) != null;
+    }
+
     boolean complete() {
         return missing.isEmpty();
     }

@@ -49,6 +49,7 @@ import heartbeat4j.core.ownership.Ipfail;
 import heartbeat4j.core.ownership.Motive;
 import heartbeat4j.core.ownership.OwnCondition;
 import heartbeat4j.core.ownership.RuleBook;
+import heartbeat4j.core.ownership.RuleContext;
 import heartbeat4j.core.ownership.Shorthand;
 import heartbeat4j.core.ownership.Stage;
 import heartbeat4j.core.ownership.Takeover;
@@ -159,27 +160,10 @@ public final class Node {
     private Takeover rules(Moment now) {
         List<Peer> peers = membership.peers();
         Stage stage = new Stage(transmitter, resources, outbox);
+        var context = new RuleContext(transmitter, outbox, resources, accord, condition, stage);
         return peers.size() == 1
-                ? new TwoNodes(
-                        policy,
-                        transmitter,
-                        outbox,
-                        resources,
-                        peers.getFirst(),
-                        accord,
-                        condition,
-                        stage,
-                        now)
-                : new RuleBook(
-                        policy,
-                        transmitter,
-                        outbox,
-                        resources,
-                        peers,
-                        accord,
-                        condition,
-                        stage,
-                        now);
+                ? new TwoNodes(policy, peers.getFirst(), context, now)
+                : new RuleBook(policy, peers, Optional.empty(), context, now);
     }
 
     /** Takes one event; times must not go back. */

@@ -64,10 +64,6 @@ final class ObservedSide {
         return holders.size() == 1 ? Optional.of(holders.getFirst()) : Optional.empty();
     }
 
-    List<NodeName> holders() {
-        return holders;
-    }
-
     /**
      * Takes what is the case now.
      *

@@ -54,6 +54,7 @@ final class Candidacy {
     private Moment unownedSince = Moment.NEVER;
     private Optional<Handing> handing = Optional.empty();
     private Moment handingUntil = Moment.NEVER;
+    private Optional<Preemption.Move> offer = Optional.empty();
     private final Preemption preemption;
     private boolean travels;
     private boolean had;
@@ -101,6 +102,11 @@ final class Candidacy {
     /** Nothing of it runs here. */
     boolean released() {
         return bundle.all(resources::released);
+    }
+
+    /** It did not start here, just now or lately. */
+    boolean unfit() {
+        return stance == Stance.UNFIT || leftToOthers || failedHere();
     }
 
     private boolean failedHere() {
@@ -180,6 +186,7 @@ final class Candidacy {
     /** Returns true when the stance has changed. */
     boolean settle(Moment now, boolean ownVote, boolean ends) {
         Stance before = stance;
+        offer = Optional.empty();
         boolean occupied = electorate.occupiedByOther(now, name());
         travels |= occupied;
         // Before this node takes part, the others have not had their turn either.
@@ -210,11 +217,11 @@ final class Candidacy {
 
     /**
      * After a partition both may own it: nothing more is started before the other one has ended.
+     * For that its word is enough even before it is believed.
      */
     private boolean contested(Moment now) {
         return !electorate.majority().decides()
-                && electorate.members().stream()
-                        .anyMatch(each -> each.present() && each.hasTaken(now, name()));
+                && electorate.any(each -> each.present() && each.stance(now, name()).occupies());
     }
 
     /**
@@ -277,6 +284,9 @@ final class Candidacy {
 
     /** Each node that should take the group rather than this one has a while to do so. */
     private Moment turn(Moment now) {
+        if (electorate.translated()) {
+            return unownedSince;
+        }
         Moment second = unownedSince.plus(electorate.patience());
         if (!had && !now.reached(second) && electorate.expected(now, bundle.home(), this)) {
             // Not before then: at a cold start that spares each node the order of all groups.
@@ -361,14 +371,27 @@ final class Candidacy {
                 leaveToOthers(now);
             }
         } else {
-            preemption
-                    .judge(now, running())
-                    .ifPresent(
-                            it -> {
-                                Handing to = new Handing(it.to(), false, Duration.ZERO);
-                                release(now, Optional.of(to), it.because());
-                            });
+            preemption.judge(now, running()).ifPresent(it -> handOn(now, it));
         }
+    }
+
+    private void handOn(Moment now, Preemption.Move move) {
+        if (electorate.translated()) {
+            offer = Optional.of(move);
+        } else {
+            release(now, Optional.of(new Handing(move.to(), false, Duration.ZERO)), move.because());
+        }
+    }
+
+    /** A move that waits for the taker to agree; see {@link Electorate#translated}. */
+    Optional<Preemption.Move> offer() {
+        return offer;
+    }
+
+    /** The taker has agreed, or takes it unasked. */
+    void cede(Moment now, Optional<Handing> to, String because) {
+        leftToOthers = failedHere();
+        release(now, to, because);
     }
 
     /** Between two nodes in Heartbeat's words, which monitoring matches. */
@@ -395,6 +418,16 @@ final class Candidacy {
                         .filter(resources::failedHere)
                         .map(GroupName::text)
                         .collect(Collectors.joining(", "));
+        if (electorate.translated()) {
+            NodeName to = electorate.bestOther(now, this).orElseThrow();
+            handOn(
+                    now,
+                    new Preemption.Move(
+                            to,
+                            Motive.FAILED_START,
+                            "group %s does not start here".formatted(failed)));
+            return;
+        }
         String because = bundle.groups().size() == 1 ? "it does" : failed + " does";
         outbox.decide(WARN, bundle.are() + " left to another node", because + " not start here");
         leftToOthers = !released();
@@ -447,6 +480,7 @@ final class Candidacy {
         } else if (mayKeep && handing.isPresent() && bundle.any(resources::blocked)) {
             outbox.decide(WARN, bundle.are() + " kept here", "it does not stop");
             handing = Optional.empty();
+            leftToOthers = false;
             enter(now, Stance.OWNING);
         }
     }
@@ -490,21 +524,21 @@ final class Candidacy {
     /**
      * The stance that others hear of.
      *
-     * @param bySides a changed haresources may have given a group that runs here to this side
+     * @param together a changed haresources may have given a group that runs here to this side
      */
-    Stance told(Phase phase, boolean bySides) {
+    Stance told(Phase phase, boolean together) {
         if (!phase.joined() && !released()) {
             return Stance.FOUND;
         }
-        if (stance == Stance.IDLE && bySides && !released()) {
+        if (stance == Stance.IDLE && together && !released()) {
             return Stance.RELEASING;
         }
         return unstarted() && !electorate.any(PeerVoice::present) ? Stance.UNFIT : stance;
     }
 
-    Wish wish() {
+    Wish wish(boolean mayStart) {
         return switch (stance) {
-            case OWNING -> contested ? Wish.UNDECIDED : Wish.WANTED;
+            case OWNING -> contested || !mayStart ? Wish.UNDECIDED : Wish.WANTED;
             case FOUND -> Wish.UNDECIDED;
             case IDLE, ASKING, RELEASING, UNFIT -> Wish.UNWANTED;
         };

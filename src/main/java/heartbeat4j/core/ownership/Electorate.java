@@ -33,9 +33,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** All members of the cluster, as this node sees them now. */
-public final class Electorate {
-    /** After a cut both need a moment to hear each other again. */
-    private static final int DEAF_BEATS = 3;
+final class Electorate {
 
     private final Map<NodeName, PeerVoice> members = new LinkedHashMap<>();
     private final Transmitter transmitter;
@@ -51,7 +49,7 @@ public final class Electorate {
     private boolean awayAllowed = true;
     private final OwnCondition condition;
 
-    public Electorate(
+    Electorate(
             Policy policy,
             Collection<Peer> peers,
             Accord accord,
@@ -81,7 +79,7 @@ public final class Electorate {
         return Durations.longer(VoteTerm.waitOf(policy), silence);
     }
 
-    public void setPolicy(Policy changed) {
+    void setPolicy(Policy changed) {
         policy = changed;
         majority.setPolicy(changed);
         members.values().forEach(member -> member.setPolicy(changed));
@@ -89,7 +87,7 @@ public final class Electorate {
     }
 
     /** Whether this node takes groups, apart from its majority, and how well it is for them. */
-    public void lookAtSelf(boolean isWilling) {
+    void lookAtSelf(boolean isWilling) {
         willing = isWilling;
         own = condition.checks().points();
         spreads = accord.alike();
@@ -110,10 +108,15 @@ public final class Electorate {
     }
 
     /** The only other member, where there is but one. */
-    public Optional<PeerVoice> onlyPeer() {
+    Optional<PeerVoice> onlyPeer() {
         return members.size() == 1
                 ? Optional.of(members.values().iterator().next())
                 : Optional.empty();
+    }
+
+    /** The only peer knows only sides: it waits for no turn, and takes only what it agreed to. */
+    boolean translated() {
+        return members.size() == 1 && any(PeerVoice::translated);
     }
 
     Review.Circumstances circumstances(
@@ -201,7 +204,7 @@ public final class Electorate {
         return majority.quorate(now);
     }
 
-    public Moment wakeAt(Moment now) {
+    Moment wakeAt(Moment now) {
         Moment wake = quorate(now) ? majority.quorateUntil() : Moment.NEVER;
         for (PeerVoice member : members.values()) {
             if (member.peer().dead() && !member.gone(now)) {
@@ -262,7 +265,7 @@ public final class Electorate {
     }
 
     /** A member is in the way until it was reset. */
-    public boolean awaitsFence() {
+    boolean awaitsFence() {
         return members.values().stream().anyMatch(PeerVoice::awaitsFence);
     }
 
@@ -273,7 +276,7 @@ public final class Electorate {
      * believes this one dead, and only this one can end that.
      */
     Optional<NodeName> deafOwner(Moment now, Candidacy candidacy) {
-        Duration patience = policy.timing().keepalives(DEAF_BEATS);
+        Duration patience = policy.timing().keepalives(Peer.DEAF_BEATS);
         return members.values().stream()
                 .filter(_ -> !majority.decides())
                 .filter(member -> member.ownsDeafly(now, candidacy.name(), patience))

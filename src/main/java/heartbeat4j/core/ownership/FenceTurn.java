@@ -21,7 +21,7 @@ import java.time.Duration;
  * later in poor health, which its heartbeats have told, and where this node has asked it for more
  * patience, as before a planned restart. What is not known is taken at its worst.
  */
-public final class FenceTurn {
+final class FenceTurn {
     /** Behind all that are well: their places are 0 to 3. */
     private static final int LAST = 4;
 
@@ -37,19 +37,19 @@ public final class FenceTurn {
      *
      * @param first this node stands before the other one in ha.cf
      */
-    public FenceTurn(boolean first, LocalHealth health, Moment now) {
+    FenceTurn(boolean first, LocalHealth health, Moment now) {
         this.first = first;
         this.health = health;
         this.since = now;
     }
 
     /** This node says in its heartbeat from now on that it holds something else than before. */
-    public void tellsAnew(Moment now) {
+    void tellsAnew(Moment now) {
         since = now;
     }
 
     /** This node says in its heartbeat from now on that it is to be judged after such a silence. */
-    public void tells(Moment now, Duration deadtime) {
+    void tells(Moment now, Duration deadtime) {
         if (deadtime.compareTo(asked) < 0) {
             askedBefore = Durations.longer(askedBefore, asked);
             shortenedAt = now;
@@ -63,7 +63,7 @@ public final class FenceTurn {
      * @param ours so many groups this node has told that it holds
      * @param theirs so many the other one has
      */
-    public Duration wait(FenceDevice device, OnlyPeer other, int ours, int theirs) {
+    Duration wait(FenceDevice device, OnlyPeer other, int ours, int theirs) {
         int place = place(other, ours, theirs);
         if (place == 0 || device.delay().isZero()) {
             return Duration.ZERO;

@@ -25,8 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.function.IntSupplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -36,16 +35,8 @@ import java.util.stream.Stream;
  * repeat. Of two nodes each could reset the other one: there {@link FenceTurn} says who goes first.
  */
 public final class Fences {
-    /**
-     * What hangs on a peer, by its last words.
-     *
-     * @param mayHold it did not tell this life of ours that it runs nothing
-     * @param groups so many it has
-     */
-    public record Stakes(OnlyPeer peer, boolean mayHold, IntSupplier groups) {}
-
     private final Electorate electorate;
-    private final Function<PeerVoice, Stakes> stakes;
+    private final ToIntFunction<PeerVoice> groupsHeldBy;
     private final Transmitter transmitter;
     private final Outbox outbox;
     private final Map<NodeName, Fence> fences = new TreeMap<>();
@@ -58,10 +49,10 @@ public final class Fences {
     private long attempts;
     private boolean silent;
 
-    public Fences(
+    Fences(
             Policy policy,
             Electorate electorate,
-            Function<PeerVoice, Stakes> stakes,
+            ToIntFunction<PeerVoice> groupsHeldBy,
             LocalHealth health,
             Transmitter transmitter,
             Outbox outbox,
@@ -70,12 +61,12 @@ public final class Fences {
         this.turn = electorate.onlyPeer().map(_ -> new FenceTurn(first, health, now));
         this.policy = policy;
         this.electorate = electorate;
-        this.stakes = stakes;
+        this.groupsHeldBy = groupsHeldBy;
         this.transmitter = transmitter;
         this.outbox = outbox;
     }
 
-    public void setPolicy(Policy changed) {
+    void setPolicy(Policy changed) {
         policy = changed;
         if (changed.fence().isEmpty()) {
             // Whoever takes the device away wants to go on without it.
@@ -87,7 +78,7 @@ public final class Fences {
     }
 
     /** The other one of two nodes has died; a reset that follows tells its own result. */
-    public void died(PeerVoice member) {
+    void died(PeerVoice member) {
         if (member.off()) {
             // It was heard when its reset began; its silence is what was to be expected.
             return;
@@ -100,11 +91,11 @@ public final class Fences {
     }
 
     /** Nobody is reset by these rules any more. */
-    public void end() {
+    void end() {
         fences.values().forEach(Fence::end);
     }
 
-    public void beginStep(OwnPulse pulse) {
+    void beginStep(OwnPulse pulse) {
         punctualSince = pulse.punctualSince();
     }
 
@@ -124,7 +115,7 @@ public final class Fences {
      *
      * @param all that is every group that there is
      */
-    public void holds(Moment now, List<GroupName> groups, boolean all) {
+    void holds(Moment now, List<GroupName> groups, boolean all) {
         holdsAll = all;
         if (!groups.equals(held)) {
             held = groups;
@@ -133,8 +124,8 @@ public final class Fences {
     }
 
     /** Whatever its silence means, it runs nothing: it was reset, or had told so. */
-    public boolean certain(PeerVoice member) {
-        return member.off() || (holdsAll && !delays() && !stakes.apply(member).mayHold());
+    boolean certain(PeerVoice member) {
+        return member.off() || (holdsAll && !delays() && !member.asHeard().mayHold());
     }
 
     /**
@@ -142,7 +133,7 @@ public final class Fences {
      *
      * @param undecided this node may be the one that is cut off: it resets nobody
      */
-    public void settle(Moment now, boolean undecided) {
+    void settle(Moment now, boolean undecided) {
         for (PeerVoice member : electorate.members()) {
             learn(member);
             boolean needed = policy.fence().isPresent() && needsFence(member);
@@ -192,7 +183,7 @@ public final class Fences {
         // Where no majority decides it may have taken something since its last word; and one that
         // holds nothing may be about to reset this node.
         boolean open = !electorate.majority().decides() && (!holdsAll || delays());
-        return lost && (open || stakes.apply(member).mayHold() || wantedElsewhere(member));
+        return lost && (open || member.asHeard().mayHold() || wantedElsewhere(member));
     }
 
     private boolean delays() {
@@ -260,15 +251,9 @@ public final class Fences {
             fence.ask(now, FenceLog.ASKS);
             return;
         }
-        Stakes theirs = stakes.apply(member);
+        int theirs = groupsHeldBy.applyAsInt(member);
         Duration wait =
-                turn.map(
-                                it ->
-                                        it.wait(
-                                                device,
-                                                theirs.peer(),
-                                                held.size(),
-                                                theirs.groups().getAsInt()))
+                turn.map(it -> it.wait(device, member.asHeard(), held.size(), theirs))
                         .orElse(Duration.ZERO);
         FenceLog.beginsAfter(outbox, device, member.name(), wait);
         fence.want(now.plus(wait), FenceLog.DEAD, FenceLog.goesFirst(wait));
@@ -364,11 +349,11 @@ public final class Fences {
     }
 
     /** Those that do not begin, since this node may have been deaf itself. */
-    public List<Wait> waits(Moment now) {
+    List<Wait> waits(Moment now) {
         return fences.values().stream().flatMap(it -> it.waits(now).stream()).toList();
     }
 
-    public Moment wakeAt() {
+    Moment wakeAt() {
         Moment wake = Moment.NEVER;
         for (Fence fence : fences.values()) {
             wake = Moment.earlier(wake, fence.wakeAt());

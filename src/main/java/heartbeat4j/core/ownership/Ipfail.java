@@ -310,7 +310,7 @@ public final class Ipfail {
     }
 
     private boolean heldBack(GiveUp due) {
-        return takeover.handOverIdle() && takeover.holdsBack(due.scope(), motive(due)).isPresent();
+        return takeover.handOverIdle() && takeover.holdsBack(due.scope()).isPresent();
     }
 
     private static Motive motive(GiveUp due) {

@@ -10,8 +10,6 @@ public enum Motive {
     PING_NODES,
     /** It does not start here: any node that may start it is better. */
     FAILED_START,
-    /** This node is unfit for it and the other one is not: the one move that is needed. */
-    UNFIT,
-    /** Less speaks against the other node. */
-    POINTS
+    /** Less speaks against the other node, by what both watch. */
+    HEALTH
 }

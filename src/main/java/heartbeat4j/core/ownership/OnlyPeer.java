@@ -18,6 +18,9 @@ public interface OnlyPeer {
     /** By its last word it had heard this life of ours, and told it how it stands. */
     boolean hasTold();
 
+    /** It may run something: it did not tell this life of ours otherwise, or was about to take. */
+    boolean mayHold();
+
     /** It has heard a heartbeat of ours that went out at that moment or later. */
     boolean heardUsSince(Moment moment);
 

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** What another node has told of each group, and whether it hears us. */
-public final class PeerVoice implements OnlyPeer {
+final class PeerVoice implements OnlyPeer {
     private static final Map<GroupName, Voice.Word> NOTHING = new LinkedHashMap<>();
 
     /** All that concerns every group alike, for comparing it with what was known before. */
@@ -52,6 +52,7 @@ public final class PeerVoice implements OnlyPeer {
     private record Votes(long life, long heardBeat, Map<GroupName, Voice.Word> words) {}
 
     private final Peer peer;
+    private Optional<OnlyPeer> translated = Optional.empty();
     private Optional<Voice> voice = Optional.empty();
     private Map<GroupName, Voice.Word> words = NOTHING;
     private List<Voice.Word> handings = List.of();
@@ -78,13 +79,26 @@ public final class PeerVoice implements OnlyPeer {
         this.patience = patience;
     }
 
-    public void setPolicy(Policy changed) {
+    void setPolicy(Policy changed) {
         policy = changed;
     }
 
     @Override
     public Peer peer() {
         return peer;
+    }
+
+    /** It knows only sides: its words come as a {@link Translation}, the rest from there. */
+    void translate(OnlyPeer heard) {
+        translated = Optional.of(heard);
+    }
+
+    boolean translated() {
+        return translated.isPresent();
+    }
+
+    OnlyPeer asHeard() {
+        return translated.orElse(this);
     }
 
     Standing standing(Moment now) {
@@ -156,7 +170,7 @@ public final class PeerVoice implements OnlyPeer {
         awaitsFence = needed;
     }
 
-    public boolean awaitsFence() {
+    boolean awaitsFence() {
         return awaitsFence;
     }
 
@@ -166,7 +180,7 @@ public final class PeerVoice implements OnlyPeer {
     }
 
     /** It was reset, and has not been heard since. */
-    public boolean off() {
+    boolean off() {
         return off;
     }
 
@@ -193,8 +207,8 @@ public final class PeerVoice implements OnlyPeer {
         return peer.alive() && peer.fence().me();
     }
 
-    /** It may run something: it did not tell this life of ours otherwise, or asked for votes. */
-    boolean mayHaveTaken() {
+    @Override
+    public boolean mayHold() {
         return !believed
                 || voice.get().words().stream().anyMatch(word -> word.stance().inTheRace());
     }
@@ -225,7 +239,7 @@ public final class PeerVoice implements OnlyPeer {
     }
 
     /** Its life began: what it said in a former one is void, but not what we owe it. */
-    public void beginLife() {
+    void beginLife() {
         forgetWords();
         life++;
         left = false;
@@ -235,7 +249,7 @@ public final class PeerVoice implements OnlyPeer {
         heardBeat = 0;
     }
 
-    public void leave() {
+    void leave() {
         left = true;
         forgetWords();
     }
@@ -263,9 +277,7 @@ public final class PeerVoice implements OnlyPeer {
         Collection<GroupName> news = List.of();
         if (voice.isEmpty() || !said.words().equals(voice.get().words())) {
             Map<GroupName, Voice.Word> before = words;
-            words = new LinkedHashMap<>();
-            said.words().forEach(word -> words.putIfAbsent(word.group(), word));
-            handings = words.values().stream().filter(it -> it.handing().isPresent()).toList();
+            keep(said.words());
             news = differences(before, words);
         }
         voice = Optional.of(said);
@@ -282,6 +294,27 @@ public final class PeerVoice implements OnlyPeer {
         }
         votes = new Votes(life, heardBeat, informed ? words : NOTHING);
         return news;
+    }
+
+    /** Its votes hold for this step, without its having been asked; a dead node's words stay. */
+    void told(Moment now, Translation said) {
+        if (off || !peer.alive()) {
+            return;
+        }
+        left = said.left();
+        patience = peer.fitness().patience().orElse(VoteTerm.waitOf(policy));
+        keep(said.words());
+        voice = Optional.of(new Voice(said.ready(), true, patience, List.of(), said.words()));
+        informed = said.informed();
+        believed = !words.isEmpty();
+        heardUsAt = now;
+        votes = new Votes(life, Long.MAX_VALUE, informed ? words : NOTHING);
+    }
+
+    private void keep(List<Voice.Word> said) {
+        words = new LinkedHashMap<>();
+        said.forEach(word -> words.putIfAbsent(word.group(), word));
+        handings = words.values().stream().filter(it -> it.handing().isPresent()).toList();
     }
 
     private static Collection<GroupName> differences(
@@ -421,14 +454,16 @@ public final class PeerVoice implements OnlyPeer {
     /** Why it would not, as in "bob is dead". */
     Optional<String> unready() {
         if (!informed()) {
-            return Optional.of(
-                    peer.dead() || off
-                            ? "is dead"
-                            : left
-                                    ? "has left"
-                                    : peer.alive() ? "does not hear this node" : "is not heard");
+            return Optional.of(peer.dead() || off ? "is dead" : left ? "has left" : unheard());
         }
         return unready(voice.orElseThrow().ready(), voice.orElseThrow().quorate());
+    }
+
+    private String unheard() {
+        if (!peer.alive()) {
+            return "is not heard";
+        }
+        return translated() ? "has not told what it holds" : "does not hear this node";
     }
 
     /** The same of any node that says so of itself. */

@@ -1,6 +1,5 @@
 package heartbeat4j.core.ownership;
 
-import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 
 import java.util.Optional;
@@ -13,16 +12,12 @@ import java.util.Optional;
  * Stable --told to stop--> Leaving --all stopped, shutdone--> Left
  * </pre>
  *
- * When a former daemon left running what the other node has taken meanwhile, Starting goes on to
- * Yielding, which stops it, and back to Starting.
+ * Starting is passed only beside a peer that knows only sides.
  */
 public sealed interface Phase {
     record Init() implements Phase {}
 
     record Starting() implements Phase {}
-
-    /** Stopping what a former daemon left running and the other node holds by now. */
-    record Yielding(Holdings scope) implements Phase {}
 
     record Stable() implements Phase {}
 
@@ -42,7 +37,7 @@ public sealed interface Phase {
         return switch (this) {
             case Init _ -> false;
             case Leaving(_, boolean joined, _) -> joined;
-            case Starting _, Yielding _, Stable _, Left _ -> true;
+            case Starting _, Stable _, Left _ -> true;
         };
     }
 
@@ -60,7 +55,7 @@ public sealed interface Phase {
         return switch (this) {
             case Leaving(boolean rejoin, _, _) -> rejoin;
             case Left(_, boolean rejoin, _) -> rejoin;
-            case Init _, Starting _, Yielding _, Stable _ -> false;
+            case Init _, Starting _, Stable _ -> false;
         };
     }
 
@@ -68,8 +63,6 @@ public sealed interface Phase {
     default Optional<String> headline() {
         return switch (this) {
             case Init _, Starting _ -> Optional.empty();
-            case Yielding(Holdings scope) ->
-                    Optional.of("Releasing [%s], left running here.".formatted(scope.word()));
             case Stable _ -> Optional.of("local resource transition completed.");
             case Leaving _ -> Optional.of("Giving up all HA resources.");
             case Left _ -> Optional.of("All HA resources relinquished.");
@@ -80,7 +73,6 @@ public sealed interface Phase {
         return switch (this) {
             case Init _ -> "not yet active";
             case Starting _ -> "waiting to be told what the other node holds";
-            case Yielding _ -> "stopping what the other node holds by now";
             case Stable _ -> "stable";
             case Leaving _ -> "stopping its resources";
             case Left _ -> "leaving";

@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 final class Preemption {
     /** A node to which the group is to go. */
-    record Move(NodeName to, String because) {}
+    record Move(NodeName to, Motive motive, String because) {}
 
     private final Candidacy candidacy;
     private final Electorate electorate;
@@ -131,7 +131,7 @@ final class Preemption {
                                 .or(() -> electorate.pingsAgainst(other, false))
                                 .orElse("")
                         : held;
-        return Optional.of(new Move(other, electorate.because(other, candidacy)));
+        return Optional.of(new Move(other, Motive.HEALTH, electorate.because(other, candidacy)));
     }
 
     /** Nobody needs this move: it waits while the group moves too often, or gets no better. */
@@ -155,6 +155,7 @@ final class Preemption {
         return Optional.of(
                 new Move(
                         to,
+                        Motive.FAILBACK,
                         stay.over()
                                 ? "its time here is over"
                                 : "auto_failback: %s is back".formatted(to)));

@@ -18,7 +18,6 @@ import heartbeat4j.core.Status;
 import heartbeat4j.core.Voice;
 import heartbeat4j.core.Voice.Stance;
 import heartbeat4j.core.Wait;
-import heartbeat4j.core.groups.Accord;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.OwnPulse;
@@ -36,6 +35,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -76,24 +77,29 @@ public final class RuleBook implements Takeover {
     private long revision = -1;
 
     private List<Voice.Word> said = List.of();
+    private Predicate<GroupName> mayStart = _ -> true;
 
+    /**
+     * Begins by asking what runs here.
+     *
+     * @param translated the only peer, where it knows only sides; see {@link #hear}
+     */
     public RuleBook(
             Policy policy,
-            Transmitter transmitter,
-            Outbox outbox,
-            ResourceTable resources,
             Collection<Peer> peers,
-            Accord accord,
-            OwnCondition condition,
-            Stage stage,
+            Optional<OnlyPeer> translated,
+            RuleContext context,
             Moment now) {
+        OwnCondition own = context.condition();
         this.policy = policy;
-        this.transmitter = transmitter;
-        this.outbox = outbox;
-        this.resources = resources;
+        this.outbox = context.outbox();
+        this.transmitter = context.transmitter();
+        this.resources = context.resources();
         this.now = now;
-        this.stage = stage;
-        this.electorate = new Electorate(policy, peers, accord, transmitter, condition);
+        this.stage = context.stage();
+        this.electorate = new Electorate(policy, peers, context.accord(), transmitter, own);
+        Optional<PeerVoice> only = electorate.onlyPeer();
+        translated.ifPresent(it -> only.orElseThrow().translate(it));
         this.sides = new Sides(electorate, candidacies.values(), resources, outbox);
         this.voter = new Voter(electorate, now);
         this.moves = new Moves(electorate, this::of, transmitter, outbox);
@@ -101,20 +107,13 @@ public final class RuleBook implements Takeover {
                 new Fences(
                         policy,
                         electorate,
-                        this::stakes,
-                        condition.health(),
+                        this::groupsHeldBy,
+                        own.health(),
                         transmitter,
                         outbox,
                         now);
-        Optional<PeerVoice> other = electorate.onlyPeer();
-        this.tiebreak =
-                new Tiebreak(
-                        policy,
-                        other.map(it -> it),
-                        () -> fences.certain(other.orElseThrow()),
-                        condition.tiebreaker(),
-                        outbox,
-                        now);
+        BooleanSupplier certain = () -> fences.certain(only.orElseThrow());
+        this.tiebreak = new Tiebreak(policy, other(), certain, own.tiebreaker(), outbox, now);
         bundle();
     }
 
@@ -284,6 +283,13 @@ public final class RuleBook implements Takeover {
         }
     }
 
+    /** In place of the messages of a peer that knows only sides. */
+    public void hear(Translation translation) {
+        electorate.onlyPeer().orElseThrow().told(now, translation);
+        mayStart = translation.mayStart();
+        review.all();
+    }
+
     private void heartbeat(PeerVoice member, long sequence, Body.Status status) {
         if (status.voice().isEmpty()) {
             boolean plain = status.state().equals(Peer.ACTIVE) && policy.nodes().size() > 2;
@@ -340,7 +346,7 @@ public final class RuleBook implements Takeover {
     }
 
     @Override
-    public Optional<String> holdsBack(Holdings scope, Motive motive) {
+    public Optional<String> holdsBack(Holdings scope) {
         return electorate
                 .onlyPeer()
                 .flatMap(
@@ -409,7 +415,8 @@ public final class RuleBook implements Takeover {
         tellQuorum();
         judge();
         want();
-        partner.ifPresent(other -> sides.tellHandOver(other, this::settledHere));
+        partner.filter(other -> !other.translated())
+                .ifPresent(other -> sides.tellHandOver(other, this::settledHere));
         resources.settle(now);
         candidacies.values().removeIf(each -> !configured(each) && each.released());
         switch (phase()) {
@@ -419,7 +426,7 @@ public final class RuleBook implements Takeover {
                             leaving,
                             electorate.members().stream().anyMatch(PeerVoice::present));
             case Phase.Left left -> stage.settleLeft(now, left);
-            case Phase.Init _, Phase.Starting _, Phase.Yielding _, Phase.Stable _ -> {}
+            case Phase.Init _, Phase.Starting _, Phase.Stable _ -> {}
         }
     }
 
@@ -474,9 +481,8 @@ public final class RuleBook implements Takeover {
         }
     }
 
-    private Fences.Stakes stakes(PeerVoice member) {
-        return new Fences.Stakes(
-                member, member.mayHaveTaken(), () -> groupsOf(member.occupied()).size());
+    private int groupsHeldBy(PeerVoice member) {
+        return groupsOf(member.occupied()).size();
     }
 
     private void tellFences() {
@@ -501,7 +507,7 @@ public final class RuleBook implements Takeover {
             candidacies.values().stream()
                     .filter(each -> !leaving() && !policy.pair() && configured(each))
                     .forEach(each -> each.renamed(now));
-            resources.wantEach(group -> of(group).orElseThrow().wish());
+            resources.wantEach(group -> of(group).orElseThrow().wish(mayStart.test(group)));
         }
     }
 
@@ -540,7 +546,7 @@ public final class RuleBook implements Takeover {
         candidacies.values().stream()
                 .filter(candidacy -> !candidacy.released())
                 .forEach(candidacy -> candidacy.found(now, stage.keepsByOrder()));
-        stage.joins(new Phase.Stable());
+        stage.joins(electorate.translated() ? new Phase.Starting() : new Phase.Stable());
     }
 
     private void tellQuorum() {
@@ -677,11 +683,15 @@ public final class RuleBook implements Takeover {
 
     @Override
     public Optional<OnlyPeer> other() {
-        return electorate.onlyPeer().map(it -> it);
+        return electorate.onlyPeer().map(PeerVoice::asHeard);
     }
 
     @Override
     public Fences fences() {
         return fences;
+    }
+
+    public Sides sides() {
+        return sides;
     }
 }

@@ -4,14 +4,18 @@ import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
 import heartbeat4j.core.Body;
-import heartbeat4j.core.Generation;
+import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Voice.Handing;
+import heartbeat4j.core.Voice.Stance;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Peer;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -20,9 +24,13 @@ import java.util.function.Predicate;
 
 /**
  * What the rule book has decided, as Heartbeat's commands, log watchers and nodes know it: local
- * and foreign groups, held or in transition. It decides nothing.
+ * and foreign groups, held or in transition. It decides nothing; the translator reaches the rule
+ * book through it.
  */
-final class Sides {
+public final class Sides {
+    /** A hand-over that the rule book wants, and to which the taker has to agree. */
+    public record Offer(Holdings scope, Motive motive, String because) {}
+
     private final Electorate electorate;
     private final Collection<Candidacy> candidacies;
     private final ResourceTable resources;
@@ -83,17 +91,11 @@ final class Sides {
 
     /** For a node that speaks only of sides: it takes nothing of one of which anything is here. */
     Optional<Body.Claim> claim(boolean stable) {
-        return electorate
-                .onlyPeer()
-                .map(PeerVoice::peer)
-                .map(
-                        peer ->
-                                new Body.Claim(
-                                        where(each -> each.stance().occupies() && !each.unstarted())
-                                                .plus(resources.held()),
-                                        stable,
-                                        peer.alive() ? peer.generation() : Generation.UNKNOWN,
-                                        peer.alive() ? peer.lastStatusSequence() : 0));
+        return electorate.onlyPeer().map(other -> other.peer().claim(occupied(), stable));
+    }
+
+    private Holdings occupied() {
+        return where(each -> each.stance().occupies() && !each.unstarted()).plus(resources.held());
     }
 
     /** The newest word of the other one of two nodes. */
@@ -110,6 +112,87 @@ final class Sides {
                 .onlyPeer()
                 .map(other -> other.gone(now) || (other.ready() && peerStable))
                 .orElse(true);
+    }
+
+    // ---- for the translator; all scopes are from this node's viewpoint ----
+
+    /** As the rule book calls the local or the foreign side. */
+    public GroupName name(Holdings side) {
+        return within(side).getFirst().name();
+    }
+
+    /** What this node has, and does not give up. */
+    public Holdings kept() {
+        return where(Sides::kept);
+    }
+
+    private static boolean kept(Candidacy each) {
+        return each.stance() == Stance.OWNING || each.stance() == Stance.FOUND;
+    }
+
+    /** What it gives up, and has yet to stop. */
+    public Holdings releasing() {
+        return where(each -> each.stance() == Stance.RELEASING);
+    }
+
+    /** See {@link Candidacy#unstarted}. */
+    public Holdings unstarted() {
+        return where(Candidacy::unstarted);
+    }
+
+    /** Of these a group did not start here lately. */
+    public Holdings unfit() {
+        return where(Candidacy::unfit);
+    }
+
+    /** For these the peer is the better place, by what both watch. */
+    public Holdings betterThere() {
+        return where(each -> electorate.lead(peer().name(), each) > 0);
+    }
+
+    /** For these it is the worse one. */
+    public Holdings worseThere() {
+        return where(each -> electorate.lead(peer().name(), each) < 0);
+    }
+
+    /** It was reset, and no later life of it has been heard. */
+    public boolean peerOff() {
+        return peer().off();
+    }
+
+    /** It runs nothing any more that this node would have to wait for. */
+    public boolean peerGone(Moment now) {
+        return peer().gone(now);
+    }
+
+    private PeerVoice peer() {
+        return electorate.onlyPeer().orElseThrow();
+    }
+
+    /** One for each side that should go to the peer now. */
+    public List<Offer> offers() {
+        List<Offer> offers = new ArrayList<>();
+        for (Candidacy each : candidacies) {
+            each.offer()
+                    .ifPresent(it -> offers.add(new Offer(side(each), it.motive(), it.because())));
+        }
+        return offers;
+    }
+
+    /**
+     * Gives these to the peer.
+     *
+     * @param waits the peer waits until they have stopped: what does not stop is kept
+     */
+    public void cede(Moment now, Holdings scope, boolean waits, String because) {
+        Optional<Handing> to =
+                Optional.of(new Handing(peer().name(), true, Duration.ZERO)).filter(_ -> waits);
+        within(scope).stream().filter(Sides::kept).forEach(each -> each.cede(now, to, because));
+    }
+
+    /** The peer will not take these, whatever did not start here lately. */
+    public void tryAgain(Moment now, Holdings scope) {
+        within(scope).forEach(each -> each.tryAgain(now));
     }
 
     // ---- the lines of Heartbeat that people watch for ----

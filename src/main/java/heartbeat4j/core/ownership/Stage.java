@@ -46,12 +46,12 @@ public final class Stage {
     }
 
     /** What is found here of another node came by an operator's order, under the rules before. */
-    public boolean keepsByOrder() {
+    boolean keepsByOrder() {
         return keepsByOrder;
     }
 
     /** This life has become a member. */
-    public void joins(Phase next) {
+    void joins(Phase next) {
         if (member) {
             enter(next, "how groups move has changed");
             return;
@@ -75,7 +75,7 @@ public final class Stage {
      *
      * @param heardByOthers somebody may ask for the last words again
      */
-    public void settleLeaving(Moment now, Phase.Leaving leaving, boolean heardByOthers) {
+    void settleLeaving(Moment now, Phase.Leaving leaving, boolean heardByOthers) {
         if (leaving.rejoin()) {
             if (resources.settled(Holdings.ALL)) {
                 enter(
@@ -91,14 +91,14 @@ public final class Stage {
         }
     }
 
-    public void settleLeft(Moment now, Phase.Left left) {
+    void settleLeft(Moment now, Phase.Left left) {
         if (now.reached(left.until())) {
             outbox.add(new Action.Exit(left.why()));
         }
     }
 
     /** When it ends, once it has left. */
-    public Moment wakeAt() {
+    Moment wakeAt() {
         return phase instanceof Phase.Left(Moment until, _, _) ? until : Moment.NEVER;
     }
 }

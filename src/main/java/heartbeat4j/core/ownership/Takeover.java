@@ -77,7 +77,7 @@ public interface Takeover {
     Optional<String> begin(Holdings scope, Motive motive, String because);
 
     /** Why these groups stay for now although they should move; nobody has ordered that. */
-    Optional<String> holdsBack(Holdings scope, Motive motive);
+    Optional<String> holdsBack(Holdings scope);
 
     /** Asks for groups of others; returns why not, if not. */
     Optional<String> askForTakeover(String scope);
@@ -131,7 +131,7 @@ public interface Takeover {
         return "";
     }
 
-    /** These are Heartbeat's rules, for a peer that knows no others. */
+    /** The only peer knows only sides. */
     default boolean bySides() {
         return false;
     }

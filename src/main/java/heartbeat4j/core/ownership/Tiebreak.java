@@ -23,7 +23,7 @@ import java.util.function.BooleanSupplier;
  * addresses answer what it asked them after that heartbeat. The hold is less than half of the wait:
  * the rest is for the stop scripts and for the drift of clocks. The wait covers an address lease.
  */
-public final class Tiebreak {
+final class Tiebreak {
     private final Optional<OnlyPeer> other;
     private final BooleanSupplier certain;
     private final TiebreakerWatch watch;
@@ -38,7 +38,7 @@ public final class Tiebreak {
      *
      * @param certain the silent node is known to run nothing, whatever its silence means
      */
-    public Tiebreak(
+    Tiebreak(
             Policy policy,
             Optional<OnlyPeer> other,
             BooleanSupplier certain,
@@ -53,11 +53,11 @@ public final class Tiebreak {
         this.began = began;
     }
 
-    public void setPolicy(Policy changed) {
+    void setPolicy(Policy changed) {
         policy = changed;
     }
 
-    public boolean inForce() {
+    boolean inForce() {
         return watch.policy().configured() && other.isPresent();
     }
 
@@ -69,12 +69,12 @@ public final class Tiebreak {
     }
 
     /** Told in each heartbeat; see {@link #wait}. */
-    public Optional<Duration> patience() {
+    Optional<Duration> patience() {
         return inForce() ? Optional.of(policy.tiebreakWait()) : Optional.empty();
     }
 
     /** In touch with nobody, this node must assume that its groups are about to be taken. */
-    public boolean isolated(Moment now) {
+    boolean isolated(Moment now) {
         return inForce() && now.reached(isolatedFrom());
     }
 
@@ -83,7 +83,7 @@ public final class Tiebreak {
         return Moment.later(touch, began).plus(hold());
     }
 
-    public String isolation() {
+    String isolation() {
         return "neither %s nor a tie-breaker was reached for %s"
                 .formatted(other.orElseThrow().name(), Words.seconds(hold()));
     }
@@ -102,12 +102,12 @@ public final class Tiebreak {
     }
 
     /** The silent node's groups must not be taken yet, nor must it be reset. */
-    public boolean undecided(Moment now) {
+    boolean undecided(Moment now) {
         return other.filter(this::concerns).isPresent() && reached(now) < needed();
     }
 
     /** The silent node's groups must not be taken yet. */
-    public boolean awaited(Moment now) {
+    boolean awaited(Moment now) {
         return other.filter(this::concerns)
                 .filter(it -> undecided(now) || !now.reached(takenFrom(it.peer())))
                 .isPresent();
@@ -118,7 +118,7 @@ public final class Tiebreak {
     }
 
     /** What operators are told while a node that is cut off may not have stopped its groups. */
-    public Optional<Wait> waits(Moment now, String what) {
+    Optional<Wait> waits(Moment now, String what) {
         return other.filter(this::concerns)
                 .filter(it -> !undecided(now) && !now.reached(takenFrom(it.peer())))
                 .map(
@@ -144,7 +144,7 @@ public final class Tiebreak {
         return watch.reached(Moment.later(lately, silent));
     }
 
-    public Moment wakeAt(Moment now, boolean holds) {
+    Moment wakeAt(Moment now, boolean holds) {
         if (!inForce()) {
             return Moment.NEVER;
         }
@@ -160,7 +160,7 @@ public final class Tiebreak {
     // ---- what operators see ----
 
     /** Says once why nothing is taken. */
-    public void settle(Moment now) {
+    void settle(Moment now) {
         boolean missed = other.filter(this::concerns).isPresent();
         if (missed && undecided(now) != said) {
             outbox.decide(
@@ -182,7 +182,7 @@ public final class Tiebreak {
     }
 
     /** Empty without a tie-breaker. */
-    public String words(Moment now) {
+    String words(Moment now) {
         return inForce()
                 ? "%d of %d tie-breakers answer here, %d needed"
                         .formatted(reached(now), watch.policy().addresses().size(), needed())

@@ -1,0 +1,241 @@
+package heartbeat4j.core.heartbeat3;
+
+import static heartbeat4j.core.Notice.Level.ERROR;
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.Failback;
+import heartbeat4j.core.Fitness;
+import heartbeat4j.core.Holdings;
+import heartbeat4j.core.Message;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.ownership.Ipfail;
+import heartbeat4j.core.ownership.Motive;
+import heartbeat4j.core.ownership.Moves;
+import heartbeat4j.core.ownership.Phase;
+import heartbeat4j.core.ownership.RuleContext;
+import heartbeat4j.core.ownership.Sides;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Begins the hand-overs that the rule book, an operator or the peer wants, when both nodes can. */
+final class HandOvers {
+    /** Between two offers of what runs here; the other node may refuse while it is in flux. */
+    private static final Duration OFFER_PAUSE = Duration.ofSeconds(1);
+
+    private final RuleContext context;
+    private final PeerSides other;
+    private final Standby standby;
+    private final BrokenHandOver broken;
+    private final Sides sides;
+    private final Map<Holdings, Moment> offeredAfterFailure = new TreeMap<>();
+    private Policy policy;
+    private Moment offerFrom = Moment.LONG_AGO;
+    private Moment wellSince = Moment.NEVER;
+    private boolean lent;
+    private boolean homeAllowed = true;
+    private boolean awayAllowed = true;
+
+    HandOvers(
+            Policy policy,
+            RuleContext context,
+            PeerSides other,
+            Standby standby,
+            BrokenHandOver broken,
+            Sides sides) {
+        this.policy = policy;
+        this.context = context;
+        this.other = other;
+        this.standby = standby;
+        this.broken = broken;
+        this.sides = sides;
+    }
+
+    void setPolicy(Policy changed) {
+        policy = changed;
+    }
+
+    /** See {@link Takeover#heedPings}. */
+    void heedPings(boolean home, boolean away) {
+        homeAllowed = home;
+        awayAllowed = away;
+    }
+
+    private Phase phase() {
+        return context.stage().phase();
+    }
+
+    /**
+     * In legacy mode no operator hands over as a whole: as Heartbeat refuses it, and what to do.
+     */
+    Optional<String> legacyRefusal() {
+        return Optional.of(
+                        "Standby mode only implemented when nice_failback on:"
+                                + " auto_failback is legacy here, say on or off instead")
+                .filter(_ -> policy.failback() == Failback.LEGACY);
+    }
+
+    /** Returns why not, if not; the scope is from this node's viewpoint. */
+    Optional<String> begin(Moment now, Holdings scope, Motive motive, String because) {
+        if (scope == Holdings.NONE) {
+            return Optional.of(Moves.NOTHING);
+        }
+        if (other.absent()) {
+            return Optional.of("node %s is not there to take over".formatted(other.name()));
+        }
+        if (!phase().stable()) {
+            return Optional.of("this node is " + phase().word());
+        }
+        if (!standby.idle()) {
+            return Optional.of("a hand-over is going on: " + standby.word());
+        }
+        if (!other.ready() || broken.pending()) {
+            return Optional.of("node %s is in flux".formatted(other.name()));
+        }
+        standby.begin(now, scope, policy.self(), because, word(scope, motive));
+        return Optional.empty();
+    }
+
+    private Optional<HandOverWord> word(Holdings scope, Motive motive) {
+        return switch (motive) {
+            case HEALTH -> Optional.of(HandOverWord.HEALTH);
+            case ORDER ->
+                    Optional.of(HandOverWord.ORDER)
+                            .filter(_ -> !scope.disjoint(sides.worseThere()));
+            case FAILBACK, PING_NODES, FAILED_START -> Optional.empty();
+        };
+    }
+
+    /** Returns why not, if not. */
+    Optional<String> askForTakeover(String scope) {
+        if (Holdings.asked(scope).isEmpty()) {
+            return Moves.unknown(scope);
+        }
+        if (other.absent()) {
+            return Optional.of("there is no other node to take over from");
+        }
+        if (!phase().stable() || !standby.idle()) {
+            return Optional.of(
+                    "this node is in transition: "
+                            + (phase().stable() ? standby.word() : phase().word()));
+        }
+        Moves.sendTakeover(context.transmitter(), context.outbox(), scope);
+        return Optional.empty();
+    }
+
+    // ---- what the peer wants ----
+
+    /** It asks us to hand over. */
+    void otherWants(Moment now, String scope) {
+        Outbox outbox = context.outbox();
+        Optional<Holdings> theirs = Holdings.asked(scope);
+        if (theirs.isEmpty()) {
+            outbox.announce(
+                    ERROR, "hb_takeover of unknown resources [%s] ignored".formatted(scope));
+            return;
+        }
+        String because = other.name() + " asked for them with hb_takeover";
+        begin(now, theirs.get().swapped(), Motive.ORDER, because)
+                .map(why -> "hb_takeover from %s ignored: %s".formatted(other.name(), why))
+                .ifPresent(line -> outbox.announce(WARN, line));
+    }
+
+    /** When both nodes ask for a hand-over at once, the later one in ha.cf gives way. */
+    boolean weYield() {
+        return other.claims()
+                && policy.nodes().indexOf(policy.self()) > policy.nodes().indexOf(other.name());
+    }
+
+    /**
+     * Of what it asks to give, what an operator wants here: all for which no other cause is seen.
+     */
+    Holdings ordered(Holdings asMine, Message request) {
+        Optional<HandOverWord> word = HandOverWord.of(request);
+        if (word.isPresent()) {
+            return word.get() == HandOverWord.ORDER ? asMine : Holdings.NONE;
+        }
+        // By itself a Heartbeat gives back no more than our own groups.
+        if (other.plain() && asMine.foreign() && !Ipfail.sent(request)) {
+            return asMine;
+        }
+        return asMine.minus(sides.betterThere());
+    }
+
+    // ---- what the rule book wants ----
+
+    /**
+     * Begins what is due; what cannot begin now is due again.
+     *
+     * @param heard the peer knows that this node takes part in nothing
+     */
+    void settle(Moment now, boolean heard) {
+        boolean well = !other.absent() && !sides.betterThere().local();
+        wellSince = well ? Moment.earlier(wellSince, now) : Moment.NEVER;
+        offeredAfterFailure.keySet().removeIf(context.resources()::run);
+        if (!heard || !phase().stable() || !standby.idle() || !other.ready()) {
+            return;
+        }
+        lent &= !sides.kept().local();
+        List<Sides.Offer> due = sides.offers().stream().filter(it -> due(now, it)).toList();
+        if (other.miscounts()) {
+            askForOurs(now);
+        } else if (!due.isEmpty()) {
+            offer(now, due);
+        } else if (wantsHome(now)) {
+            askForOurs(now);
+        }
+    }
+
+    private void askForOurs(Moment now) {
+        if (now.reached(offerFrom)) {
+            offerFrom = now.plus(Standby.ANSWER_LIMIT);
+            askForTakeover("local");
+        }
+    }
+
+    /** A Heartbeat does not tell what it could not start either: that is offered seldom. */
+    private boolean due(Moment now, Sides.Offer offer) {
+        Moment from =
+                offer.motive() == Motive.FAILED_START
+                        ? offeredAfterFailure
+                                .getOrDefault(offer.scope(), Moment.LONG_AGO)
+                                .plus(Fitness.UNFIT_FOR)
+                        : offerFrom;
+        return now.reached(from) && context.resources().blocked(offer.scope()).isEmpty();
+    }
+
+    /** Both sides go at once where this node is a worse place for both. */
+    private void offer(Moment now, List<Sides.Offer> due) {
+        Sides.Offer first = due.getFirst();
+        boolean health = first.motive() == Motive.HEALTH;
+        Holdings scope =
+                health && due.getLast().motive() == Motive.HEALTH
+                        ? first.scope().plus(due.getLast().scope())
+                        : first.scope();
+        if (begin(now, scope, first.motive(), first.because()).isEmpty()) {
+            offerFrom = now.plus(OFFER_PAUSE);
+            lent |= health && scope.local();
+            if (first.motive() == Motive.FAILED_START) {
+                offeredAfterFailure.put(scope, now);
+            }
+        }
+    }
+
+    /**
+     * What this node gave to a Heartbeat while it was not well, that does not give back unasked.
+     */
+    private boolean wantsHome(Moment now) {
+        return lent
+                && other.plain()
+                && homeAllowed
+                && awayAllowed
+                && policy.failback() == Failback.ON
+                && now.reached(wellSince)
+                && context.condition().homecoming().held(now, policy.self(), wellSince).isEmpty();
+    }
+}

@@ -1,0 +1,269 @@
+package heartbeat4j.core.heartbeat3;
+
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Holdings;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.Voice;
+import heartbeat4j.core.Voice.Handing;
+import heartbeat4j.core.Voice.Stance;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.membership.OwnPulse;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.ownership.Phase;
+import heartbeat4j.core.ownership.Sides;
+import heartbeat4j.core.ownership.Translation;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Votes in the name of a peer that knows only sides: for this node where that peer will not take a
+ * side by its own rules, and for itself otherwise. All scopes are from this node's viewpoint.
+ */
+final class SideVotes implements Standby.Hands {
+    /** A C node that is stable without its own groups has lost them for good. */
+    private static final Duration ORPHAN_PATIENCE = Duration.ofSeconds(10);
+
+    private final Sides sides;
+    private final ResourceTable resources;
+    private final PeerSides other;
+    private final BesideHeartbeat beside;
+    private final Consumer<String> reporter;
+    private Policy policy;
+    private Moment now;
+    private boolean punctual;
+    private Moment lateAt;
+
+    /** It has been stable: that it is in flux now and then makes it no worse a place. */
+    private boolean peerJoined;
+
+    private Moment orphanedSince = Moment.NEVER;
+
+    /** Handed to this node, and not yet taken by the rule book. */
+    private Holdings given = Holdings.NONE;
+
+    /** Of what is handed over, what is to stay here. */
+    private Holdings ordered = Holdings.NONE;
+
+    SideVotes(
+            Policy policy,
+            Sides sides,
+            ResourceTable resources,
+            PeerSides other,
+            BesideHeartbeat beside,
+            Consumer<String> reporter,
+            Moment now) {
+        this.policy = policy;
+        this.sides = sides;
+        this.resources = resources;
+        this.other = other;
+        this.beside = beside;
+        this.reporter = reporter;
+        this.now = now;
+        this.lateAt = now;
+    }
+
+    void setPolicy(Policy changed) {
+        policy = changed;
+    }
+
+    void beginStep(Moment moment, OwnPulse pulse) {
+        now = moment;
+        punctual = now.reached(pulse.judgeFrom());
+        lateAt = punctual ? lateAt : now;
+    }
+
+    /** The peer's life began, ended or was interrupted. */
+    void forget() {
+        peerJoined = false;
+        given = Holdings.NONE;
+        ordered = Holdings.NONE;
+        orphanedSince = Moment.NEVER;
+    }
+
+    /** What the peer is about to hand over is to stay here, as far as it is among these. */
+    void expect(Holdings toStay) {
+        ordered = toStay;
+    }
+
+    Holdings mine() {
+        return sides.kept().plus(given);
+    }
+
+    /**
+     * The peer told what it holds after it had heard us so lately that it cannot object, and again
+     * since we were last late.
+     */
+    private boolean current() {
+        return punctual
+                && other.informed()
+                && other.hearsUs(now, policy.timing().deadtime())
+                && other.heardUsSince(lateAt);
+    }
+
+    /** A node that joins may go by what it was told. */
+    boolean introduced() {
+        return current() && other.frank() && !other.outdated();
+    }
+
+    // ---- what the rule book hears ----
+
+    /**
+     * What the peer would say now.
+     *
+     * @param joins this node was not stable before this step
+     * @param idle no hand-over is going on
+     */
+    Translation translate(Phase phase, boolean joins, boolean idle) {
+        given = given.minus(sides.kept());
+        if (other.absent()) {
+            return new Translation(false, false, other.gone(), List.of(), _ -> true);
+        }
+        if (beside.groupwise()) {
+            return groupwise(phase);
+        }
+        if (!(phase.decided() ? other.informed() : introduced())) {
+            return untold(phase);
+        }
+        Holdings theirs = other.holdings().swapped();
+        given = given.minus(theirs);
+        boolean calm = phase.stable() && idle && current() && other.ready();
+        if (calm) {
+            yieldUnstarted();
+        }
+        Holdings free = joins && introduced() ? sides.kept().plus(Holdings.LOCAL) : orphans(calm);
+        // One of ours that is not stable may be stopping what a former daemon left running.
+        Stance has = other.claims() && !other.stable() ? Stance.FOUND : Stance.OWNING;
+        boolean starts = phase.stable() && current();
+        peerJoined |= other.ready() || !idle;
+        return new Translation(
+                true,
+                peerJoined && !other.leaving(),
+                false,
+                words(theirs, has, free.plus(given).minus(theirs)),
+                _ -> starts);
+    }
+
+    /** It may run anything; what it holds although it does not hear us, it has taken over. */
+    private Translation untold(Phase phase) {
+        Holdings taken =
+                other.takenDeafly(now, policy.timing().keepalives(Peer.DEAF_BEATS)).swapped();
+        boolean doubled = phase.stable() && !taken.disjoint(sides.kept());
+        return new Translation(
+                false,
+                false,
+                false,
+                doubled ? words(taken, Stance.OWNING, Holdings.NONE) : List.of(),
+                _ -> false);
+    }
+
+    /** It tells nothing of sides: each node has its own, and asks for them group by group. */
+    private Translation groupwise(Phase phase) {
+        if (!phase.stable()) {
+            return untold(phase);
+        }
+        keepOnly(beside.holdings(sides.kept()));
+        Holdings theirs = Holdings.FOREIGN.minus(sides.kept()).minus(sides.releasing());
+        boolean known = punctual && !other.doubted();
+        Set<GroupName> awaited = beside.awaited();
+        return new Translation(
+                true,
+                true,
+                false,
+                words(theirs, Stance.OWNING, sides.kept().plus(Holdings.LOCAL)),
+                group -> known && !awaited.contains(group));
+    }
+
+    /** The rest is the peer's by Heartbeat 1's failback. */
+    void keepOnly(Holdings kept) {
+        sides.cede(
+                now,
+                Holdings.ALL.minus(kept),
+                false,
+                other.name() + " is back, and takes its own groups");
+    }
+
+    /** A Heartbeat never yields what it took from a node that it believed dead. */
+    private void yieldUnstarted() {
+        if (other.plain()
+                && other.holdings().foreign()
+                && resources.released(Holdings.LOCAL)
+                && resources.failed(Holdings.LOCAL).isEmpty()) {
+            sides.cede(
+                    now,
+                    Holdings.LOCAL,
+                    false,
+                    other.name() + " was first, and nothing of it was started here");
+        }
+    }
+
+    /** A stable peer takes no side of ours unasked, and a C node not even its own. */
+    private Holdings orphans(boolean calm) {
+        boolean lost = calm && other.plain() && !mine().foreign() && !other.holdings().local();
+        orphanedSince = lost ? Moment.earlier(orphanedSince, now) : Moment.NEVER;
+        return other.outdated()
+                ? Holdings.NONE
+                : Holdings.of(calm, lost && now.reached(orphanedSince.plus(ORPHAN_PATIENCE)));
+    }
+
+    private List<Voice.Word> words(Holdings theirs, Stance has, Holdings free) {
+        sides.tryAgain(now, free);
+        Holdings unfit = other.peer().fitness().unfit().swapped();
+        List<Voice.Word> words = new ArrayList<>();
+        for (Holdings side : List.of(Holdings.LOCAL, Holdings.FOREIGN)) {
+            Stance lacks = side.disjoint(unfit) ? Stance.IDLE : Stance.UNFIT;
+            // That it gives a side away for a failed start, only its heartbeats tell.
+            boolean stays = !side.disjoint(ordered.minus(unfit));
+            Handing toUs = new Handing(policy.self(), stays, Duration.ZERO);
+            words.add(
+                    new Voice.Word(
+                            sides.name(side),
+                            side.disjoint(theirs) ? lacks : has,
+                            Optional.of(side.disjoint(free) ? other.name() : policy.self()),
+                            Optional.of(toUs).filter(_ -> !side.disjoint(given))));
+        }
+        return words;
+    }
+
+    // ---- what a hand-over does ----
+
+    @Override
+    public Holdings release(Holdings ofMine) {
+        Holdings held = mine().common(ofMine);
+        given = given.minus(ofMine);
+        ordered = Holdings.NONE;
+        sides.cede(now, ofMine, true, other.name() + " has agreed to take over");
+        return held;
+    }
+
+    @Override
+    public void take(Holdings asMine) {
+        given = given.plus(asMine);
+    }
+
+    @Override
+    public boolean released(Holdings ofMine) {
+        return resources.released(ofMine);
+    }
+
+    @Override
+    public boolean settled(Holdings ofMine) {
+        Holdings open = given.common(ofMine).minus(sides.kept());
+        return (open == Holdings.NONE || blocked(open)) && resources.settled(ofMine);
+    }
+
+    @Override
+    public boolean blocked(Holdings ofMine) {
+        return resources.blocked(ofMine).isPresent();
+    }
+
+    @Override
+    public void report(String info) {
+        reporter.accept(info);
+    }
+}

@@ -1,0 +1,474 @@
+package heartbeat4j.core.heartbeat3;
+
+import static heartbeat4j.core.Notice.Level.INFO;
+
+import heartbeat4j.core.Body;
+import heartbeat4j.core.Body.AskResources.Step;
+import heartbeat4j.core.Event;
+import heartbeat4j.core.Fitness;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Holdings;
+import heartbeat4j.core.Message;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.Wait;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.membership.Membership;
+import heartbeat4j.core.membership.OwnPulse;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.ownership.Forwarding;
+import heartbeat4j.core.ownership.Listeners;
+import heartbeat4j.core.ownership.Motive;
+import heartbeat4j.core.ownership.Moves;
+import heartbeat4j.core.ownership.Phase;
+import heartbeat4j.core.ownership.RuleBook;
+import heartbeat4j.core.ownership.RuleContext;
+import heartbeat4j.core.ownership.Sides;
+import heartbeat4j.core.ownership.Stage;
+import heartbeat4j.core.ownership.Takeover;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Stands between the rule book and a peer that knows only sides: a Heartbeat 3, or an earlier
+ * release. What that peer says becomes the words and votes of a node of ours; what the rule book
+ * decides is said in Heartbeat's reports and dialogues.
+ */
+public final class Translator extends Forwarding {
+    /** Joining, yielding, becoming stable and taking may follow from each other in one step. */
+    private static final int ROUNDS_MAX = 5;
+
+    /** When this has changed, the peer may have something else to say. */
+    private record Progress(Phase phase, Holdings kept, Holdings releasing) {}
+
+    private final Transmitter transmitter;
+    private final Outbox outbox;
+    private final ResourceTable resources;
+    private final Stage stage;
+    private final PeerSides other;
+    private final RuleBook rules;
+    private final Sides sides;
+    private final Reports reports;
+    private final BesideHeartbeat beside;
+    private final SideVotes votes;
+    private final Standby standby;
+    private final BrokenHandOver broken;
+    private final HandOvers handOvers;
+    private Moment now;
+    private Optional<String> leaveLater = Optional.empty();
+
+    public Translator(Policy policy, Peer peer, RuleContext context, Moment now) {
+        this.now = now;
+        this.transmitter = context.transmitter();
+        this.outbox = context.outbox();
+        this.resources = context.resources();
+        this.stage = context.stage();
+        this.other = new PeerSides(peer);
+        this.rules = new RuleBook(policy, List.of(peer), Optional.of(other), context, now);
+        this.sides = rules.sides();
+        this.reports = new Reports(transmitter, resources, other);
+        this.beside = new BesideHeartbeat(policy, other, transmitter, reports, resources, outbox);
+        this.votes = new SideVotes(policy, sides, resources, other, beside, this::report, now);
+        this.broken = new BrokenHandOver(other, transmitter, outbox);
+        this.standby = new Standby(votes, broken::calledOff, transmitter, outbox);
+        this.handOvers = new HandOvers(policy, context, other, standby, broken, sides);
+    }
+
+    @Override
+    protected Takeover rules() {
+        return rules;
+    }
+
+    @Override
+    public void setPolicy(Policy changed) {
+        rules.setPolicy(changed);
+        beside.setPolicy(changed);
+        votes.setPolicy(changed);
+        handOvers.setPolicy(changed);
+    }
+
+    @Override
+    public void beginStep(Moment moment, OwnPulse pulse, Event event) {
+        now = moment;
+        votes.beginStep(moment, pulse);
+        rules.beginStep(moment, pulse, event);
+    }
+
+    @Override
+    public boolean retire() {
+        standby.cancel("other rules hold from now on");
+        return rules.retire();
+    }
+
+    // ---- what became of the peer ----
+
+    @Override
+    public void peerDied(Peer peer) {
+        if (!standby.idle()) {
+            other.unsettle();
+        }
+        rules.peerDied(peer);
+        if (standby.owesAWord()) {
+            broken.calledOff();
+        }
+        breakOff("is dead");
+        beside.forget();
+    }
+
+    @Override
+    public void peerChangedLife(Peer peer, Membership.LifeChange change) {
+        rules.peerChangedLife(peer, change);
+        switch (change) {
+            case NONE -> {}
+            case FIRST_HEARD, RESTARTED -> {
+                breakOff("started again");
+                other.forget();
+                beside.otherBeganLife();
+                broken.forget();
+            }
+            case RETURNED -> {
+                breakOff("returned after a partition");
+                other.forget();
+                beside.returned(now);
+                broken.peerReturned();
+                reports.again();
+            }
+        }
+    }
+
+    private void breakOff(String what) {
+        standby.cancel(other.name() + " " + what);
+        votes.forget();
+    }
+
+    private void left() {
+        outbox.decide(
+                INFO,
+                "Received shutdown notice from '%s'.".formatted(other.name()),
+                "it has stopped all its resources");
+        ended("has left");
+    }
+
+    private void ended(String how) {
+        breakOff(how);
+        other.leave();
+        beside.forget();
+    }
+
+    // ---- what it says ----
+
+    @Override
+    public void arrived(Message message) {
+        long sequence = message.header().sequence();
+        switch (message.body()) {
+            case Body.Status(String state, _, _, Optional<Body.Claim> claim, _, _, _, _, _) -> {
+                if (claim.isPresent()) {
+                    claimed(sequence, claim.get());
+                } else if (state.equals(Peer.ACTIVE)) {
+                    other.heardPlain();
+                }
+            }
+            case Body.Starting _ -> {
+                other.starting(sequence);
+                beside.otherStarts(phase());
+                reports.again();
+            }
+            case Body.ResourceReport report -> {
+                if (report.claim().isPresent()) {
+                    claimed(sequence, report.claim().get());
+                } else if (phase().joined() && !other.claims()) {
+                    reported(sequence, report);
+                }
+            }
+            case Body.AskResources words -> said(message, words);
+            case Body.TakeoverRequest(String scope) -> {
+                if (other.speaksToUs(sequence)) {
+                    handOvers.otherWants(now, scope);
+                }
+            }
+            case Body.ShutdownDone _ -> {
+                if (other.informed() || !other.claims()) {
+                    left();
+                }
+            }
+            case Body.FenceReport(String node, _) -> {
+                if (phase().joined()) {
+                    beside.fenced(now, node);
+                }
+            }
+            case Body.Retransmit request -> {
+                // A C node takes what comes late for the latest news.
+                if (other.plain() && transmitter.repeatsReport(request)) {
+                    reports.repeated(now);
+                }
+            }
+            case Body.GroupRequest(String group) -> beside.groupAsked(group);
+            case Body.GroupRequestAnswer answer -> beside.groupAnswered(sequence, answer);
+            case Body.Ack _,
+                    Body.CannotRetransmit _,
+                    Body.PingStatus _,
+                    Body.RequestNodes _,
+                    Body.ReplyNodes _,
+                    Body.ClientQuery _,
+                    Body.ClientAnswer _,
+                    Body.MoveRequest _,
+                    Body.Custom _,
+                    Body.Unreadable _ -> {}
+        }
+    }
+
+    private void claimed(long sequence, Body.Claim claim) {
+        boolean wasStable = other.stable();
+        other.claimed(now, sequence, claim, transmitter);
+        becameStable(wasStable);
+    }
+
+    private void reported(long sequence, Body.ResourceReport report) {
+        boolean wasStable = other.stable();
+        other.reported(sequence, report);
+        becameStable(wasStable);
+        // It may have been told something older after something newer, and wait for an answer. It
+        // answers an answer only if it did.
+        reports.again();
+    }
+
+    private void becameStable(boolean wasStable) {
+        if (!wasStable && other.stable()) {
+            outbox.announce(INFO, "remote resource transition completed.");
+            reports.again();
+        }
+    }
+
+    private void said(Message message, Body.AskResources words) {
+        long sequence = message.header().sequence();
+        boolean done = words.step() == Step.DONE;
+        boolean ready = phase().stable() && (done || other.wasReadyAt(sequence));
+        // A refusal is no step: it may overtake the last one.
+        boolean step = words.step() != Step.NOT;
+        boolean heard = step ? other.nextWord(sequence) : other.speaksToUs(sequence);
+
+        if (heard) {
+            boolean followed = standby.said(now, other, message, words, ready, handOvers.weYield());
+            if (step && followed) {
+                other.followed(sequence);
+            }
+            if (words.step() == Step.ME && followed) {
+                votes.expect(handOvers.ordered(words.scope().swapped(), message));
+            }
+        } else {
+            standby.unheard(other, words);
+        }
+        if (standby.moves()) {
+            broken.forget();
+        } else {
+            broken.inVain(words);
+        }
+    }
+
+    // ---- what operators want ----
+
+    @Override
+    public Optional<String> begin(Holdings scope, Motive motive, String because) {
+        return handOvers.legacyRefusal().or(() -> handOvers.begin(now, scope, motive, because));
+    }
+
+    @Override
+    public Optional<String> askForTakeover(String scope) {
+        return handOvers.legacyRefusal().or(() -> handOvers.askForTakeover(scope));
+    }
+
+    @Override
+    public Optional<String> move(Event.Order.Move order) {
+        return Optional.of(
+                Moves.TOGETHER.formatted(
+                        other.name() + " runs Heartbeat 3, or an older heartbeat4j"));
+    }
+
+    @Override
+    public void leave(String why) {
+        if (stage.leavesOpenly()) {
+            return;
+        }
+        if (standby.binds(other)) {
+            standby.delaysShutdown();
+            leaveLater = Optional.of(why);
+            return;
+        }
+        leaveLater = Optional.empty();
+        standby.cancel("this node stops");
+        rules.leave(why);
+        report("shutdown");
+    }
+
+    @Override
+    public void assumeTakenOver(String why) {
+        standby.cancel(why);
+        rules.assumeTakenOver(why);
+    }
+
+    @Override
+    public void heedPings(boolean home, boolean away) {
+        rules.heedPings(home, away);
+        handOvers.heedPings(home, away);
+    }
+
+    // ---- what follows ----
+
+    @Override
+    public void settle(boolean communicationUp) {
+        if (sides.peerOff() && !other.absent()) {
+            ended("was reset");
+        }
+        if (phase().stable() && standby.idle()) {
+            broken.settle();
+        }
+        boolean joins = !phase().decided();
+        for (int round = 0; round < ROUNDS_MAX; round++) {
+            Progress before = progress();
+            standby.settle(now, other);
+            beside.settle(now, phase(), mine()).ifPresent(this::assumeTakenOver);
+            if (!standby.binds(other)) {
+                leaveLater.ifPresent(this::leave);
+            }
+            rules.hear(votes.translate(phase(), joins, standby.idle()));
+            rules.settle(communicationUp);
+            if (phase() instanceof Phase.Starting) {
+                join(before.phase());
+            }
+            if (leaving() || progress().equals(before)) {
+                break;
+            }
+        }
+        if (silent()) {
+            standby.cancel("this node gives up everything");
+        }
+        handOvers.settle(now, !other.plain() || reports.toldStable());
+        if (reports()) {
+            reports.settle(now, mine(), phase(), standby.idle());
+        }
+    }
+
+    private Progress progress() {
+        return new Progress(phase(), sides.kept(), sides.releasing());
+    }
+
+    /** Asks what the peer holds, and is stable once nothing of that is left running here. */
+    private void join(Phase before) {
+        if (other.absent()) {
+            stage.enter(new Phase.Stable(), "there is no other node");
+        } else if (before instanceof Phase.Init) {
+            if (beside.tells()) {
+                transmitter.send(new Body.Starting());
+                other.asked();
+            }
+        } else if (beside.groupwise()) {
+            votes.keepOnly(beside.firstHoldings(mine()));
+            stage.enter(new Phase.Stable(), "the other node speaks of single groups only");
+        } else if (votes.introduced()
+                && (sides.releasing() == Holdings.NONE || votes.blocked(sides.releasing()))) {
+            if (other.holdings().foreign()) {
+                outbox.decide(
+                        INFO,
+                        "Local Resource acquisition completed. (none)",
+                        other.name() + " holds our groups");
+            }
+            stage.enter(new Phase.Stable(), other.name() + " told what it holds");
+        }
+    }
+
+    @Override
+    public List<Wait> waits() {
+        boolean asks = phase() instanceof Phase.Starting && !votes.introduced();
+        return asks
+                ? List.of(
+                        Wait.atMostUntil(
+                                Moment.NEVER,
+                                "Groups are not taken",
+                                other.name() + " has not told this node what it holds"))
+                : rules.waits();
+    }
+
+    @Override
+    public Moment wakeAt() {
+        Moment wake =
+                Moment.earlier(rules.wakeAt(), Moment.earlier(standby.wakeAt(), beside.wakeAt()));
+        return reports() ? Moment.earlier(wake, reports.wakeAt()) : wake;
+    }
+
+    // ---- what others may know ----
+
+    private void report(String info) {
+        if (beside.tells()) {
+            reports.report(mine(), phase(), standby.idle(), info);
+        }
+    }
+
+    private boolean reports() {
+        return phase().joined() && !leaving() && beside.tells();
+    }
+
+    @Override
+    public Body.Status heartbeat(String state, Duration deadtime) {
+        Holdings claimed = other.absent() ? mine().minus(sides.unstarted()) : mine();
+        return new Body.Status(
+                state,
+                OptionalLong.of(deadtime.toMillis()),
+                true,
+                reports.claim(claimed, phase(), standby.idle()));
+    }
+
+    @Override
+    public Fitness fitness(Fitness alone) {
+        Fitness own = rules.fitness(alone);
+        return new Fitness(
+                own.health(), sides.unfit(), own.patience(), own.points(), own.undecided());
+    }
+
+    @Override
+    public Holdings mine() {
+        return leaving() ? Holdings.NONE : votes.mine();
+    }
+
+    @Override
+    public List<GroupName> coming() {
+        return resources.names(standby.coming().minus(mine()));
+    }
+
+    @Override
+    public Optional<Holdings> heldBy(Peer peer) {
+        return Optional.of(other.holdings())
+                .filter(_ -> concerns(peer) && !peer.dead() && other.informed());
+    }
+
+    @Override
+    public boolean handOverIdle() {
+        return standby.idle();
+    }
+
+    @Override
+    public boolean settled() {
+        boolean otherSettled =
+                other.absent()
+                        ? sides.peerGone(now)
+                        : (other.ready() && !broken.pending()) || beside.settled();
+        return phase().stable()
+                && standby.idle()
+                && otherSettled
+                && resources.settled(Holdings.ALL);
+    }
+
+    @Override
+    public Listeners listeners() {
+        return other.absent() ? Listeners.NONE : other.listener();
+    }
+
+    @Override
+    public boolean bySides() {
+        return true;
+    }
+}
