@@ -4,6 +4,7 @@ import heartbeat4j.core.AddressLease;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Failback;
 import heartbeat4j.core.FlapLimit;
+import heartbeat4j.core.Generation;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
@@ -242,11 +243,33 @@ final class Electorate {
 
     /** Somebody who hears us has heard more of it: it is not silent, only out of our reach. */
     boolean heardElsewhere(PeerVoice silent) {
+        return echoes(silent)
+                .anyMatch(echo -> silent.peer().isNews(echo.generation(), echo.beat()));
+    }
+
+    /** Resets alone keep two nodes from one group here, so that all must know who is off. */
+    private boolean reliesOnFences() {
+        return !majority.decides() && policy.fence().isPresent();
+    }
+
+    /** Somebody hears a later life of it than any that is known here to be over. */
+    boolean backElsewhere(PeerVoice silent) {
+        Generation over = silent.off() ? silent.offUpTo() : silent.peer().generation();
+        return reliesOnFences()
+                && silent.peer().dead()
+                && echoes(silent).anyMatch(echo -> echo.generation().compareTo(over) > 0);
+    }
+
+    private Stream<Voice.Echo> echoes(PeerVoice silent) {
         return members.values().stream()
                 .filter(each -> each != silent)
                 .flatMap(each -> each.voice().stream())
-                .flatMap(said -> said.echo(silent.name()).stream())
-                .anyMatch(echo -> silent.peer().isNews(echo.generation(), echo.beat()));
+                .flatMap(said -> said.echo(silent.name()).stream());
+    }
+
+    /** A peer has yet to hear that it is back, and would take its groups without resetting it. */
+    boolean believedOff(Moment now, NodeName node) {
+        return reliesOnFences() && any(each -> !each.gone(now) && each.callsOff(node));
     }
 
     /** The first in ha.cf that is ready, has quorum and a device. */

@@ -149,6 +149,10 @@ public final class Fences {
 
     /** What a member says counts for the life that it speaks of, and for those before it. */
     private void learn(PeerVoice member) {
+        if (electorate.backElsewhere(member)) {
+            member.returnedElsewhere();
+            return;
+        }
         if (member.off() || !(member.peer().dead() || member.asksForFence())) {
             return;
         }

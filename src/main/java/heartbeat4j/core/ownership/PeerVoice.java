@@ -202,6 +202,17 @@ final class PeerVoice implements OnlyPeer {
         off = false;
     }
 
+    /** Others hear a later life of it: that it was reset or has left is past. */
+    void returnedElsewhere() {
+        off = false;
+        left = false;
+    }
+
+    /** By its last word that node was reset, or has left. */
+    boolean callsOff(NodeName node) {
+        return peer.fence().silent().stream().anyMatch(it -> it.off() && it.node().equals(node));
+    }
+
     /** Something of it does not stop. */
     boolean asksForFence() {
         return peer.alive() && peer.fence().me();

@@ -125,6 +125,7 @@ final class Voter {
         PeerVoice member = electorate.member(node).orElseThrow();
         Stance said = member.stance(now, group);
         boolean asks = said == Stance.ASKING || said == Stance.FOUND;
-        return asks && !member.informed() ? Stance.IDLE : said;
+        boolean early = said == Stance.ASKING && electorate.believedOff(now, node);
+        return early || (asks && !member.informed()) ? Stance.IDLE : said;
     }
 }
