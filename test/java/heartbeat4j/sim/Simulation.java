@@ -284,14 +284,24 @@ final class Simulation {
             world.agenda().runUntil(world.now() + timing.keepalive().toNanos());
             missing = world.verifier().missing(present);
         }
-        // What is settled stays settled.
+        // What is settled stays settled, but for a failback that was said to be held.
+        boolean held = world.cast().mixed() && present.stream().anyMatch(Simulation::holdsAMove);
         world.agenda().runUntil(world.now() + timing.deadtime().toNanos() * 2);
+        if (held && world.verifier().missing(present).isPresent()) {
+            world.agenda().runUntil(world.now() + Duration.ofMinutes(1).toNanos());
+        }
         world.verifier()
                 .missing(present)
                 .ifPresent(
                         text -> {
                             throw new Violation("did not stay settled: " + text);
                         });
+    }
+
+    private static boolean holdsAMove(Machine machine) {
+        return machine.status().stream()
+                .flatMap(status -> status.groups().stream())
+                .anyMatch(group -> group.reason().contains(" moves in "));
     }
 
     private void awaitOrderlyShutdown() {

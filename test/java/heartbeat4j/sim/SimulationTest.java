@@ -117,6 +117,10 @@ class SimulationTest {
         1001798171135250L, // the verifier missed a Heartbeat's verdict on our former daemon
         6001798171970269L, // tried a failed start again while a deaf peer said that it runs it
         6001798171970400L, // took what an earlier release could not start for an operator's order
+        4002615524488518L, // without quorum, trusted the reset of a node that was back elsewhere
+        1001798174229536L, // the verifier minded that a Heartbeat dropped an overtaken packet
+        1001798174827875L, // as 1001798174229536, an acknowledgement for its former life
+        1001798174830640L, // the verifier looked at the very moment of a failback that was held
     };
 
     private static final int FIXED = 300;

@@ -29,8 +29,17 @@ final class ToldHeartbeat {
                 machine.program().orElse(null) instanceof CNode heartbeat
                         && heartbeat.resources().miscounted
                         && line.startsWith("Both machines own foreign");
+        // The last packet of one life of ours may come after the first of the next.
+        boolean overtaken =
+                world.faults().delayMean() > Time.MILLISECOND
+                        && line.startsWith("should_drop_message");
+        // So may its new life get what was meant for the one before.
+        boolean crossed =
+                line.startsWith("got ack") && world.now() - machine.startedAt() < Time.SECOND;
         require(
                 !world.faults().harmless()
+                        || crossed
+                        || overtaken
                         || miscounted
                         || line.startsWith("Ignored standby message"),
                 "%s logs at %s s: %s",
