@@ -121,6 +121,7 @@ class SimulationTest {
         1001798174229536L, // the verifier minded that a Heartbeat dropped an overtaken packet
         1001798174827875L, // as 1001798174229536, an acknowledgement for its former life
         1001798174830640L, // the verifier looked at the very moment of a failback that was held
+        1001798175384909L, // as 1001798170880763, when a failed start was tried again
     };
 
     private static final int FIXED = 300;

@@ -117,9 +117,9 @@ final class SideVotes implements Standby.Hands {
      * What the peer would say now.
      *
      * @param joins this node was not stable before this step
-     * @param idle no hand-over is going on
      */
-    Translation translate(Phase phase, boolean joins, boolean idle) {
+    Translation translate(Phase phase, boolean joins, Standby standby) {
+        boolean idle = standby.idle();
         given = given.minus(sides.kept());
         if (other.absent()) {
             return new Translation(false, false, other.gone(), List.of(), _ -> true);
@@ -139,7 +139,7 @@ final class SideVotes implements Standby.Hands {
         Holdings free = joins && introduced() ? sides.kept().plus(Holdings.LOCAL) : orphans(calm);
         // One of ours that is not stable may be stopping what a former daemon left running.
         Stance has = other.claims() && !other.stable() ? Stance.FOUND : Stance.OWNING;
-        boolean starts = phase.stable() && current();
+        boolean starts = phase.stable() && current() && (standby.moves() || !other.outdated());
         peerJoined |= other.ready() || !idle;
         return new Translation(
                 true,

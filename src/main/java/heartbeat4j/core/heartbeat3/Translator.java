@@ -335,7 +335,7 @@ public final class Translator extends Forwarding {
             if (!standby.binds(other)) {
                 leaveLater.ifPresent(this::leave);
             }
-            rules.hear(votes.translate(phase(), joins, standby.idle()));
+            rules.hear(votes.translate(phase(), joins, standby));
             rules.settle(communicationUp);
             if (phase() instanceof Phase.Starting) {
                 join(before.phase());
