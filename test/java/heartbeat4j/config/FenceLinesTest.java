@@ -119,6 +119,17 @@ class FenceLinesTest {
     }
 
     @Test
+    void selfFencingNeedsQuorumAndADevice() {
+        String lines = "watchdog /dev/watchdog\nself_fence watchdog\n";
+
+        assertTrue(accepted(haCfWith(lines + "witness third\n")).policy().quorum().selfFence());
+        assertError(lines, "add a third node");
+        assertError(lines + "node third\nquorum off\n", "remove \"quorum off\"");
+        assertError("witness third\nself_fence watchdog\n", "needs a device");
+        assertError("self_fence on\n", "write one of watchdog, off");
+    }
+
+    @Test
     void whatIsDoneIsSaid() {
         String said = Explanation.of(accepted(haCfWith(COMMAND))).toString();
 

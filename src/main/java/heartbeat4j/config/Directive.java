@@ -113,6 +113,7 @@ public record Directive(
             failfast                line  works - | USER COMMAND | same; its death reboots the host
             apiauth                 line  works - | CLIENT [uid=A,B] [gid=C,D] | who may use the API
             fence_delay             list* own - | TIME | the owner of a pair resets first (0 or 5)
+            self_fence              list* own - | watchdog, off | resets an owner without quorum
             on_stop_failure         list* own - | reboot, fence-me, block | if a stop fails
             stonith                 line  works - | TYPE FILE | device that resets dead nodes
             stonith_host            line  works - | HOST TYPE PARAMETERS | same, without a file

@@ -20,6 +20,7 @@ final class FenceChecks {
         checks.delay();
         checks.stopFailure();
         checks.moreThanTwo();
+        checks.selfFence();
     }
 
     private void oneKind() {
@@ -67,6 +68,21 @@ final class FenceChecks {
         if (draft.nodes.size() > 2 && divided && anyDevice()) {
             draft.placeOf("quorum")
                     .warn("quorum off: the parts of a divided cluster reset each other");
+        }
+    }
+
+    private void selfFence() {
+        if (!"watchdog".equals(draft.parameters.get("self_fence"))) {
+            return;
+        }
+        Place place = draft.placeOf("self_fence");
+        if (draft.nodes.size() <= 2) {
+            place.error("self_fence watchdog needs quorum; add a third node or \"witness NAME\"");
+        } else if ("off".equals(draft.parameters.get("quorum"))) {
+            place.error("self_fence watchdog needs quorum; remove \"quorum off\"");
+        }
+        if (!draft.occurred("watchdog") && !draft.witnesses.contains(draft.self)) {
+            place.error("self_fence watchdog needs a device; add \"watchdog /dev/watchdog\"");
         }
     }
 }

@@ -79,7 +79,8 @@ final class Finish {
                 addressRules(),
                 new Quorum(
                         !"off".equals(draft.parameters.get("quorum")),
-                        List.copyOf(draft.witnesses)),
+                        List.copyOf(draft.witnesses),
+                        "watchdog".equals(draft.parameters.get("self_fence"))),
                 draft.lease,
                 draft.flaps,
                 new Tiebreaker(List.copyOf(draft.tiebreakers)),

@@ -65,6 +65,7 @@ final class ValueDirectives {
                             Long.MAX_VALUE);
             case "on_stop_failure" ->
                     oneOf(place, name, value, List.of("reboot", "fence-me", "block"));
+            case "self_fence" -> oneOf(place, name, value, List.of("watchdog", "off"));
             case "dual_stack" -> oneOf(place, name, value, List.of("all", "any"));
             case "groups_move" -> oneOf(place, name, value, List.of("together", "alone"));
             case "address_conflict" -> oneOf(place, name, value, List.of("refuse", "take"));

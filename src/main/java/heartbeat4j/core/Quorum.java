@@ -7,13 +7,20 @@ import java.util.List;
  *
  * @param required only those whom a majority of all members hears; otherwise whoever it can reach
  * @param witnesses members that vote and never own anything
+ * @param selfFence {@code self_fence watchdog}: an owner without a majority is reset by its
+ *     watchdog
  */
-public record Quorum(boolean required, List<NodeName> witnesses) {
+public record Quorum(boolean required, List<NodeName> witnesses, boolean selfFence) {
     /** A majority is required, and every member may own something. */
     public static final Quorum OF_ALL = new Quorum(true, List.of());
 
     public Quorum {
         witnesses = List.copyOf(witnesses);
+    }
+
+    /** Without self-fencing. */
+    public Quorum(boolean required, List<NodeName> witnesses) {
+        this(required, witnesses, false);
     }
 
     /** So many of that number are more than half. */
