@@ -23,6 +23,12 @@ public sealed interface Action {
             implements Action {}
 
     /**
+     * Abort a start or status call: kill its processes, or drop it if it is still queued. Its
+     * {@link Event.ScriptFinished} follows as usual, once the call can have no further effect.
+     */
+    record AbortScript(JobId job) implements Action {}
+
+    /**
      * Of this group these resources may run here from now on: its mark says so to the next daemon,
      * whose haresources may be another.
      */

@@ -11,6 +11,9 @@ import static heartbeat4j.core.Invariants.check;
  * @param complaint the last line of its standard error or why it could not be run; may be empty
  */
 public record ScriptResult(int exitCode, boolean timedOut, String output, String complaint) {
+    /** The shell's exit code for a command that does not exist. */
+    public static final int NOT_FOUND = 127;
+
     public ScriptResult {
         check(exitCode >= 0 && exitCode <= 255, "exit code %d", exitCode);
     }

@@ -47,10 +47,10 @@ public record Status(
         decisions = List.copyOf(decisions);
     }
 
-    /** Of the groups in that state, what may run here. */
-    public List<Group> lines(GroupState state) {
+    /** The groups that may have an active resource on this node. */
+    public List<Group> possiblyActive() {
         return groups.stream()
-                .filter(group -> group.state() == state)
+                .filter(group -> group.state().mayRun())
                 .map(GroupView::line)
                 .toList();
     }
@@ -155,7 +155,15 @@ public record Status(
         /** A start failed; everything of the group was stopped again. */
         FAILED,
         /** A stop failed and the resource still runs: the group must not start anywhere else. */
-        BLOCKED
+        BLOCKED;
+
+        /** A resource of the group may be active. */
+        public boolean mayRun() {
+            return switch (this) {
+                case STARTING, RUNNING, STOPPING, BLOCKED -> true;
+                case UNKNOWN, STOPPED, FAILED -> false;
+            };
+        }
     }
 
     /**

@@ -5,6 +5,7 @@ import heartbeat4j.core.FenceId;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupName;
+import heartbeat4j.core.JobId;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
@@ -31,6 +32,9 @@ public interface Effects {
      * the group is marked as running.
      */
     void run(Action.RunScript job);
+
+    /** Aborts that call, unless it has ended; its result is delivered as usual. */
+    default void abort(JobId job) {}
 
     /** These resources of the group may run here from now on: its mark tells the next daemon. */
     default void held(Group line) {}

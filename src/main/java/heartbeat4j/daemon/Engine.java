@@ -309,6 +309,7 @@ public final class Engine implements EventLoop.Driven {
             case Action.Resend(long sequence) ->
                     sent.get(sequence).ifPresent(body -> effects.transmit(door.seal(body)));
             case Action.RunScript job -> effects.run(job);
+            case Action.AbortScript(JobId job) -> effects.abort(job);
             case Action.GroupHeld(Group line) -> effects.held(line);
             case Action.GroupReleased(GroupName group) -> effects.released(group);
             case Action.Foresee(List<GroupName> groups, Moment from) ->
@@ -463,10 +464,10 @@ public final class Engine implements EventLoop.Driven {
             exit(why + ", and the next generation cannot be stored");
             return;
         }
-        List<Group> blocked = node.status(now).lines(Status.GroupState.BLOCKED);
+        List<Group> active = node.status(now).possiblyActive();
         sent = new SentPackets();
         FormerLife former = node.remember(joined);
-        node = new Node(now, setup.policy(), setup.uuid(), generation.get(), blocked, former);
+        node = new Node(now, setup.policy(), setup.uuid(), generation.get(), active, former);
         watchInterfaces(now, interfaces);
         addressesBuiltIn(now, builtIn);
         timePassed(now);

@@ -8,6 +8,7 @@ import heartbeat4j.core.FenceId;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupName;
+import heartbeat4j.core.JobId;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
@@ -95,6 +96,11 @@ final class RealEffects implements Effects {
     @Override
     public void run(Action.RunScript job) {
         calls.run(job);
+    }
+
+    @Override
+    public void abort(JobId job) {
+        calls.abort(job);
     }
 
     private void warn(String text) {

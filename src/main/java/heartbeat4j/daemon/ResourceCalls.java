@@ -3,6 +3,7 @@ package heartbeat4j.daemon;
 import heartbeat4j.core.Action;
 import heartbeat4j.core.Event;
 import heartbeat4j.core.GroupName;
+import heartbeat4j.core.JobId;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.Resource;
 import heartbeat4j.core.ScriptResult;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -47,8 +49,24 @@ final class ResourceCalls implements AutoCloseable {
         }
     }
 
-    /** What waits for the others of its turn. */
-    private record Waiting(Action.RunScript job, Path script) {}
+    /** A queued call. Compared by identity, because job ids are reused after a rejoin. */
+    private static final class Waiting {
+        private final Action.RunScript job;
+        private final Path script;
+
+        Waiting(Action.RunScript job, Path script) {
+            this.job = job;
+            this.script = script;
+        }
+
+        Action.RunScript job() {
+            return job;
+        }
+
+        Path script() {
+            return script;
+        }
+    }
 
     private final Site site;
     private final ScriptRunner runner;
@@ -60,6 +78,13 @@ final class ResourceCalls implements AutoCloseable {
     private final List<AddressDesk.Order> forDesk = new ArrayList<>();
     private final List<Waiting> starts = new ArrayList<>();
     private final List<Waiting> stops = new ArrayList<>();
+
+    /** Starts that wait for a conflict probe, for rc.d/status or for a retry. */
+    private final Map<JobId, Waiting> queued = new TreeMap<>();
+
+    /** Calls whose result the engine has not received, and whether they were aborted. */
+    private final Map<JobId, Boolean> aborted = new TreeMap<>();
+
     private final FoundScripts scripts;
     private boolean toldRefusal;
     private boolean looks;
@@ -89,6 +114,7 @@ final class ResourceCalls implements AutoCloseable {
 
     /** Its end comes back to the engine. */
     void run(Action.RunScript job) {
+        aborted.put(job.job(), false);
         if (director.takes(job.resource())) {
             director.run(job, result -> endedLater(job, result));
             return;
@@ -98,11 +124,11 @@ final class ResourceCalls implements AutoCloseable {
             case ScriptLocator.Located.Missing(String reason) -> {
                 String line = "Cannot locate resource script " + name;
                 site.journal().write(new Notice(Notice.Level.ERROR, line, reason));
-                endedLater(job, failed(reason));
+                endedLater(job, new ScriptResult(ScriptResult.NOT_FOUND, false, "", reason));
             }
             case ScriptLocator.Located.Found(Path script) -> {
                 switch (job.verb()) {
-                    case START -> gather(starts, new Waiting(job, script), this::startAll);
+                    case START -> gather(starts, queue(job, script), this::startAll);
                     case STOP -> {
                         if (addresses.of(job.resource()).isPresent()) {
                             gather(stops, new Waiting(job, script), this::stopAll);
@@ -113,6 +139,38 @@ final class ResourceCalls implements AutoCloseable {
                     case STATUS -> run(job, script);
                 }
             }
+        }
+    }
+
+    /** Drops a queued start, or kills a running script. Built-in calls are short and finish. */
+    void abort(JobId job) {
+        aborted.replace(job, true);
+        Waiting start = queued.remove(job);
+        if (start == null) {
+            runner.abort(job);
+        } else {
+            endedLater(start.job(), failed("aborted"));
+        }
+    }
+
+    private boolean aborted(Action.RunScript job) {
+        return aborted.getOrDefault(job.job(), false);
+    }
+
+    private Waiting queue(Action.RunScript job, Path script) {
+        Waiting start = new Waiting(job, script);
+        queued.put(job.job(), start);
+        return start;
+    }
+
+    /** Returns false if the start was aborted while it waited. */
+    private boolean dequeue(Waiting start) {
+        return queued.remove(start.job().job(), start);
+    }
+
+    private void launch(Waiting start) {
+        if (dequeue(start)) {
+            run(start.job(), start.script());
         }
     }
 
@@ -154,10 +212,12 @@ final class ResourceCalls implements AutoCloseable {
         for (int i = 0; i < turn.size(); i++) {
             Waiting start = turn.get(i);
             Optional<String> refusal = refusals.get(i);
-            if (barred.isPresent()) {
+            if (barred.isEmpty() && refusal.isEmpty()) {
+                deathNotice.onceOver(() -> launch(start));
+            } else if (!dequeue(start)) {
+                barred = Optional.of("aborted");
+            } else if (barred.isPresent()) {
                 endedLater(start.job(), failed(barred.get()));
-            } else if (refusal.isEmpty()) {
-                deathNotice.onceOver(() -> run(start.job(), start.script()));
             } else if (!started(start.job(), start.script(), failed(refusal.get()))) {
                 barred = Optional.of("it waits for " + start.job().resource());
             }
@@ -193,6 +253,10 @@ final class ResourceCalls implements AutoCloseable {
     // --- by its script ------------------------------------------------------------------------
 
     private void runScript(Call call) {
+        if (aborted(call.job())) {
+            ended(call, failed("aborted"));
+            return;
+        }
         Map<String, String> environment =
                 addresses.environment(call.address(), site.environment().forResources());
         runner.run(
@@ -220,7 +284,12 @@ final class ResourceCalls implements AutoCloseable {
     }
 
     private void tryAgain(Call call) {
-        site.loop().later(PAUSE, _ -> run(call.job(), call.script()));
+        if (aborted(call.job())) {
+            endedLater(call.job(), failed("aborted"));
+        } else {
+            Waiting start = queue(call.job(), call.script());
+            site.loop().later(PAUSE, _ -> launch(start));
+        }
     }
 
     /**
@@ -228,7 +297,7 @@ final class ResourceCalls implements AutoCloseable {
      * the group goes on.
      */
     private boolean started(Action.RunScript job, Path script, ScriptResult result) {
-        boolean missing = addresses.mayBeMissing(job, result);
+        boolean missing = !aborted(job) && addresses.mayBeMissing(job, result);
         if (missing) {
             run(
                     new Action.RunScript(
@@ -322,6 +391,7 @@ final class ResourceCalls implements AutoCloseable {
     }
 
     private void ended(Engine engine, Action.RunScript job, ScriptResult result) {
+        aborted.remove(job.job());
         endings.ifPresentOrElse(
                 all -> all.add(new Event.ScriptFinished(job.job(), result)),
                 () -> engine.scriptFinished(site.now(), job.job(), result));

@@ -35,6 +35,9 @@ final class ScriptRun {
     /** A process that the kernel takes so long to make does not exist for us. */
     private static final Duration START_MAX = Duration.ofSeconds(5);
 
+    /** Between TERM and KILL of an aborted call; short, because a peer is about to take over. */
+    private static final Duration ABORT_GRACE = Duration.ofMillis(200);
+
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(250);
     private static final int KILLED_EXIT_CODE = 128 + Libc.SIGKILL;
     private static final int COMPLAINT_MAX = 500;
@@ -87,6 +90,7 @@ final class ScriptRun {
     private final OutputFile errors;
     private final CompletableFuture<Process> process = new CompletableFuture<>();
     private final AtomicBoolean killWanted = new AtomicBoolean();
+    private final AtomicBoolean aborted = new AtomicBoolean();
     // Room for all there can be: one end, and one kill.
     private final BlockingQueue<Wake> wakes = new ArrayBlockingQueue<>(2);
 
@@ -102,6 +106,11 @@ final class ScriptRun {
         if (killWanted.compareAndSet(false, true)) {
             wakes.add(new Wake.KillWanted());
         }
+    }
+
+    void abort() {
+        aborted.set(true);
+        kill();
     }
 
     /** For a run that has not had its turn yet. */
@@ -231,6 +240,10 @@ final class ScriptRun {
         Optional<Process> leader = leader();
         if (leader.isEmpty()) {
             return true;
+        }
+        if (aborted.get()) {
+            // timeout(1), su and sudo leave the process group, and would finish the start later.
+            return ProcessGroup.endWithChildren(leader.get(), ABORT_GRACE);
         }
         if (job.user().isEmpty()) {
             // Of a resource's script a service may remain that has made a session of its own.

@@ -247,6 +247,14 @@ public final class ScriptRunner {
         }
     }
 
+    /** As {@link #kill}, with a short grace period and including all descendants. */
+    public void abort(JobId id) {
+        ScriptRun run = runs.get(id);
+        if (run != null) {
+            run.abort();
+        }
+    }
+
     /** Kills every job; their results come as usual. */
     public void killAll() {
         runs.values().forEach(ScriptRun::kill);

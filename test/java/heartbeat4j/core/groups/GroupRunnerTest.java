@@ -165,6 +165,40 @@ class GroupRunnerTest {
         assertEquals(List.of(), outbox.drain());
     }
 
+    @Test
+    void anAbortedStartIsStoppedOnceItHasEndedAndIsNoFailure() {
+        work(Wish.UNWANTED);
+        runner.wish(Wish.WANTED);
+        runner.settle(now);
+        finish(0, "running");
+        finish(3, "stopped");
+        JobId start = Fixture.runs(outbox.drain()).getLast().job();
+
+        runner.wish(Wish.UNWANTED);
+        runner.abort("quorum is lost");
+        runner.abort("quorum is lost");
+        work(Wish.UNWANTED);
+        assertEquals(1, seen.stream().filter(new Action.AbortScript(start)::equals).count());
+        assertEquals(List.of(), calls);
+
+        runner.finished(now, start, new ScriptResult(137, false, "", ""));
+        work(Wish.UNDECIDED);
+        assertEquals(List.of("stop web", "stop ip"), calls);
+        assertEquals(GroupState.STOPPED, runner.state());
+    }
+
+    @Test
+    void aStopIsNeverAborted() {
+        work(Wish.WANTED);
+        runner.wish(Wish.UNWANTED);
+        runner.settle(now);
+        outbox.drain();
+
+        runner.abort("quorum is lost");
+
+        assertEquals(List.of(), outbox.drain());
+    }
+
     private void finish(int exitCode, String output) {
         Action.RunScript run = Fixture.runs(outbox.drain()).getLast();
         assertTrue(runner.finished(now, run.job(), new ScriptResult(exitCode, false, output, "")));

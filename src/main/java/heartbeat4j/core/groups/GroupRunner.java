@@ -37,6 +37,7 @@ import java.util.function.Supplier;
  *                        +--a start failed--> STOPPING --> FAILED    +--still runs--> BLOCKED
  * RUNNING --a monitored resource died--> STOPPING, down to that one --> RUNNING --> STARTING
  * RUNNING --its line has changed--> STOPPING what was taken out --> STARTING what was added
+ * STARTING, RUNNING --ownership lost--> the running call is aborted --> STOPPING
  * FAILED, BLOCKED: tried again after RETRY, and at once when the wish changes
  * </pre>
  */
@@ -141,6 +142,13 @@ public final class GroupRunner {
             standing.retryNow();
         }
         wish = next;
+    }
+
+    /** Aborts a call that delays the stop; the whole group is stopped when the call has ended. */
+    void abort(String because) {
+        if (change.holds()) {
+            scripts.abort(because);
+        }
     }
 
     /** Follows haresources, where something of it has changed. */
@@ -285,6 +293,10 @@ public final class GroupRunner {
     }
 
     private void finished(Moment now, Work done) {
+        if (scripts.aborted()) {
+            beginStopping(GroupState.STOPPED, "this node has lost ownership");
+            return;
+        }
         switch (done) {
             case PROBE -> standing.probed(leftRunning, only().getValue().mayStillRun());
             case CHECK -> checked();

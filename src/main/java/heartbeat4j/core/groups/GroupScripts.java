@@ -3,6 +3,7 @@ package heartbeat4j.core.groups;
 import heartbeat4j.core.Action;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.JobId;
+import heartbeat4j.core.Notice;
 import heartbeat4j.core.Outbox;
 import heartbeat4j.core.Resource;
 import heartbeat4j.core.ScriptResult;
@@ -52,6 +53,7 @@ final class GroupScripts {
     private final Map<Resource, String> said = new LinkedHashMap<>();
     private Optional<Work> work = Optional.empty();
     private List<Resource> resources = List.of();
+    private boolean aborted;
 
     /** Places of those that have not ended. */
     private final Map<JobId, Integer> open = new TreeMap<>();
@@ -95,6 +97,7 @@ final class GroupScripts {
     void run(Group group, Work next, List<Integer> places, Duration limit) {
         work = Optional.of(next);
         resources = group.resources();
+        aborted = false;
         open.clear();
         results.clear();
         for (int at : places) {
@@ -103,6 +106,23 @@ final class GroupScripts {
             outbox.add(
                     new Action.RunScript(job, group.name(), resources.get(at), next.verb(), limit));
         }
+    }
+
+    /** Aborts the running calls, unless they are part of a stop. */
+    void abort(String because) {
+        if (aborted || work.filter(it -> it != Work.STOP && it != Work.CHECK_STOPPED).isEmpty()) {
+            return;
+        }
+        aborted = true;
+        String verb = work.orElseThrow().verb().word();
+        Resource first = resources.get(open.values().iterator().next());
+        outbox.decide(Notice.Level.WARN, "Aborting %s of %s".formatted(verb, first), because);
+        open.keySet().forEach(job -> outbox.add(new Action.AbortScript(job)));
+    }
+
+    /** The last calls were aborted, so their results say nothing about the resources. */
+    boolean aborted() {
+        return aborted;
     }
 
     /** It belongs to the present turn of this group. */
@@ -123,7 +143,10 @@ final class GroupScripts {
         return done;
     }
 
-    private static String words(Work done, ScriptResult result) {
+    private String words(Work done, ScriptResult result) {
+        if (aborted) {
+            return done.verb().word() + ": aborted";
+        }
         return switch (done) {
             case PROBE, CHECK, CHECK_STOPPED -> status(StatusText.running(result));
             case MONITOR -> status(StatusText.alive(result));

@@ -38,10 +38,7 @@ final class GroupStanding {
 
     /** Something of the group may be running here. */
     boolean mayRun() {
-        return switch (state) {
-            case STARTING, RUNNING, STOPPING, BLOCKED -> true;
-            case UNKNOWN, STOPPED, FAILED -> false;
-        };
+        return state.mayRun();
     }
 
     /** Something was started, and not all of that has been stopped. */

@@ -166,6 +166,19 @@ public final class ResourceTable {
         regrouping.settle();
     }
 
+    /**
+     * Another node may start this group without waiting for our stop, so the stop must not wait for
+     * a running start or status call. Idempotent.
+     */
+    public void abort(GroupName name, String because) {
+        find(name).ifPresent(runner -> runner.abort(because));
+    }
+
+    /** As {@link #abort}, for all groups. */
+    public void abortAll(String because) {
+        runners.values().forEach(runner -> runner.abort(because));
+    }
+
     public void settle(Moment now) {
         runners.values().stream()
                 .filter(

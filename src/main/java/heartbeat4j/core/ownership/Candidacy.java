@@ -212,7 +212,19 @@ final class Candidacy {
                 }
             }
         }
+        if (stance == Stance.RELEASING) {
+            abortUnlessAwaited(now, ownVote);
+        }
         return stance != before;
+    }
+
+    /** A running start may finish only while the other nodes wait for this node's stop. */
+    private void abortUnlessAwaited(Moment now, boolean ownVote) {
+        if (now.reached(supportedUntil(ownVote))) {
+            bundle.names().forEach(it -> resources.abort(it, "no majority votes for this node"));
+        } else if (takenByOther(now)) {
+            bundle.names().forEach(it -> resources.abort(it, "another node runs the group"));
+        }
     }
 
     /**
@@ -574,7 +586,10 @@ final class Candidacy {
                     case IDLE -> idleUntil(now);
                     case ASKING, FOUND -> patienceEnd(now);
                     case OWNING -> supportedUntil(ownVote);
-                    case RELEASING -> Moment.NEVER;
+                    case RELEASING ->
+                            now.reached(supportedUntil(ownVote))
+                                    ? Moment.NEVER
+                                    : supportedUntil(ownVote);
                     case UNFIT -> unfitUntil(now);
                 };
         return Moment.earlier(wake, limit);

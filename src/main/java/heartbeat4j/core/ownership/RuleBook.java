@@ -382,6 +382,7 @@ public final class RuleBook implements Takeover {
 
     @Override
     public void assumeTakenOver(String why) {
+        resources.abortAll(why);
         if (leaving()) {
             return;
         }
