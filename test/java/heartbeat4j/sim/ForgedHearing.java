@@ -58,7 +58,8 @@ final class ForgedHearing {
                         status.addresses(),
                         status.fitness(),
                         status.fence(),
-                        status.files()),
+                        status.files(),
+                        status.reception()),
                 message.extra());
     }
 

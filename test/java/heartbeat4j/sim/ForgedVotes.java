@@ -57,7 +57,8 @@ final class ForgedVotes {
                                 status.addresses(),
                                 status.fitness(),
                                 status.fence(),
-                                status.files()),
+                                status.files(),
+                                status.reception()),
                         message.extra())
                 : message;
     }

@@ -18,6 +18,9 @@ final class SimulatedNetwork {
 
     private static final byte[] HEARTBEAT = "t=status".getBytes(StandardCharsets.US_ASCII);
 
+    /** IPv6 and UDP. */
+    private static final int HEADER_BYTES = 48;
+
     private record Path(int from, int to, int link) implements Comparable<Path> {
         @Override
         public int compareTo(Path other) {
@@ -42,6 +45,7 @@ final class SimulatedNetwork {
     private final TreeMap<Path, Integer> toLose = new TreeMap<>();
     private final List<Memory> memory = new ArrayList<>();
     private Faults faults;
+    private int mtu = Integer.MAX_VALUE;
 
     SimulatedNetwork(World world, Faults faults, Random random) {
         this.world = world;
@@ -57,6 +61,11 @@ final class SimulatedNetwork {
     void heal() {
         faults = Faults.NONE;
         cutUntil.clear();
+    }
+
+    /** Larger datagrams are dropped from now on, also after {@link #heal}. */
+    void dropFragments(int bytesMax) {
+        mtu = bytesMax;
     }
 
     int links() {
@@ -108,6 +117,9 @@ final class SimulatedNetwork {
      *     0 for anything else
      */
     void send(int from, byte[] packet, long heartbeat) {
+        if (packet.length + HEADER_BYTES > mtu) {
+            return;
+        }
         hearing.overhear(from, packet);
         for (int link = 0; link < links(); link++) {
             for (int to = 0; to < world.machines().size(); to++) {

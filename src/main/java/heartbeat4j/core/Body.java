@@ -19,6 +19,7 @@ public sealed interface Body {
      * @param fitness ours only: what the sender says of itself to those who would give it a group
      * @param fence ours only: what the sender says of resets
      * @param files ours only: what its files say
+     * @param reception ours only: which packets the sender accepts
      */
     record Status(
             String state,
@@ -29,7 +30,8 @@ public sealed interface Body {
             AddressWords addresses,
             Fitness fitness,
             FenceWords fence,
-            Files files)
+            Files files,
+            Optional<Reception> reception)
             implements Body {
         /** From a node that says nothing of itself. */
         public Status(
@@ -48,7 +50,8 @@ public sealed interface Body {
                     addresses,
                     Fitness.WELL,
                     FenceWords.NONE,
-                    Files.NONE);
+                    Files.NONE,
+                    Optional.empty());
         }
 
         public Status(
@@ -72,13 +75,31 @@ public sealed interface Body {
         /** The same with what the sender says of addresses. */
         public Status withAddresses(AddressWords words) {
             return new Status(
-                    state, deadtimeMillis, protocol, claim, voice, words, fitness, fence, files);
+                    state,
+                    deadtimeMillis,
+                    protocol,
+                    claim,
+                    voice,
+                    words,
+                    fitness,
+                    fence,
+                    files,
+                    reception);
         }
 
         /** The same with what the sender says of itself. */
         public Status withFitness(Fitness said) {
             return new Status(
-                    state, deadtimeMillis, protocol, claim, voice, addresses, said, fence, files);
+                    state,
+                    deadtimeMillis,
+                    protocol,
+                    claim,
+                    voice,
+                    addresses,
+                    said,
+                    fence,
+                    files,
+                    reception);
         }
 
         public Status withVoice(Voice said) {
@@ -91,7 +112,8 @@ public sealed interface Body {
                     addresses,
                     fitness,
                     fence,
-                    files);
+                    files,
+                    reception);
         }
 
         public Status withFence(FenceWords words) {
@@ -104,7 +126,8 @@ public sealed interface Body {
                     addresses,
                     fitness,
                     words,
-                    files);
+                    files,
+                    reception);
         }
 
         public Status withFiles(Files words) {
@@ -117,7 +140,22 @@ public sealed interface Body {
                     addresses,
                     fitness,
                     fence,
-                    words);
+                    words,
+                    reception);
+        }
+
+        public Status withReception(Reception accepted) {
+            return new Status(
+                    state,
+                    deadtimeMillis,
+                    protocol,
+                    claim,
+                    voice,
+                    addresses,
+                    fitness,
+                    fence,
+                    files,
+                    Optional.of(accepted));
         }
 
         /** The same from a node that may be silent for so long, and wants to be waited for. */
@@ -132,7 +170,8 @@ public sealed interface Body {
                     addresses,
                     fitness,
                     fence,
-                    files);
+                    files,
+                    reception);
         }
 
         /** What the sender holds and wants is the same in both. */

@@ -4,6 +4,11 @@ package heartbeat4j.core;
  * What is seen of the host of a node whose heartbeats do not arrive, the most telling sign first.
  */
 public enum HostSign {
+    /** Its heartbeats arrive and the replay filter rejects them. */
+    OLD_GENERATION(
+            "its heartbeats are rejected as replays: if it was restored from a backup and does not"
+                    + " rejoin, write %s to /var/lib/heartbeat/hb_generation there (with"
+                    + " hbgenmethod time, correct its clock) and restart it"),
     /** Packets come from there that none of our keys has signed. */
     OTHER_KEY("its packets are signed with another key: compare authkeys on both nodes"),
     /** Somebody there speaks with our key, under a name that ha.cf does not have. */

@@ -3,19 +3,33 @@ package heartbeat4j.daemon;
 import heartbeat4j.auth.Form;
 import heartbeat4j.auth.Keyring;
 import heartbeat4j.auth.Verdict;
+import heartbeat4j.core.Body;
 import heartbeat4j.core.Message;
+import heartbeat4j.wire.Compression;
 import heartbeat4j.wire.Decoded;
 import heartbeat4j.wire.Encoded;
 import heartbeat4j.wire.Encoding;
 import heartbeat4j.wire.Envelope;
+import heartbeat4j.wire.Field;
 import heartbeat4j.wire.MessageCodec;
 import heartbeat4j.wire.PacketCodec;
+import heartbeat4j.wire.Reassembler;
+import heartbeat4j.wire.Segment;
 import heartbeat4j.wire.Sending;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /** The only way in and out for messages: a signature is verified before any field is read. */
 final class PacketDoor {
+    /** For a heartbeat that exceeds the largest UDP packet; every release inflates it. */
+    private static final Sending COMPRESSED = new Sending(false, Compression.ZLIB, 0, true);
+
+    /** More segments are sent only once, or they would overflow a link's send queue. */
+    private static final int REPEATED_SEGMENTS_MAX = 32;
+
+    private final Reassembler reassembler = new Reassembler();
     private Keyring keyring;
     private Sending sending;
 
@@ -76,9 +90,8 @@ final class PacketDoor {
         };
     }
 
-    private static Opening read(byte[] body) {
-        return switch (PacketCodec.decode(body)
-                .then(packet -> MessageCodec.decode(packet.fields()))) {
+    private Opening read(byte[] body) {
+        return switch (reassembler.decode(body)) {
             case Decoded.Accepted<Message>(Message message) -> new Opening.Let(message);
             case Decoded.Rejected<Message>(String reason) ->
                     new Opening.Kept(DropReason.UNUSABLE, reason);
@@ -94,7 +107,35 @@ final class PacketDoor {
 
     /** The packet without its signature, which may change with the keys before it is repeated. */
     Encoded encode(Message message) {
-        return PacketCodec.encode(MessageCodec.encode(message), sending, keyring::sign);
+        List<Field> fields = MessageCodec.encode(message);
+        Encoded encoded = PacketCodec.encode(fields, sending, keyring::sign);
+        return encoded instanceof Encoded.Refused && message.body() instanceof Body.Status
+                ? PacketCodec.encode(fields, COMPRESSED, keyring::sign)
+                : encoded;
+    }
+
+    /**
+     * The signed datagrams that carry a heartbeat, which must not depend on IP fragments.
+     *
+     * @param segmentsSuffice every peer reassembles segments, so that none needs the whole packet
+     * @param redundant send several segments twice, since losing any one loses the heartbeat
+     */
+    List<byte[]> datagrams(
+            Message.Header header, byte[] body, boolean segmentsSuffice, boolean redundant) {
+        byte[] whole = seal(body);
+        if (whole.length <= Segment.PAYLOAD_BYTES_MAX) {
+            return List.of(whole);
+        }
+        List<byte[]> segments = Segment.split(header, body).stream().map(this::seal).toList();
+        List<byte[]> all = new ArrayList<>();
+        if (!segmentsSuffice) {
+            all.add(whole);
+        }
+        all.addAll(segments);
+        if (redundant && segments.size() > 1 && segments.size() <= REPEATED_SEGMENTS_MAX) {
+            all.addAll(segments);
+        }
+        return all;
     }
 
     /** What a ping carries is always a netstring with both signatures, as in Heartbeat. */

@@ -45,15 +45,21 @@ public final class GenerationFile {
      * @param unixSeconds wall clock; the start value where no number is stored
      */
     public Next next(long unixSeconds) {
+        return next(unixSeconds, Generation.UNKNOWN);
+    }
+
+    /** Takes the next number that is also above one that peers have seen. */
+    public Next next(long unixSeconds, Generation floor) {
+        long least = Math.max(floor.number() + 1, afterLostWrite());
         if (Files.notExists(file)) {
-            return store(Math.max(unixSeconds + 1, afterLostWrite()), Optional.empty());
+            return store(Math.max(unixSeconds + 1, least), Optional.empty());
         }
         OptionalLong stored = read(file);
         if (stored.isPresent()) {
-            return store(Math.max(stored.getAsLong() + 1, afterLostWrite()), Optional.empty());
+            return store(Math.max(stored.getAsLong() + 1, least), Optional.empty());
         }
         // Not from 1 as Heartbeat does: peers would take every packet for a replay.
-        long restart = Math.max(unixSeconds + 1, afterLostWrite());
+        long restart = Math.max(unixSeconds + 1, least);
         return store(
                 restart,
                 Optional.of(

@@ -69,7 +69,8 @@ final class BodyReader {
                 new AddressWords(lease(map), map.flag("h4j_asks").orElse(false)),
                 FitnessFields.read(map),
                 FenceFields.read(map),
-                FileFields.read(map));
+                FileFields.read(map),
+                ReceptionFields.read(map));
     }
 
     private static OptionalInt lease(FieldMap map) {

@@ -126,6 +126,7 @@ final class BodyWriter {
         status.voice().ifPresent(voice -> VoiceFields.write(voice, fields));
         FenceFields.write(status.fence(), fields);
         FileFields.write(status.files(), fields);
+        status.reception().ifPresent(reception -> ReceptionFields.write(reception, fields));
     }
 
     private void report(Body.ResourceReport report) {

@@ -88,6 +88,7 @@ public final class Peer {
     private boolean remembered;
     private boolean left;
     private boolean departed;
+    private boolean advertisesReception;
     private Moment deafSince = Moment.NEVER;
     private Moment lastStatus;
     private long lastStatusSequence;
@@ -148,6 +149,11 @@ public final class Peer {
     /** Heard in this life of ours or in a former one: what it tells of itself is known. */
     public boolean known() {
         return heard || remembered;
+    }
+
+    /** It reassembles segments and reports rollbacks, according to its last heartbeat. */
+    public boolean advertisesReception() {
+        return advertisesReception;
     }
 
     /** What it said of resets last. */
@@ -301,6 +307,7 @@ public final class Peer {
         addresses = status.addresses();
         fence = status.fence();
         fitness = status.fitness();
+        advertisesReception = status.reception().isPresent();
     }
 
     private void enter(String next) {

@@ -2,8 +2,10 @@ package heartbeat4j.core.membership;
 
 import static heartbeat4j.core.Notice.Level.WARN;
 
+import heartbeat4j.core.Body;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.HostSign;
+import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Outbox;
@@ -29,14 +31,22 @@ public final class SilentNodes {
             "by its own heartbeats it does not hear this node: look at the firewall there, and at"
                     + " the way from here to there";
 
+    private static final String IGNORES =
+            "it has not responded since this node started: if this node was restored from a backup"
+                    + " and the peer logs \"attempted replay attack\", write its curgen to"
+                    + " /var/lib/heartbeat/hb_generation here (with hbgenmethod time, correct the"
+                    + " clock) and restart; otherwise packets to it are lost";
+
     private record Seen(String detail, Moment at) {}
 
     private final Outbox outbox;
+    private final RollbackDetector rollback;
     private final Map<NodeName, Map<HostSign, Seen>> signs = new TreeMap<>();
     private final Map<NodeName, String> said = new TreeMap<>();
 
-    public SilentNodes(Outbox outbox) {
+    public SilentNodes(Outbox outbox, RollbackDetector rollback) {
         this.outbox = outbox;
+        this.rollback = rollback;
     }
 
     /**
@@ -47,6 +57,20 @@ public final class SilentNodes {
     public void seen(Moment now, NodeName node, HostSign sign, String detail) {
         signs.computeIfAbsent(node, _ -> new EnumMap<>(HostSign.class))
                 .put(sign, new Seen(detail, now));
+    }
+
+    /** Notes outdated heartbeats of a dead peer, which the replay filter has rejected. */
+    public void rejected(Moment now, Message message, Collection<Peer> peers) {
+        Message.Header header = message.header();
+        for (Peer peer : peers) {
+            if (peer.dead()
+                    && peer.name().equals(header.source())
+                    && message.body() instanceof Body.Status
+                    // A second copy of its last heartbeat is not outdated.
+                    && !peer.isNews(header.generation(), header.sequence() + 1)) {
+                seen(now, peer.name(), HostSign.OLD_GENERATION, peer.generation().toString());
+            }
+        }
     }
 
     /** Tells each reason once, as long as it lasts. */
@@ -68,15 +92,20 @@ public final class SilentNodes {
 
     private Optional<String> words(Moment now, Peer peer, Timing timing) {
         Duration patience = timing.keepalives(BEATS);
+        if (rollback.suspects(now, peer, timing)) {
+            return Optional.of(IGNORES);
+        }
         if (peer.alive()) {
-            return peer.deafFor(now, Durations.longer(patience, timing.deadtime()))
+            return !rollback.undecided(peer)
+                            && peer.deafFor(now, Durations.longer(patience, timing.deadtime()))
                     ? Optional.of(DEAF)
                     : Optional.empty();
         }
-        if (peer.departed() || !now.reached(peer.lastStatus().plus(patience))) {
+        if (!now.reached(peer.lastStatus().plus(patience))) {
             return Optional.empty();
         }
         return signs.getOrDefault(peer.name(), new EnumMap<>(HostSign.class)).entrySet().stream()
+                .filter(sign -> !peer.departed() || sign.getKey() == HostSign.OLD_GENERATION)
                 .filter(sign -> counts(now, sign.getValue(), peer))
                 .map(sign -> sign.getKey().words(sign.getValue().detail()))
                 .findFirst();

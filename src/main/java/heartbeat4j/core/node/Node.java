@@ -41,6 +41,7 @@ import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.OwnPulse;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.PingWatch;
+import heartbeat4j.core.membership.RollbackDetector;
 import heartbeat4j.core.membership.Roster;
 import heartbeat4j.core.membership.SilentNodes;
 import heartbeat4j.core.membership.Transmitter;
@@ -93,7 +94,8 @@ public final class Node {
     private final Roles roles;
     private final Foresight foresight;
     private final Waits waits = new Waits(outbox);
-    private final SilentNodes silentNodes = new SilentNodes(outbox);
+    private final SilentNodes silentNodes;
+    private final RollbackDetector rollback;
     private Policy policy;
     private Moment nextBeat;
     private Moment lastBeatAt = Moment.LONG_AGO;
@@ -121,6 +123,8 @@ public final class Node {
         Duration initialLimit = former.joined() ? Duration.ZERO : policy.timing().initdead();
         this.membership =
                 new Membership(policy, transmitter, outbox, now, initialLimit, former.peers());
+        this.rollback = new RollbackDetector(policy.self(), transmitter);
+        this.silentNodes = new SilentNodes(outbox, rollback);
         this.roster = new Roster(policy, membership, outbox);
         this.pings = new PingWatch(policy.pings(), outbox, now, initialLimit);
         this.pulse = new OwnPulse(now);
@@ -311,11 +315,15 @@ public final class Node {
             return;
         }
         switch (membership.arrived(now, asSent, link)) {
-            case Membership.Arrival.Ignored _ -> {}
+            case Membership.Arrival.Ignored _ ->
+                    silentNodes.rejected(now, asSent, membership.peers());
             case Membership.Arrival.Accepted(
                             Peer peer,
                             boolean toUs,
                             Membership.LifeChange change) -> {
+                if (toUs && rejoinsAfterRollback(now, peer, asSent)) {
+                    return;
+                }
                 Message message = shorthand.writeOut(asSent);
                 accord.heard(peer, message);
                 if (takeover.concerns(peer)) {
@@ -330,6 +338,25 @@ public final class Node {
                 }
             }
         }
+    }
+
+    /** A mere suspicion never stops a resource. */
+    private boolean rejoinsAfterRollback(Moment now, Peer peer, Message message) {
+        Optional<String> why = rollback.proof(now, peer, message);
+        if (why.isEmpty()
+                && rollback.suspects(now, peer, policy.timing())
+                && resources.released(Holdings.ALL)) {
+            why = rollback.guess(message.header());
+        }
+        if (why.isEmpty() || takeover.leaving()) {
+            return false;
+        }
+        outbox.decide(
+                WARN,
+                "Rejoining with a generation above %s.".formatted(rollback.floor()),
+                why.get());
+        takeover.assumeTakenOver("peers do not accept generation " + generation());
+        return true;
     }
 
     /** To those parts that it concerns. */
@@ -437,7 +464,8 @@ public final class Node {
     private void send(Moment now, Body.Status beat) {
         lastBeat = Optional.of(beat);
         lastBeatAt = now;
-        transmitter.beat(now, accord.alike() ? shorthand.shorten(beat) : beat);
+        Body.Status shortened = accord.alike() ? shorthand.shorten(beat) : beat;
+        transmitter.beat(now, shortened.withReception(rollback.reception(membership.peers())));
         words.sent(policy);
         accord.sent(beat.files(), transmitter.lastSent());
         pulse.beatSent(now);
@@ -483,6 +511,21 @@ public final class Node {
 
     public NodeUuid uuid() {
         return uuid;
+    }
+
+    /** Call for a daemon's first generation only, so that it acts on a suspected rollback once. */
+    public void daemonStartedAt(long unixSeconds) {
+        rollback.daemonStartedAt(unixSeconds);
+    }
+
+    /** The next generation must also be higher than this one, which peers may have seen. */
+    public Generation generationFloor() {
+        return rollback.floor();
+    }
+
+    /** False while a peer is not alive: it may return as an earlier release. */
+    public boolean allPeersReassemble() {
+        return membership.peers().stream().allMatch(p -> p.alive() && p.advertisesReception());
     }
 
     public Generation generation() {

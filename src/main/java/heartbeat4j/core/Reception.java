@@ -1,0 +1,16 @@
+package heartbeat4j.core;
+
+import java.util.List;
+
+/**
+ * What a node advertises about the packets that it accepts. A node that advertises this also
+ * reassembles segmented heartbeats; Heartbeat 3 and earlier releases do neither.
+ *
+ * @param absent the newest message accepted from each peer that is dead or has shut down; the
+ *     sender rejects anything older as a replay
+ */
+public record Reception(List<Voice.Echo> absent) {
+    public Reception {
+        absent = List.copyOf(absent);
+    }
+}

@@ -1,0 +1,49 @@
+package heartbeat4j.sim;
+
+import heartbeat4j.core.Body;
+import heartbeat4j.core.Message;
+import heartbeat4j.wire.Decoded;
+import heartbeat4j.wire.Envelope;
+import heartbeat4j.wire.Reassembler;
+import heartbeat4j.wire.Segment;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.OptionalInt;
+
+/** Lets the verifier count a segmented heartbeat as received only when all of it has arrived. */
+final class SegmentedHeartbeats {
+    private static final byte[] START =
+            "###\n19:(0)t=NS_h4j_segment,".getBytes(StandardCharsets.US_ASCII);
+
+    private final Reassembler reassembler = new Reassembler();
+
+    /** The same for a heartbeat and all its segments; empty for other packets. */
+    static OptionalInt identity(byte[] packet) {
+        if (!isSegment(packet) && !SimulatedNetwork.isHeartbeat(packet)) {
+            return OptionalInt.empty();
+        }
+        if (!isSegment(packet) && packet.length <= Segment.PAYLOAD_BYTES_MAX) {
+            return OptionalInt.of(Arrays.hashCode(packet));
+        }
+        Message message = Forger.read(packet).orElseThrow();
+        long sequence =
+                Message.text(message.extra(), "seg_seq")
+                        .map(hex -> Long.parseLong(hex, 16))
+                        .orElse(message.header().sequence());
+        return OptionalInt.of((int) (message.header().generation().number() << 20 | sequence));
+    }
+
+    private static boolean isSegment(byte[] packet) {
+        return Arrays.mismatch(packet, START) == START.length;
+    }
+
+    /** Takes a heartbeat or a segment; false while other segments are missing. */
+    boolean completes(byte[] packet) {
+        return !isSegment(packet)
+                || (Envelope.open(packet) instanceof Envelope.Opened opened
+                        && reassembler.decode(opened.body())
+                                instanceof Decoded.Accepted<Message>(Message message)
+                        && message.body() instanceof Body.Status);
+    }
+}
