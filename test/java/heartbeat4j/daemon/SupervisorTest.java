@@ -64,6 +64,18 @@ class SupervisorTest {
     }
 
     @Test
+    void armedWatchdogDeviceExpiresBeforeSystemdKillsTheDaemon() {
+        Supervisor supervisor = supervisor(WATCHED);
+        supervisor.limit(Duration.ofSeconds(30));
+
+        supervisor.outlast(Duration.ofSeconds(28));
+        supervisor.limit(Duration.ofSeconds(20));
+        supervisor.outlast(Duration.ZERO);
+
+        assertEquals(List.of("WATCHDOG_USEC=84000000", "WATCHDOG_USEC=20000000"), told);
+    }
+
+    @Test
     void shorterLimitIsKeptFromTheNextTurnOn() {
         Supervisor supervisor = supervisor(WATCHED);
         turn(supervisor, 0, 1);

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,20 +52,19 @@ class WatchdogTest {
     void aPlainFileTakesNoTimeLimitAndThatIsSaid() throws IOException {
         Watchdog watchdog = opened(device());
 
-        var limit =
-                assertInstanceOf(
-                        Watchdog.Limit.Unchanged.class, watchdog.limit(Duration.ofSeconds(10)));
+        var limit = assertInstanceOf(Watchdog.Limit.Unchanged.class, watchdog.limit(10));
 
         assertTrue(limit.reason().contains("is no watchdog device"), limit.reason());
         watchdog.close();
     }
 
-    @Test
-    void theTimeLimitIsDeadtimeAndALittleInWholeSeconds() {
-        assertEquals(31, Watchdog.secondsFor(Duration.ofSeconds(30)));
-        assertEquals(1, Watchdog.secondsFor(Duration.ofMillis(500)));
-        assertEquals(1, Watchdog.secondsFor(Duration.ofMillis(990)));
-        assertEquals(2, Watchdog.secondsFor(Duration.ofMillis(991)));
+    @ParameterizedTest
+    @CsvSource({"1000, 30000, 28", "200, 3000, 2", "1000, 3000, 2", "100, 500, 1", "900, 2000, 3"})
+    void theTimeoutIsBelowDeadtimeWhereWholeSecondsAllowIt(
+            int keepalive, int deadtime, int seconds) {
+        assertEquals(
+                seconds,
+                Watchdog.secondsFor(Duration.ofMillis(keepalive), Duration.ofMillis(deadtime)));
     }
 
     @Test

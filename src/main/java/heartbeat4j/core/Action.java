@@ -55,6 +55,20 @@ public sealed interface Action {
     /** End that attempt: what it would tell is of no interest any more. */
     record EndFence(FenceId attempt) implements Action {}
 
+    /**
+     * Feed the watchdog device, after opening it and setting its timeout if necessary. A changed
+     * result comes back as an {@link Event.WatchdogReport}.
+     *
+     * @param deadline from then on the device must not be touched
+     */
+    record FeedWatchdog(int timeoutSeconds, Moment deadline) implements Action {}
+
+    /** Self-fencing was switched off: feed the device with each heartbeat again. */
+    record EndSelfFence() implements Action {}
+
+    /** Store durably how long the next daemon must wait for a node that it has not heard. */
+    record StoreTakeoverWait(Duration length) implements Action {}
+
     /** Reboot this machine at once, without stopping anything. */
     record Reboot(String why) implements Action {}
 

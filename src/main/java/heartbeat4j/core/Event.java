@@ -96,6 +96,15 @@ public sealed interface Event {
     /** An attempt to reset a node ended, or was ended. */
     record FenceFinished(FenceId attempt, FenceResult result) implements Event {}
 
+    /** The result of an {@link Action.FeedWatchdog}. */
+    sealed interface WatchdogReport extends Event {}
+
+    /** The device runs, perhaps with another timeout than the requested one. */
+    record WatchdogFed(int requestedSeconds, int actualSeconds) implements WatchdogReport {}
+
+    /** The device cannot be opened or written, or its timeout is unknown. */
+    record WatchdogFailed(String reason) implements WatchdogReport {}
+
     /** An operator wants something. */
     record OperatorAsked(RequestId request, Order order) implements Event {}
 

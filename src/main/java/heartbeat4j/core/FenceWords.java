@@ -8,17 +8,23 @@ import java.util.List;
  * @param able it has a device by which it could reset others
  * @param me it wants to be reset itself: something of it does not stop
  * @param silent what it knows of members that it does not hear, among more than two
+ * @param selfFence whether its own watchdog resets it
  */
-public record FenceWords(boolean able, boolean me, List<Silent> silent) {
+public record FenceWords(boolean able, boolean me, List<Silent> silent, SelfFenceState selfFence) {
     public static final FenceWords NONE = new FenceWords(false, false, List.of());
 
     public FenceWords {
         silent = List.copyOf(silent);
     }
 
+    /** Of a node without self-fencing. */
+    public FenceWords(boolean able, boolean me, List<Silent> silent) {
+        this(able, me, silent, SelfFenceState.OFF);
+    }
+
     /** There is nothing to say. */
     public boolean empty() {
-        return !able && !me && silent.isEmpty();
+        return !able && !me && silent.isEmpty() && selfFence == SelfFenceState.OFF;
     }
 
     /**

@@ -1,6 +1,7 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.core.Action;
+import heartbeat4j.core.Event;
 import heartbeat4j.core.FenceId;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Group;
@@ -14,6 +15,7 @@ import heartbeat4j.core.Notice;
 import heartbeat4j.core.RequestId;
 import heartbeat4j.wire.Field;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -53,6 +55,25 @@ public interface Effects {
 
     /** Ends that attempt; its end comes back all the same. */
     void endFence(FenceId attempt);
+
+    /** Returns the state of the device, or empty when it was not fed in time. */
+    default Optional<Event.WatchdogReport> feedWatchdog(Action.FeedWatchdog feed) {
+        return Optional.of(new Event.WatchdogFailed("there is no device"));
+    }
+
+    /** See {@link Action.EndSelfFence}. */
+    default void endSelfFence() {}
+
+    /** The daemon is about to end, and must not disarm the watchdog. */
+    default void keepWatchdogArmed() {}
+
+    /** See {@link Action.StoreTakeoverWait}. */
+    default void storeTakeoverWait(Duration wait) {}
+
+    /** The wait that a former daemon has stored. */
+    default Duration storedTakeoverWait() {
+        return Duration.ZERO;
+    }
 
     /** Reboots this machine at once; whatever runs is left. */
     void reboot(String why);

@@ -53,6 +53,11 @@ public final class Engine implements EventLoop.Driven {
     private Message lastStamped;
     private boolean ended;
 
+    /** The last result of feeding the watchdog, and whether the core has yet to learn it. */
+    private Optional<Event.WatchdogReport> watchdog = Optional.empty();
+
+    private boolean watchdogChanged;
+
     private Engine(Setup setup, Effects effects, Node node) {
         this.setup = setup;
         this.effects = effects;
@@ -79,7 +84,7 @@ public final class Engine implements EventLoop.Driven {
                         setup.uuid(),
                         generation,
                         leftRunning,
-                        FormerLife.NONE);
+                        FormerLife.stored(effects.storedTakeoverWait()));
         return new Engine(setup, effects, node);
     }
 
@@ -267,6 +272,11 @@ public final class Engine implements EventLoop.Driven {
         return node.wants(group);
     }
 
+    /** See {@link Node#unarmed}. */
+    Optional<String> unarmed() {
+        return node.unarmed();
+    }
+
     /** See {@link Node#groups}. */
     List<Status.GroupView> groups() {
         return node.groups();
@@ -300,6 +310,10 @@ public final class Engine implements EventLoop.Driven {
         for (Action action : node.step(now, event)) {
             perform(now, action);
         }
+        if (watchdogChanged) {
+            watchdogChanged = false;
+            watchdog.ifPresent(report -> step(now, report));
+        }
     }
 
     private void perform(Moment now, Action action) {
@@ -318,6 +332,9 @@ public final class Engine implements EventLoop.Driven {
             case Action.DropAddresses _ -> effects.dropAddresses();
             case Action.Fence attempt -> effects.fence(attempt);
             case Action.EndFence(FenceId attempt) -> effects.endFence(attempt);
+            case Action.FeedWatchdog feed -> effects.feedWatchdog(feed).ifPresent(this::fed);
+            case Action.EndSelfFence _ -> endSelfFence();
+            case Action.StoreTakeoverWait store -> effects.storeTakeoverWait(store.length());
             case Action.Reboot(String why) -> effects.reboot(why);
             case Action.RunHandler(String type, Message message) ->
                     handle(type, MessageCodec.texts(stamped(message)));
@@ -331,7 +348,7 @@ public final class Engine implements EventLoop.Driven {
             case Action.Joined _ -> effects.joined();
             case Action.Rejoin(boolean joined, String why) -> rejoin(now, joined, why);
             case Action.LeaveRunning(Moment until) -> {
-                ended = true;
+                end();
                 effects.leaveRunning(until);
             }
             case Action.Exit(String why) -> exit(why);
@@ -356,8 +373,25 @@ public final class Engine implements EventLoop.Driven {
                 new Message.Text("st", up ? "up" : "dead"));
     }
 
-    private void exit(String why) {
+    private void fed(Event.WatchdogReport report) {
+        watchdogChanged |= watchdog.filter(report::equals).isEmpty();
+        watchdog = Optional.of(report);
+    }
+
+    private void endSelfFence() {
+        watchdog = Optional.empty();
+        effects.endSelfFence();
+    }
+
+    private void end() {
         ended = true;
+        if (node.needsWatchdog()) {
+            effects.keepWatchdogArmed();
+        }
+    }
+
+    private void exit(String why) {
+        end();
         effects.exit(why);
     }
 
@@ -466,6 +500,7 @@ public final class Engine implements EventLoop.Driven {
         }
         List<Group> active = node.status(now).possiblyActive();
         sent = new SentPackets();
+        watchdog = Optional.empty();
         FormerLife former = node.remember(joined);
         node = new Node(now, setup.policy(), setup.uuid(), generation.get(), active, former);
         watchInterfaces(now, interfaces);

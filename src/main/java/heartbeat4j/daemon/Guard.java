@@ -1,7 +1,13 @@
 package heartbeat4j.daemon;
 
+import heartbeat4j.config.Configuration;
 import heartbeat4j.control.StatusDocument;
+import heartbeat4j.core.Action;
+import heartbeat4j.core.Event;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Notice;
 import heartbeat4j.core.Notice.Level;
+import heartbeat4j.core.Timing;
 import heartbeat4j.host.Outcome;
 import heartbeat4j.host.Watchdog;
 
@@ -9,33 +15,54 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Has the kernel's watchdog reset this machine when its heartbeat stops, from the start until every
- * group is released. On the event loop's thread only.
+ * Owns the watchdog device from the start until every group is released. It is fed with each
+ * heartbeat, or with {@code self_fence watchdog} when the core says so. On the event loop's thread
+ * only.
  */
 final class Guard {
     private final Site site;
-    private Optional<Watchdog> watchdog = Optional.empty();
-    private String device = "";
-    private String word = "";
-    private String reason = "";
-    private boolean starved;
+    private final Supervisor supervisor;
 
-    Guard(Site site) {
+    /** The device while it is fed with each heartbeat. */
+    private Optional<Watchdog> watchdog = Optional.empty();
+
+    /** Has the device while the core decides. */
+    private Optional<WatchdogFeeder> feeder = Optional.empty();
+
+    private String device = "";
+    private String reason = "";
+    private boolean timeoutDue;
+    private int timeoutSeconds;
+    private Moment feedOverdueAt = Moment.LONG_AGO;
+    private boolean starved;
+    private boolean keptArmed;
+
+    Guard(Site site, Supervisor supervisor) {
         this.site = site;
+        this.supervisor = supervisor;
     }
 
-    /** Goes on without, if need be: a missing watchdog is no reason to serve nobody. */
+    /** Without self-fencing, a missing watchdog is no reason to serve nobody. */
     void open() {
-        Optional<String> wanted = site.configuration().daemon().watchdog();
-        if (wanted.isEmpty()) {
+        Configuration configuration = site.configuration();
+        if (configuration.quorum().selfFence()) {
+            // Not opened here: that would feed a device which is about to reset this machine.
+            if (!configuration.quorum().witnesses().contains(configuration.self())) {
+                feeder();
+            }
             return;
         }
-        device = wanted.get();
+        device = configuration.daemon().watchdog().orElse("");
+        if (device.isEmpty()) {
+            return;
+        }
         switch (Watchdog.open(device)) {
             case Watchdog.Opened.Armed(Watchdog armed) -> {
                 watchdog = Optional.of(armed);
                 site.say(Level.INFO, "Using watchdog device: " + device);
-                limit();
+                // The rest of the start gets more time; the first heartbeat sets the real timeout.
+                armed.limit(Watchdog.secondsAbove(configuration.timing().deadtime()));
+                timeoutDue = true;
             }
             case Watchdog.Opened.Failed(String why) ->
                     unguarded("Cannot open watchdog device: " + device, why);
@@ -43,27 +70,60 @@ final class Guard {
     }
 
     private void unguarded(String line, String why) {
-        site.journal().write(new heartbeat4j.core.Notice(Level.ERROR, line, why));
+        site.journal().write(new Notice(Level.ERROR, line, why));
         watchdog = Optional.empty();
-        word = "not used";
         reason = why;
+        supervisor.outlast(Duration.ZERO);
     }
 
-    /** Also after a reload: deadtime may be another one. */
-    void limit() {
-        Duration deadtime = site.configuration().timing().deadtime();
-        watchdog.ifPresent(armed -> limited(armed.limit(deadtime)));
+    boolean isOpen() {
+        return watchdog.isPresent() || feeder.flatMap(WatchdogFeeder::watchdog).isPresent();
     }
 
-    private void limited(Watchdog.Limit limit) {
-        word = "armed";
-        switch (limit) {
+    /** After a reload: deadtime may be another one. */
+    void changed() {
+        timeoutDue = true;
+        feed();
+    }
+
+    /** It is not fed any more: this machine has to be reset. */
+    void starve() {
+        starved = true;
+    }
+
+    // ---- fed with each heartbeat ----
+
+    /** A heartbeat of ours has gone through the loop. */
+    void feed() {
+        if (starved || watchdog.isEmpty()) {
+            return;
+        }
+        Watchdog armed = watchdog.get();
+        if (timeoutDue) {
+            timeoutDue = false;
+            setTimeout(armed, site.configuration().timing());
+        }
+        if (armed.feed() instanceof Outcome.Failed(String why)) {
+            unguarded("Watchdog write failure: closing " + device + "!", why);
+            tell(armed.close());
+        }
+    }
+
+    private void setTimeout(Watchdog armed, Timing timing) {
+        switch (armed.limit(Watchdog.secondsFor(timing.keepalive(), timing.deadtime()))) {
             case Watchdog.Limit.Set(int seconds) -> {
                 reason = "resets this machine %d s after its last heartbeat".formatted(seconds);
-                site.say(Level.INFO, "Set watchdog timer to %d seconds.".formatted(seconds));
+                timeoutSet(seconds);
+                if (Duration.ofSeconds(seconds).compareTo(timing.deadtime()) >= 0) {
+                    site.say(
+                            Level.WARN,
+                            "The watchdog timeout is not below deadtime: a peer may start the"
+                                    + " resources before this node is reset; raise deadtime");
+                }
             }
             case Watchdog.Limit.Unchanged(String why) -> {
                 reason = "with a time limit of its own: " + why;
+                supervisor.outlast(timing.deadtime());
                 site.say(
                         Level.WARN,
                         "WDIOC_SETTIMEOUT: the watchdog %s keeps its own time limit: %s"
@@ -72,25 +132,74 @@ final class Guard {
         }
     }
 
-    /** It is not fed any more: this machine has to be reset. */
-    void starve() {
-        starved = true;
+    private void timeoutSet(int seconds) {
+        timeoutSeconds = seconds;
+        supervisor.outlast(Duration.ofSeconds(seconds));
+        site.say(Level.INFO, "Set watchdog timer to %d seconds.".formatted(seconds));
     }
 
-    /** A heartbeat of ours has gone through the loop. */
-    void feed() {
-        if (!starved
-                && watchdog.isPresent()
-                && watchdog.get().feed() instanceof Outcome.Failed(String why)) {
-            Watchdog broken = watchdog.get();
-            unguarded("Watchdog write failure: closing " + device + "!", why);
-            tell(broken.close());
+    // ---- self-fencing ----
+
+    private WatchdogFeeder feeder() {
+        if (feeder.isEmpty()) {
+            feeder = Optional.of(new WatchdogFeeder(site::now, watchdog));
+            watchdog = Optional.empty();
+        }
+        String configured = site.configuration().daemon().watchdog().orElse(device);
+        if (feeder.get().watchdog().isEmpty() && !configured.equals(device)) {
+            device = configured;
+            site.say(Level.INFO, "Using watchdog device: " + device);
+        }
+        return feeder.get();
+    }
+
+    /** Returns empty when the device was not fed. */
+    Optional<Event.WatchdogReport> selfFence(Action.FeedWatchdog feed) {
+        WatchdogFeeder current = feeder();
+        Optional<Event.WatchdogReport> report =
+                starved ? Optional.empty() : current.feed(device, feed);
+        report.ifPresent(this::reported);
+        return report;
+    }
+
+    private void reported(Event.WatchdogReport report) {
+        switch (report) {
+            case Event.WatchdogFed(_, int seconds) -> {
+                feedOverdueAt = site.now().plus(Duration.ofSeconds(seconds).dividedBy(2));
+                if (seconds != timeoutSeconds) {
+                    timeoutSet(seconds);
+                }
+            }
+            case Event.WatchdogFailed _ -> {
+                timeoutSeconds = 0;
+                supervisor.outlast(Duration.ZERO);
+            }
         }
     }
 
-    /** Everything is released: from now on this machine may be silent. */
+    /** The directive was removed: the device is fed with each heartbeat from now on. */
+    void endSelfFence() {
+        watchdog = feeder().watchdog();
+        feeder = Optional.empty();
+        if (watchdog.isEmpty()) {
+            open();
+        }
+        changed();
+    }
+
+    /** The daemon ends while groups may be running. */
+    void keepArmed() {
+        keptArmed = true;
+    }
+
+    // ---- the end ----
+
+    /** The daemon ends as planned. */
     void disarm() {
-        watchdog.ifPresent(armed -> tell(armed.disarm()));
+        feeder.flatMap(WatchdogFeeder::watchdog)
+                .or(() -> watchdog)
+                .ifPresent(armed -> tell(keptArmed ? armed.close() : armed.disarm()));
+        feeder = Optional.empty();
         watchdog = Optional.empty();
     }
 
@@ -100,12 +209,27 @@ final class Guard {
         }
     }
 
-    /** For operators; empty when ha.cf names no watchdog. */
-    Optional<StatusDocument.Helper> view() {
-        return device.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        new StatusDocument.Helper(
-                                "watchdog " + device, word, reason, watchdog.isEmpty()));
+    /**
+     * For operators; empty when no watchdog is needed.
+     *
+     * @param unarmed why the core does not accept the device for self-fencing
+     */
+    Optional<StatusDocument.Helper> view(Optional<String> unarmed) {
+        if (device.isEmpty()) {
+            return Optional.empty();
+        }
+        if (feeder.isEmpty()) {
+            return line(watchdog.isPresent() ? "armed" : "not used", reason, watchdog.isEmpty());
+        }
+        if (unarmed.isPresent()) {
+            return line("not armed", unarmed.get(), true);
+        }
+        return site.now().reached(feedOverdueAt)
+                ? line("not fed", "groups run here without the votes of a majority", true)
+                : line("armed", "self_fence, timeout %d s".formatted(timeoutSeconds), false);
+    }
+
+    private Optional<StatusDocument.Helper> line(String state, String detail, boolean bad) {
+        return Optional.of(new StatusDocument.Helper("watchdog " + device, state, detail, bad));
     }
 }

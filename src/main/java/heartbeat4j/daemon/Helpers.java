@@ -12,6 +12,7 @@ import heartbeat4j.host.ScriptRunner;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What ha.cf puts beside the event loop on this machine: the watchdog, the device that resets
@@ -32,7 +33,7 @@ final class Helpers {
     Helpers(Site site, Supervisor supervisor, Path run, Path state) {
         this.site = site;
         this.supervisor = supervisor;
-        this.guard = new Guard(site);
+        this.guard = new Guard(site, supervisor);
         this.fencer = new Fencer(site, state, run);
         this.reboot = new Reboot(System.getenv().getOrDefault("HA_REBOOT", ""));
         this.programs =
@@ -101,9 +102,10 @@ final class Helpers {
     /** After a reload. */
     void changed(Configuration old) {
         Configuration now = site.configuration();
-        guard.limit();
+        guard.changed();
         supervisor.limit(site.configuration().timing().deadtime());
-        if (!now.daemon().watchdog().equals(old.daemon().watchdog())) {
+        boolean opensNow = now.quorum().selfFence() && old.daemon().watchdog().isEmpty();
+        if (!opensNow && !now.daemon().watchdog().equals(old.daemon().watchdog())) {
             site.say(Level.WARN, "the watchdog changed; it takes effect at the next start");
         }
         if (joined) {
@@ -119,9 +121,9 @@ final class Helpers {
         programs.leave();
     }
 
-    List<StatusDocument.Helper> view(Status status) {
+    List<StatusDocument.Helper> view(Status status, Optional<String> unarmed) {
         List<StatusDocument.Helper> all = new ArrayList<>();
-        guard.view().ifPresent(all::add);
+        guard.view(unarmed).ifPresent(all::add);
         fencer.view(status.fences()).ifPresent(all::add);
         programs.view().forEach(program -> all.add(view(program)));
         return all;

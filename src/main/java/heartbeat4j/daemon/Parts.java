@@ -256,7 +256,7 @@ final class Parts implements LinkListener {
                         ProcessHandle.current().pid(),
                         parameters(),
                         carried,
-                        helpers().view(status),
+                        helpers().view(status, engine.unarmed()),
                         director().summary(),
                         addresses.view(),
                         health.watches()::nextMillis,

@@ -3,6 +3,7 @@ package heartbeat4j.daemon;
 import heartbeat4j.config.Configuration;
 import heartbeat4j.control.ControlAnswer;
 import heartbeat4j.core.Action;
+import heartbeat4j.core.Event;
 import heartbeat4j.core.Failback;
 import heartbeat4j.core.FenceId;
 import heartbeat4j.core.Generation;
@@ -19,6 +20,8 @@ import heartbeat4j.core.ScriptResult;
 import heartbeat4j.host.GenerationFile;
 import heartbeat4j.host.Handlers;
 import heartbeat4j.host.LoadAverage;
+import heartbeat4j.host.Outcome;
+import heartbeat4j.host.TakeoverWaitFile;
 import heartbeat4j.wire.Field;
 
 import java.nio.file.Path;
@@ -139,6 +142,37 @@ final class RealEffects implements Effects {
     @Override
     public void endFence(FenceId attempt) {
         parts.helpers().fencer().end(attempt);
+    }
+
+    @Override
+    public Optional<Event.WatchdogReport> feedWatchdog(Action.FeedWatchdog feed) {
+        return parts.helpers().guard().selfFence(feed);
+    }
+
+    @Override
+    public void endSelfFence() {
+        parts.helpers().guard().endSelfFence();
+    }
+
+    @Override
+    public void keepWatchdogArmed() {
+        parts.helpers().guard().keepArmed();
+    }
+
+    @Override
+    public void storeTakeoverWait(Duration wait) {
+        if (takeoverWaitFile().write(wait) instanceof Outcome.Failed(String why)) {
+            site.say(Notice.Level.ERROR, why);
+        }
+    }
+
+    @Override
+    public Duration storedTakeoverWait() {
+        return takeoverWaitFile().read();
+    }
+
+    private TakeoverWaitFile takeoverWaitFile() {
+        return new TakeoverWaitFile(site.options().paths().state());
     }
 
     @Override

@@ -89,6 +89,12 @@ final class Reload {
         if (!changed.self().equals(old.self()) || !changed.nodes().equals(old.nodes())) {
             return keepOld("the nodes changed; restart heartbeat for that");
         }
+        boolean otherDevice =
+                old.daemon().watchdog().isPresent()
+                        && !old.daemon().watchdog().equals(changed.daemon().watchdog());
+        if (otherDevice && changed.quorum().selfFence() && parts.helpers().guard().isOpen()) {
+            return keepOld("the watchdog of self_fence changed; stop and start heartbeat for that");
+        }
         LinkSet links = parts.links();
         Pings pings = parts.pings();
         if (!changed.media().equals(old.media())) {

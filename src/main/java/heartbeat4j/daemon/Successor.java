@@ -34,6 +34,12 @@ final class Successor {
         if (!now.policy().nodes().equals(next.policy().nodes())) {
             return Optional.of("the nodes of ha.cf are others than those of this daemon");
         }
+        if (now.quorum().selfFence() != next.quorum().selfFence()) {
+            return Optional.of("self_fence has changed in ha.cf; reread it first (heartbeat -r)");
+        }
+        if (now.quorum().selfFence() && !now.daemon().watchdog().equals(next.daemon().watchdog())) {
+            return Optional.of("ha.cf names another watchdog, so nobody would feed the armed one");
+        }
         return now.groups().stream()
                 .filter(group -> !next.groups().contains(group))
                 .map(Group::name)

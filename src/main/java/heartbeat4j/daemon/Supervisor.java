@@ -1,5 +1,6 @@
 package heartbeat4j.daemon;
 
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.host.Outcome;
 import heartbeat4j.host.ServiceManager;
@@ -33,6 +34,8 @@ final class Supervisor {
     private final Optional<Duration> longest;
 
     private Duration limit;
+    private Duration deadtime = LIMIT_MIN;
+    private Duration deviceTimeout = Duration.ZERO;
     private Moment next = new Moment(Long.MIN_VALUE);
     private boolean deaf;
 
@@ -89,12 +92,32 @@ final class Supervisor {
      * A daemon that hangs for deadtime has lost its groups to the others: it is started again by
      * then, so that what runs here still is ended.
      */
-    void limit(Duration deadtime) {
+    void limit(Duration changedDeadtime) {
+        deadtime = changedDeadtime;
+        applyLimit();
+    }
+
+    /**
+     * An armed watchdog device must expire first, whatever the unit says: killing the daemon closes
+     * the device, which restarts its timer.
+     *
+     * @param timeout of the device; zero when none is armed
+     */
+    void outlast(Duration timeout) {
+        if (!timeout.equals(deviceTimeout)) {
+            deviceTimeout = timeout;
+            applyLimit();
+        }
+    }
+
+    private void applyLimit() {
         if (longest.isEmpty()) {
             return;
         }
         Duration wanted = deadtime.compareTo(LIMIT_MIN) < 0 ? LIMIT_MIN : deadtime;
         Duration allowed = wanted.compareTo(longest.get()) < 0 ? wanted : longest.get();
+        // The last notification may be a third of the limit old, which leaves two timeouts.
+        allowed = Durations.longer(allowed, deviceTimeout.multipliedBy(WORDS_IN_LIMIT));
         if (!allowed.equals(limit)) {
             limit = allowed;
             next = new Moment(Long.MIN_VALUE);

@@ -5,27 +5,38 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 
 /**
  * The kernel's watchdog: once it is open, the machine is reset unless it is fed in time. Used by
  * one thread.
+ *
+ * <p>For rehearsals a named pipe can stand in for the device. Its reader receives the same bytes,
+ * and each new timeout as a line such as {@code T10}.
  */
 public final class Watchdog {
     private static final int O_WRONLY = 1;
+    private static final int O_NONBLOCK = 0x800;
     private static final int O_CLOEXEC = 0x80000;
     private static final long WDIOC_SETTIMEOUT = 0xC0045706L;
+    private static final long WDIOC_GETTIMEOUT = 0x80045707L;
+    private static final int S_IFMT = 0xF000;
+    private static final int S_IFIFO = 0x1000;
     private static final byte FOOD = '\0';
 
     /** Written last, it tells the device that the end is meant. */
     private static final byte DISARM = 'V';
 
-    /** On top of deadtime: by then the others have taken over, and not before. */
+    /** Between the timeout and deadtime. */
     private static final Duration MARGIN = Duration.ofMillis(10);
 
     private static final MethodHandle OPEN =
@@ -68,7 +79,7 @@ public final class Watchdog {
         record Set(int seconds) implements Limit {}
 
         /**
-         * The device keeps its own limit.
+         * The device keeps its own limit, and does not report it.
          *
          * @param reason why
          */
@@ -80,7 +91,12 @@ public final class Watchdog {
             MemorySegment path = arena.allocateFrom(device);
             long descriptor =
                     NativeCalls.checked(
-                            errno -> (int) OPEN.invokeExact(errno, path, O_WRONLY | O_CLOEXEC));
+                            errno ->
+                                    (int)
+                                            OPEN.invokeExact(
+                                                    errno,
+                                                    path,
+                                                    O_WRONLY | O_NONBLOCK | O_CLOEXEC));
             return new Opened.Armed(new Watchdog(device, (int) descriptor));
         } catch (NativeCallException e) {
             return new Opened.Failed(notOpened(e));
@@ -100,25 +116,58 @@ public final class Watchdog {
         return cause.getMessage() + fix;
     }
 
-    /** In whole seconds; devices know no others. */
-    static int secondsFor(Duration deadtime) {
-        Duration limit = deadtime.plus(MARGIN);
-        return Math.toIntExact(limit.plusSeconds(1).minusNanos(1).toSeconds());
+    /**
+     * The timeout of a device that is fed with each heartbeat. It expires before the peers declare
+     * this node dead, if possible even when they missed its last heartbeat. Where whole seconds
+     * would leave a healthy daemon too little time, it expires just after deadtime.
+     */
+    public static int secondsFor(Duration keepalive, Duration deadtime) {
+        long leastMillis = Math.max(keepalive.toMillis() * 3, deadtime.toMillis()) / 2;
+        for (int missed = 1; missed >= 0; missed--) {
+            long seconds = deadtime.minus(keepalive.multipliedBy(missed)).minus(MARGIN).toSeconds();
+            if (seconds * 1000 >= leastMillis) {
+                return Math.toIntExact(seconds);
+            }
+        }
+        return secondsAbove(deadtime);
     }
 
-    /** Has the machine reset when it is not fed for deadtime and a little more. */
-    public Limit limit(Duration deadtime) {
+    /** The shortest timeout that is longer than that time. */
+    public static int secondsAbove(Duration time) {
+        return Math.toIntExact(time.plus(MARGIN).plusSeconds(1).minusNanos(1).toSeconds());
+    }
+
+    /** Requests a timeout, which also feeds the device. It may choose or keep another one. */
+    public Limit limit(int seconds) {
+        if (isPipe()) {
+            byte[] line = ("T" + seconds + "\n").getBytes(StandardCharsets.US_ASCII);
+            return write(line) instanceof Outcome.Failed(String why)
+                    ? new Limit.Unchanged(why)
+                    : new Limit.Set(seconds);
+        }
+        Limit set = timeout(WDIOC_SETTIMEOUT, seconds);
+        return set instanceof Limit.Set ? set : timeout(WDIOC_GETTIMEOUT, 0);
+    }
+
+    private boolean isPipe() {
+        try {
+            return ((int) Files.getAttribute(Path.of(device), "unix:mode") & S_IFMT) == S_IFIFO;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private Limit timeout(long request, int value) {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment seconds = arena.allocateFrom(JAVA_INT, secondsFor(deadtime));
+            MemorySegment seconds = arena.allocateFrom(JAVA_INT, value);
             NativeCalls.checked(
-                    errno -> (int) IOCTL.invokeExact(errno, descriptor, WDIOC_SETTIMEOUT, seconds));
-            // The device may have chosen another one, and says so.
+                    errno -> (int) IOCTL.invokeExact(errno, descriptor, request, seconds));
             return new Limit.Set(seconds.get(JAVA_INT, 0));
         } catch (NativeCallException e) {
             return new Limit.Unchanged(
                     e.errno() == NativeCallException.ENOTTY
                             ? device + " is no watchdog device"
-                            : e.getMessage());
+                            : "cannot read the timeout of " + device + ": " + e.getMessage());
         }
     }
 
@@ -126,13 +175,18 @@ public final class Watchdog {
         return write(FOOD);
     }
 
-    private Outcome write(byte value) {
+    private Outcome write(byte... values) {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, value);
+            MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, values);
             long written =
                     NativeCalls.checked(
-                            errno -> (long) WRITE.invokeExact(errno, descriptor, bytes, 1L));
-            return written == 1 ? new Outcome.Done() : failed("write to", "it takes nothing");
+                            errno ->
+                                    (long)
+                                            WRITE.invokeExact(
+                                                    errno, descriptor, bytes, bytes.byteSize()));
+            return written == values.length
+                    ? new Outcome.Done()
+                    : failed("write to", "it takes nothing");
         } catch (NativeCallException e) {
             return failed("write to", e.getMessage());
         }

@@ -4,6 +4,7 @@ import heartbeat4j.core.FenceWords;
 import heartbeat4j.core.FenceWords.Silent;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.SelfFenceState;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,10 +16,12 @@ import java.util.Optional;
  *
  * <pre>
  * h4j_fence  ABLE ME [NODE GENERATION off|wanted] ...    ABLE and ME are 0 or 1, generations in hex
+ * h4j_self_fence  ARMED                                  0 or 1; absent without the directive
  * </pre>
  */
 final class FenceFields {
     private static final String NAME = "h4j_fence";
+    private static final String SELF_FENCE = "h4j_self_fence";
     private static final String OFF = "off";
     private static final String WANTED = "wanted";
     private static final int ROW = 3;
@@ -38,6 +41,10 @@ final class FenceFields {
             text.append(' ').append(silent.off() ? OFF : WANTED);
         }
         fields.add(Field.text(NAME, text.toString()));
+        if (words.selfFence() != SelfFenceState.OFF) {
+            fields.add(
+                    Field.text(SELF_FENCE, words.selfFence() == SelfFenceState.ARMED ? "1" : "0"));
+        }
     }
 
     static FenceWords read(FieldMap map) {
@@ -59,7 +66,15 @@ final class FenceFields {
             map.fail(NAME + " cannot be understood");
             return FenceWords.NONE;
         }
-        return new FenceWords(words.get(0).equals("1"), words.get(1).equals("1"), rows);
+        return new FenceWords(
+                words.get(0).equals("1"), words.get(1).equals("1"), rows, selfFence(map));
+    }
+
+    private static SelfFenceState selfFence(FieldMap map) {
+        if (!map.has(SELF_FENCE)) {
+            return SelfFenceState.OFF;
+        }
+        return map.required(SELF_FENCE).equals("1") ? SelfFenceState.ARMED : SelfFenceState.UNARMED;
     }
 
     private static boolean isFlag(String word) {

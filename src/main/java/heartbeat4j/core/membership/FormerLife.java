@@ -14,10 +14,11 @@ import java.util.TreeMap;
  *
  * @param joined it had joined, so that silent peers are judged by deadtime, not initdead
  * @param peers those that were heard
+ * @param takeoverWait the longest wait for a self-fencing node; it outlives the daemon too
  */
-public record FormerLife(boolean joined, SortedMap<NodeName, Told> peers) {
+public record FormerLife(boolean joined, SortedMap<NodeName, Told> peers, Duration takeoverWait) {
     /** The daemon has just started. */
-    public static final FormerLife NONE = new FormerLife(false, new TreeMap<>());
+    public static final FormerLife NONE = stored(Duration.ZERO);
 
     /**
      * What a peer has told of its silence: a planned restart takes it longer.
@@ -28,5 +29,10 @@ public record FormerLife(boolean joined, SortedMap<NodeName, Told> peers) {
 
     public FormerLife {
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
+    }
+
+    /** The daemon has just started, and has read this wait from the disk. */
+    public static FormerLife stored(Duration takeoverWait) {
+        return new FormerLife(false, new TreeMap<>(), takeoverWait);
     }
 }

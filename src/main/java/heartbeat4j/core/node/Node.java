@@ -134,12 +134,14 @@ public final class Node {
         this.resources = new ResourceTable(policy, leftRunning, accord, outbox);
         this.stopFailures = new StopFailures(policy, resources, membership.peers(), outbox);
         this.condition = OwnCondition.of(now, policy, pulse.health(), resources, outbox);
+        condition.selfFence().inherit(leftRunning, former.takeoverWait());
         this.isolation = new Isolation(membership.peers(), condition.checks());
         this.takeover = rules(now);
         this.shorthand = new Shorthand(policy);
         this.ipfail = new Ipfail(policy, transmitter, outbox, pings, takeover);
         this.clients = new ClientPrograms(outbox);
-        this.restart = new PlannedRestart(policy, takeover, transmitter, outbox);
+        this.restart =
+                new PlannedRestart(policy, takeover, condition.selfFence(), transmitter, outbox);
         this.words =
                 new OwnWords(
                         membership, takeover, condition, stopFailures, restart, accord, resources);
@@ -191,6 +193,7 @@ public final class Node {
             case Event.AddressesBuiltIn(BuiltIn addresses) -> resources.setBuiltIn(addresses);
             case Event.CheckAnswered answer -> condition.checks().answered(now, answer);
             case Event.FailbackWindow(boolean open) -> condition.homecoming().window(open);
+            case Event.WatchdogReport report -> condition.selfFence().reported(report);
             case Event.ScriptEnds ends -> resources.finished(now, ends.all());
             case Event.AddressLost lost -> resources.lost(lost);
             case Event.ObstacleGone gone -> resources.tryAgain(gone);
@@ -506,7 +509,17 @@ public final class Node {
      * @param joined as {@link Action.Rejoin} says
      */
     public FormerLife remember(boolean joined) {
-        return new FormerLife(joined, membership.remember());
+        return new FormerLife(joined, membership.remember(), condition.selfFence().storedWait());
+    }
+
+    /** Groups may be running, so the watchdog must stay armed if the daemon ends now. */
+    public boolean needsWatchdog() {
+        return condition.selfFence().guardsGroups();
+    }
+
+    /** Why self-fencing lets this node own nothing. */
+    public Optional<String> unarmed() {
+        return condition.selfFence().unarmed();
     }
 
     public NodeUuid uuid() {

@@ -68,7 +68,8 @@ final class OwnWords {
                                         new FenceWords(
                                                 policy.fence().isPresent(),
                                                 stopFailures.wantsFence(),
-                                                takeover.fences().words()))
+                                                takeover.fences().words(),
+                                                condition.selfFence().state()))
                                 .withFiles(accord.words(resources)));
         beat.deadtimeMillis()
                 .ifPresent(millis -> takeover.fences().tells(now, Duration.ofMillis(millis)));

@@ -16,6 +16,7 @@ import heartbeat4j.core.RequestId;
 import heartbeat4j.core.Words;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.ownership.Listeners;
+import heartbeat4j.core.ownership.SelfFence;
 import heartbeat4j.core.ownership.Takeover;
 
 import java.time.Duration;
@@ -42,6 +43,7 @@ final class PlannedRestart {
     private static final String LEFT = "its resources stay running";
 
     private final Takeover takeover;
+    private final SelfFence selfFence;
     private final Transmitter transmitter;
     private final Outbox outbox;
     private Policy policy;
@@ -60,9 +62,15 @@ final class PlannedRestart {
         }
     }
 
-    PlannedRestart(Policy policy, Takeover takeover, Transmitter transmitter, Outbox outbox) {
+    PlannedRestart(
+            Policy policy,
+            Takeover takeover,
+            SelfFence selfFence,
+            Transmitter transmitter,
+            Outbox outbox) {
         this.policy = policy;
         this.takeover = takeover;
+        this.selfFence = selfFence;
         this.transmitter = transmitter;
         this.outbox = outbox;
     }
@@ -86,6 +94,7 @@ final class PlannedRestart {
             return;
         }
         Duration within = Duration.ofSeconds(bound);
+        selfFence.planRestart(within);
         announced =
                 Optional.of(
                         new Announced(request, within, transmitter.lastSent() + 1, alone(), now));
@@ -109,9 +118,10 @@ final class PlannedRestart {
         Optional<String> refusal = refusal(now, restart, heardAt.isPresent());
         if (refusal.isPresent()) {
             announced = Optional.empty();
+            selfFence.planRestart(Duration.ZERO);
             outbox.announce(WARN, "This node does not restart: " + refusal.get());
             reply(restart.request(), refusal);
-        } else if (heardAt.isPresent() && takeover.settled()) {
+        } else if (heardAt.isPresent() && takeover.settled() && selfFence.coversRestart()) {
             leave(restart, heardAt.get());
         }
     }
@@ -153,6 +163,9 @@ final class PlannedRestart {
         }
         if (!now.reached(restart.refusedAt())) {
             return Optional.empty();
+        }
+        if (heard && !selfFence.coversRestart()) {
+            return Optional.of("the watchdog timeout could not be extended for the restart");
         }
         return Optional.of(
                 "in %s %s"

@@ -11,19 +11,25 @@ import heartbeat4j.core.membership.TiebreakerWatch;
 
 /** What this node knows of its own footing, apart from the other members. */
 public record OwnCondition(
-        LocalHealth health, TiebreakerWatch tiebreaker, Checks checks, Homecoming homecoming) {
+        LocalHealth health,
+        TiebreakerWatch tiebreaker,
+        Checks checks,
+        Homecoming homecoming,
+        SelfFence selfFence) {
     public static OwnCondition of(
             Moment now, Policy policy, LocalHealth health, ResourceTable resources, Outbox outbox) {
         return new OwnCondition(
                 health,
                 new TiebreakerWatch(policy, outbox),
                 new Checks(now, policy.health(), resources, outbox),
-                new Homecoming(policy.health()));
+                new Homecoming(policy.health()),
+                new SelfFence(now, policy, resources, outbox));
     }
 
     public void setPolicy(Moment now, Policy changed) {
         tiebreaker.setPolicy(changed);
         checks.setRules(now, changed.health());
         homecoming.setRules(changed.health());
+        selfFence.setPolicy(changed);
     }
 }

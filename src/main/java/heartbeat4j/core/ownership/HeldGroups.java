@@ -1,0 +1,100 @@
+package heartbeat4j.core.ownership;
+
+import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Quorum;
+import heartbeat4j.core.Voice.Stance;
+import heartbeat4j.core.groups.ResourceTable;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The groups that this machine has acquired and not yet stopped, each with the time of the last
+ * heartbeat for which a majority renewed its votes. A service that is merely found running does not
+ * count: one that is enabled at boot would reset the machine in a loop.
+ */
+final class HeldGroups {
+    private final ResourceTable resources;
+    private final Map<GroupName, Moment> renewed = new LinkedHashMap<>();
+
+    HeldGroups(ResourceTable resources) {
+        this.resources = resources;
+    }
+
+    /** A former daemon or generation left these running. */
+    void inherit(List<Group> leftRunning) {
+        leftRunning.forEach(group -> renewed.put(group.name(), Moment.LONG_AGO));
+    }
+
+    /** Adds every group that runs here. */
+    void adoptRunning() {
+        Moment oldest = any() ? renewedAt() : Moment.LONG_AGO;
+        resources.views().stream()
+                .filter(view -> resources.holds(view.name()))
+                .forEach(view -> renewed.putIfAbsent(view.name(), oldest));
+    }
+
+    boolean any() {
+        return !renewed.isEmpty();
+    }
+
+    /** Follows acquisitions and stops. */
+    void update(Electorate electorate, Collection<Candidacy> candidacies) {
+        boolean found = candidacies.stream().anyMatch(each -> each.stance() == Stance.FOUND);
+        if (renewed.keySet().stream().anyMatch(group -> found || stopped(group))) {
+            // A reload may have moved running resources into a group of another name.
+            adoptRunning();
+        }
+        renewed.keySet().removeIf(this::stopped);
+        for (Candidacy each : candidacies) {
+            if (each.stance() == Stance.OWNING) {
+                for (Group group : each.bundle().groups()) {
+                    renewed.computeIfAbsent(group.name(), _ -> votedAt(electorate, each));
+                }
+            }
+        }
+    }
+
+    private boolean stopped(GroupName group) {
+        return resources.released(group) && !resources.holds(group);
+    }
+
+    /** Counts the votes again. */
+    void renew(Electorate electorate, Collection<Candidacy> candidacies) {
+        for (Candidacy each : candidacies) {
+            if (each.bundle().any(renewed::containsKey)) {
+                Moment at = votedAt(electorate, each);
+                for (Group group : each.bundle().groups()) {
+                    renewed.computeIfPresent(group.name(), (_, old) -> Moment.later(old, at));
+                }
+            }
+        }
+    }
+
+    /** The oldest renewal; {@link Moment#NEVER} when nothing is held. */
+    Moment renewedAt() {
+        return renewed.values().stream().reduce(Moment.NEVER, Moment::earlier);
+    }
+
+    /**
+     * When the newest heartbeat was sent that a majority has answered with a vote for this node.
+     * This node counts even before it has joined: it elects no other for a group that runs here.
+     */
+    static Moment votedAt(Electorate electorate, Candidacy candidacy) {
+        List<Moment> votes = new ArrayList<>(List.of(Moment.NEVER));
+        for (PeerVoice member : electorate.members()) {
+            if (member.promised(candidacy.name(), electorate.self(), 0, 0)) {
+                votes.add(member.heardUsAt());
+            }
+        }
+        votes.sort(Collections.reverseOrder());
+        int needed = Quorum.majority(electorate.members().size() + 1);
+        return votes.size() < needed ? Moment.LONG_AGO : votes.get(needed - 1);
+    }
+}

@@ -1,0 +1,131 @@
+package heartbeat4j.core.ownership;
+
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.Action;
+import heartbeat4j.core.Durations;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.SelfFenceState;
+import heartbeat4j.core.WatchdogTerm;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Decides how far this node may rely on the watchdogs of its peers. The ordinary wait for a silent
+ * owner is the vote timeout that it advertises; this class covers voters that restart during that
+ * wait, and peers that do not fence themselves.
+ */
+final class PeerWatchdogs {
+    /** A generation of a peer that lacks the directive, and when that was noticed. */
+    private record Unconfigured(long generation, Moment since) {}
+
+    private final Outbox outbox;
+    private final Moment started;
+    private final Map<NodeName, Unconfigured> unconfigured = new TreeMap<>();
+    private Duration inherited = Duration.ZERO;
+    private Duration stored = Duration.ZERO;
+
+    PeerWatchdogs(Moment started, Outbox outbox) {
+        this.started = started;
+        this.outbox = outbox;
+    }
+
+    void inherit(Duration storedWait) {
+        inherited = storedWait;
+        stored = storedWait;
+    }
+
+    /** The longest wait that the former daemon or generation had promised, or asked for. */
+    Duration inherited() {
+        return inherited;
+    }
+
+    Duration stored() {
+        return stored;
+    }
+
+    /** The wait for a peer that has not been heard: it may still rely on a forgotten vote. */
+    Duration initialWait(Policy policy) {
+        return policy.quorum().selfFence()
+                ? Durations.longer(inherited, WatchdogTerm.of(policy.timing()).takeoverWait())
+                : inherited;
+    }
+
+    /** Stores a changed wait before the heartbeat that promises it is sent. */
+    void settle(Moment now, Policy policy, Electorate electorate, Duration ownWait) {
+        Duration longest = ownWait;
+        for (PeerVoice member : electorate.members()) {
+            if (state(member) != SelfFenceState.OFF) {
+                longest = Durations.longer(longest, member.patience());
+                unconfigured.remove(member.name());
+            } else if (policy.quorum().selfFence() && member.peer().heard()) {
+                noteUnconfigured(now, member);
+            }
+        }
+        if (!now.reached(started.plus(inherited))) {
+            longest = Durations.longer(longest, inherited);
+        }
+        if (!longest.equals(stored)) {
+            stored = longest;
+            outbox.addBeforeEnd(new Action.StoreTakeoverWait(longest));
+        }
+    }
+
+    private void noteUnconfigured(Moment now, PeerVoice member) {
+        Unconfigured known = unconfigured.get(member.name());
+        if (known == null || known.generation() != member.life()) {
+            unconfigured.put(member.name(), new Unconfigured(member.life(), now));
+            outbox.announce(
+                    WARN,
+                    "%s runs without self_fence watchdog; add the directive to its ha.cf"
+                            .formatted(member.name()));
+        }
+    }
+
+    /** Why the votes of a majority do not prove that the group has stopped everywhere. */
+    Optional<String> objection(Moment now, Electorate electorate, Candidacy candidacy) {
+        boolean doubt = false;
+        for (PeerVoice member : electorate.members()) {
+            if (electorate.mayOwn(member.name(), candidacy)) {
+                if (unguarded(member)) {
+                    return Optional.of(
+                            ("%s is silent and had no armed watchdog; once it is off, run"
+                                            + " \"ha fence-confirm %s\" on this node")
+                                    .formatted(member.name(), member.name()));
+                }
+                doubt |= !member.informed() && !member.left() && !member.off();
+            }
+        }
+        return doubt ? forgetfulVoter(now, electorate.longestPatience()) : Optional.empty();
+    }
+
+    /** An earlier release does not store the wait that it has promised. */
+    private Optional<String> forgetfulVoter(Moment now, Duration wait) {
+        return unconfigured.entrySet().stream()
+                .filter(each -> !now.reached(each.getValue().since().plus(wait)))
+                .map(each -> each.getKey() + " lacks self_fence and may have forgotten a vote")
+                .findFirst();
+    }
+
+    /** It is silent, may run resources, and nothing will reset it. */
+    static boolean unguarded(PeerVoice member) {
+        if (!member.peer().heard() || !member.peer().dead() || member.left() || member.off()) {
+            return false;
+        }
+        return switch (state(member)) {
+            case OFF -> true;
+            case UNARMED -> !member.occupied().isEmpty();
+            case ARMED -> false;
+        };
+    }
+
+    private static SelfFenceState state(PeerVoice member) {
+        return member.peer().fence().selfFence();
+    }
+}
