@@ -234,7 +234,7 @@ class CouncilSafetyTest {
     }
 
     private void launches(Machine machine, Verb verb) {
-        world.verifier().launched(machine, WEB.name(), 0, verb, true);
+        world.verifier().launched(machine, WEB.name(), new Place(WEB, 0), verb, true);
     }
 
     private void ends(Machine machine) {

@@ -9,14 +9,20 @@ import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.RequestId;
+import heartbeat4j.core.Resource;
 import heartbeat4j.core.Status;
 import heartbeat4j.daemon.Engine;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * One host: a clock with its own offset and rate, a disk that keeps the generation, scripts, and at
@@ -42,13 +48,19 @@ final class Machine {
     private long startedAt;
     private long bornAt;
     private Consumer<Moment> whenLeft = _ -> {};
-    private final TreeSet<GroupName> marks = new TreeSet<>();
+    private boolean frozen;
+    private long frozenSince;
+    private long frozenNanos;
+    private final List<Runnable> afterThaw = new ArrayList<>();
+    private List<Group> groups;
+    private final Map<GroupName, Group> marks = new TreeMap<>();
     final TreeSet<Long> openRequests = new TreeSet<>();
 
     Machine(World world, int index, NodeName name, Faults faults, Random random) {
         this.world = world;
         this.index = index;
         this.name = name;
+        this.groups = world.groups();
         this.clockOffset = random.nextLong(1000 * Time.SECOND);
         double drift = (random.nextDouble() - 0.5) * 2 * faults.driftPartsPerMillion();
         this.clockRate = (1 + drift / 1_000_000) * rate(index);
@@ -77,12 +89,51 @@ final class Machine {
     }
 
     Moment moment() {
-        return new Moment(clockOffset + (long) ((world.now() - clockStoodStill) * clockRate));
+        return new Moment(clockOffset + (long) ((runningTime() - clockStoodStill) * clockRate));
     }
 
     long worldTime(Moment moment) {
         double since = (moment.nanos() - clockOffset) / clockRate;
-        return (long) Math.ceil(since) + 1 + clockStoodStill;
+        return (long) Math.ceil(since) + 1 + clockStoodStill + frozenNanos;
+    }
+
+    /** Simulated time minus the time for which this machine was frozen. */
+    long runningTime() {
+        return (frozen ? frozenSince : world.now()) - frozenNanos;
+    }
+
+    /** Schedules a task on this machine: the delay does not elapse while it is frozen. */
+    void in(long delay, Runnable task) {
+        long due = runningTime() + delay;
+        world.agenda().in(delay, () -> runWhenDue(due, task));
+    }
+
+    private void runWhenDue(long due, Runnable task) {
+        if (frozen) {
+            afterThaw.add(() -> in(due - runningTime(), task));
+        } else if (runningTime() < due) {
+            in(due - runningTime(), task);
+        } else {
+            task.run();
+        }
+    }
+
+    /** The lines of this machine's haresources. */
+    List<Group> groups() {
+        return groups;
+    }
+
+    /** The line through which this machine runs a resource; it may be from an earlier file. */
+    Group line(GroupName group, Resource resource) {
+        List<Group> lines =
+                Stream.of(marks.values(), groups, world.allLines())
+                        .flatMap(Collection::stream)
+                        .filter(line -> line.resources().contains(resource))
+                        .toList();
+        return lines.stream()
+                .filter(line -> line.name().equals(group))
+                .findFirst()
+                .orElseGet(lines::getFirst);
     }
 
     boolean daemonRuns() {
@@ -95,7 +146,7 @@ final class Machine {
     }
 
     boolean attentive() {
-        return daemon.isPresent() && !suspended && !daemon.get().paused();
+        return daemon.isPresent() && !suspended() && !daemon.get().paused();
     }
 
     long life() {
@@ -117,7 +168,7 @@ final class Machine {
     // ---- faults ----
 
     void start() {
-        if (daemon.isEmpty() && !suspended) {
+        if (daemon.isEmpty() && !suspended()) {
             awaySince = HERE;
             startedAt = world.now();
             world.install(this);
@@ -125,12 +176,12 @@ final class Machine {
             if (world.kind(index) == Program.Kind.C) {
                 tidy();
             } else {
-                leases.adopt(marks);
+                leases.adopt(marks.values());
             }
             daemon = Optional.of(new SimulatedProcess(world, this, beginLife()));
             world.verifier().daemonStarted(this);
             if (world.sabotage() == Sabotage.RESTART_KEEPS_WITHOUT_ASKING) {
-                marks.forEach(scripts::keep);
+                marks.keySet().forEach(scripts::keep);
             }
             daemon.get().begin();
         }
@@ -171,6 +222,7 @@ final class Machine {
 
     void powerCut() {
         crashDaemon();
+        thaw();
         suspended = false;
         leases.powerCut();
         marks.clear();
@@ -223,6 +275,36 @@ final class Machine {
         }
     }
 
+    /**
+     * Pauses the virtual machine: its clocks, scripts and leases stop, and packets to it are lost.
+     */
+    void freeze() {
+        if (!suspended()) {
+            goAway();
+            frozen = true;
+            frozenSince = world.now();
+            look();
+        }
+    }
+
+    void thaw() {
+        if (!frozen) {
+            return;
+        }
+        long length = world.now() - frozenSince;
+        frozen = false;
+        frozenNanos += length;
+        awaySince = awaySince == HERE ? HERE : awaySince + length;
+        afterThaw.forEach(Runnable::run);
+        afterThaw.clear();
+        daemon.ifPresent(SimulatedProcess::resume);
+        look();
+    }
+
+    boolean frozen() {
+        return frozen;
+    }
+
     private void look() {
         world.verifier().attention().look(this);
     }
@@ -230,7 +312,7 @@ final class Machine {
     // ---- input ----
 
     void packet(int from, int link, byte[] packet, long heartbeat) {
-        daemon.filter(_ -> !suspended)
+        daemon.filter(_ -> !suspended())
                 .ifPresent(
                         d ->
                                 d.packet(
@@ -269,6 +351,13 @@ final class Machine {
                 });
     }
 
+    /** Replaces this machine's haresources; a running daemon reloads it. */
+    void reload(List<Group> changed) {
+        groups = List.copyOf(changed);
+        world.setGroups(groups);
+        input(engine -> engine.reload(moment(), world.setup(index)));
+    }
+
     void shutdown() {
         daemon.ifPresent(
                 d ->
@@ -285,11 +374,12 @@ final class Machine {
 
     // ---- for its process ----
 
+    /** Nothing executes on it: it sleeps or is frozen. */
     boolean suspended() {
-        return suspended;
+        return suspended || frozen;
     }
 
-    Set<GroupName> marks() {
+    Map<GroupName, Group> marks() {
         return marks;
     }
 

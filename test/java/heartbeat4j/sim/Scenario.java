@@ -220,6 +220,9 @@ final class Scenario {
             case "resume" -> machine(words[1]).resume();
             case "suspend" -> machine(words[1]).suspend();
             case "wake" -> machine(words[1]).wakeUp();
+            case "freeze" -> machine(words[1]).freeze();
+            case "thaw" -> machine(words[1]).thaw();
+            case "reload" -> reload(words);
             // restart NODE SECONDS: its daemon leaves everything to the next one
             case "restart" -> machine(words[1]).restart(Integer.parseInt(words[2]));
             case "shutdown" -> machine(words[1]).shutdown();
@@ -237,15 +240,7 @@ final class Scenario {
             case "plug" -> world().pings().plug(machine(words[1]), NodeName.of(words[2]));
             case "lose" -> lose(words[1], Integer.parseInt(words[2]));
             case "replay" -> world().network().replayAll(machine(words[1]).index());
-            // fail|hang RESOURCE on MACHINE VERB TIMES
-            case "fail", "hang" ->
-                    machine(words[3])
-                            .scripts()
-                            .befall(
-                                    words[1],
-                                    Verb.valueOf(words[4].toUpperCase(Locale.ROOT)),
-                                    new SimulatedScripts.Misfortune(
-                                            Integer.parseInt(words[5]), words[0].equals("hang")));
+            case "fail", "hang" -> breakScript(words);
             // fence fail|hang TIMES
             case "fence" ->
                     world().fences()
@@ -268,6 +263,32 @@ final class Scenario {
             case "roles" -> world().machines().forEach(this::showRoles);
             default -> throw new IllegalArgumentException("no such command: " + words[0]);
         }
+    }
+
+    /** "reload MACHINE with LINE; LINE": its whole new haresources. */
+    private void reload(String... words) {
+        String file = String.join(" ", List.of(words).subList(3, words.length));
+        machine(words[1])
+                .reload(
+                        Arrays.stream(file.split("; "))
+                                .map(line -> line.split(" "))
+                                .map(
+                                        line ->
+                                                World.group(
+                                                        line[0],
+                                                        Arrays.copyOfRange(line, 1, line.length)))
+                                .toList());
+    }
+
+    /** "fail|hang RESOURCE on MACHINE VERB TIMES". */
+    private void breakScript(String... words) {
+        machine(words[3])
+                .scripts()
+                .befall(
+                        words[1],
+                        Verb.valueOf(words[4].toUpperCase(Locale.ROOT)),
+                        new SimulatedScripts.Misfortune(
+                                Integer.parseInt(words[5]), words[0].equals("hang")));
     }
 
     private void move(String... words) {
@@ -348,7 +369,7 @@ final class Scenario {
 
     private void showStatus(Machine machine) {
         String runs =
-                groups.stream()
+                machine.groups().stream()
                         .filter(group -> machine.scripts().runsAny(group.name()))
                         .map(group -> group.name().text())
                         .collect(Collectors.joining(" "));
@@ -357,7 +378,7 @@ final class Scenario {
     }
 
     private void die(String resource, Machine machine, boolean always) {
-        for (Group group : groups) {
+        for (Group group : machine.groups()) {
             int index = group.resources().indexOf(Resource.parse(resource));
             if (index >= 0) {
                 machine.scripts().die(group.name(), index, always);
@@ -379,7 +400,7 @@ final class Scenario {
     /** What the operator's programs on that machine were told last. */
     private void showRoles(Machine machine) {
         String roles =
-                groups.stream()
+                machine.groups().stream()
                         .map(Group::name)
                         .map(
                                 group ->

@@ -5,12 +5,11 @@ import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
 
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -37,17 +36,7 @@ final class SimulatedLeases {
 
     private OptionalInt inForce = OptionalInt.empty();
     private long lastBeat;
-
-    /** An address of a group. */
-    record Place(GroupName group, int index) implements Comparable<Place> {
-        private static final Comparator<Place> ORDER =
-                Comparator.comparing(Place::group).thenComparing(Place::index);
-
-        @Override
-        public int compareTo(Place other) {
-            return ORDER.compare(this, other);
-        }
-    }
+    private long lastBeatRunningTime;
 
     SimulatedLeases(World world, Machine machine, Random random) {
         this.world = world;
@@ -61,15 +50,15 @@ final class SimulatedLeases {
                 .allMatch(resource -> resource.script().equals("IPaddr"));
     }
 
-    private List<Place> addresses(GroupName group) {
-        return IntStream.range(0, world.group(group).resources().size())
-                .filter(i -> isAddress(world.group(group), i))
-                .mapToObj(i -> new Place(group, i))
+    private static List<Place> addresses(Group line) {
+        return IntStream.range(0, line.resources().size())
+                .mapToObj(i -> new Place(line, i))
+                .filter(Place::address)
                 .toList();
     }
 
     private boolean runs(Place address) {
-        return machine.scripts().runs(address.group(), address.index());
+        return machine.scripts().runs(address);
     }
 
     /** The daemon that knew them is no more; what it has promised holds on. */
@@ -97,8 +86,7 @@ final class SimulatedLeases {
     }
 
     /** It went without a script, which the daemon may not know yet. */
-    boolean tookAway(GroupName group, int index) {
-        Place address = new Place(group, index);
+    boolean tookAway(Place address) {
         return taken.contains(address) || dropped.contains(address);
     }
 
@@ -121,16 +109,17 @@ final class SimulatedLeases {
     }
 
     /** A daemon starts where a former one has left these groups; it lengthens nothing. */
-    void adopt(Set<GroupName> left) {
+    void adopt(Collection<Group> left) {
         if (world.sabotage() == Sabotage.RESTART_FORGETS_WHAT_IT_PROMISED) {
             return;
         }
         OptionalInt lease = ordered().seconds(world.timing());
-        for (GroupName group : left) {
+        for (Group group : left) {
             for (Place address : addresses(group)) {
                 if (runs(address)) {
                     keep(address);
-                    long latest = world.now() + lease.orElse(Integer.MAX_VALUE) * Time.SECOND;
+                    long latest =
+                            machine.runningTime() + lease.orElse(Integer.MAX_VALUE) * Time.SECOND;
                     if (endsAt.getOrDefault(address, 0L) > latest) {
                         endsIn(address, lease.orElseThrow() * Time.SECOND);
                     }
@@ -147,6 +136,7 @@ final class SimulatedLeases {
 
     void heartbeatSent(OptionalInt announced) {
         lastBeat = world.now();
+        lastBeatRunningTime = machine.runningTime();
         inForce = world.sabotage() == Sabotage.LEASE_IS_NOT_AWAITED ? world.longLease() : announced;
         for (Place address : List.copyOf(kept)) {
             if (!runs(address)) {
@@ -182,7 +172,7 @@ final class SimulatedLeases {
             kept.remove(address);
             dropped.add(address);
             endsAt.remove(address);
-            machine.scripts().takeAway(address.group(), address.index());
+            machine.scripts().takeAway(address);
         }
     }
 
@@ -194,7 +184,7 @@ final class SimulatedLeases {
             return true;
         }
         long lease = inForce.getAsInt() * Time.SECOND;
-        long age = world.now() - lastBeat;
+        long age = machine.runningTime() - lastBeatRunningTime;
         if (age > Math.max(lease - Time.SECOND, SHORT_WINDOW)) {
             return false;
         }
@@ -205,7 +195,7 @@ final class SimulatedLeases {
     /** The kernel is late by up to what the formula allows. */
     private void endsIn(Place address, long lease) {
         long late = AddressLease.gone(lease / Time.SECOND).toNanos() - lease;
-        long end = world.now() + lease + (long) (late * 0.9 * random.nextDouble());
+        long end = machine.runningTime() + lease + (long) (late * 0.9 * random.nextDouble());
         Long before = endsAt.put(address, end);
         if (before == null) {
             look(address);
@@ -217,13 +207,12 @@ final class SimulatedLeases {
 
     private void look(Place address) {
         if (looked.add(address)) {
-            world.agenda()
-                    .at(
-                            endsAt.get(address),
-                            () -> {
-                                looked.remove(address);
-                                end(address);
-                            });
+            machine.in(
+                    endsAt.get(address) - machine.runningTime(),
+                    () -> {
+                        looked.remove(address);
+                        end(address);
+                    });
         }
     }
 
@@ -234,22 +223,22 @@ final class SimulatedLeases {
         }
         boolean refreshed = world.sabotage() == Sabotage.LEASE_IS_REFRESHED_IN_A_STALL;
         if (machine.suspended() || refreshed) {
-            endsAt.put(address, world.now() + Time.SECOND / 4);
+            endsAt.put(address, machine.runningTime() + Time.SECOND / 4);
             look(address);
-        } else if (world.now() < end) {
+        } else if (machine.runningTime() < end) {
             look(address);
         } else {
             endsAt.remove(address);
             taken.add(address);
             world.trace(machine.name(), "the lease of " + text(address) + " is over");
-            machine.scripts().takeAway(address.group(), address.index());
+            machine.scripts().takeAway(address);
             lost(address);
         }
     }
 
     /** Somebody removes its first address by hand; a Heartbeat would never notice. */
     void remove(GroupName group) {
-        remove(new Place(group, 0));
+        remove(new Place(world.group(group), 0));
     }
 
     private void remove(Place address) {
@@ -258,21 +247,29 @@ final class SimulatedLeases {
             world.trace(machine.name(), "SOMEBODY REMOVES " + text(address));
             endsAt.remove(address);
             taken.add(address);
-            machine.scripts().takeAway(address.group(), address.index());
+            machine.scripts().takeAway(address);
             lost(address);
         }
     }
 
     private void lost(Place address) {
         if (kept.remove(address)) {
+            GroupName group =
+                    machine.marks().values().stream()
+                            .filter(
+                                    line ->
+                                            line.resources().stream()
+                                                    .anyMatch(address.resource()::same))
+                            .map(Group::name)
+                            .findFirst()
+                            .orElse(address.group());
             machine.input(
                     engine ->
-                            engine.addressLost(
-                                    machine.moment(), address.group(), text(address), "it went"));
+                            engine.addressLost(machine.moment(), group, text(address), "it went"));
         }
     }
 
     private String text(Place address) {
-        return world.group(address.group()).resources().get(address.index()).text();
+        return address.resource().text();
     }
 }

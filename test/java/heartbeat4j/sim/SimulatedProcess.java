@@ -5,6 +5,7 @@ import heartbeat4j.core.BuiltIn;
 import heartbeat4j.core.FenceId;
 import heartbeat4j.core.FenceResult;
 import heartbeat4j.core.Generation;
+import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
@@ -81,7 +82,7 @@ final class SimulatedProcess extends Told implements CHost {
                 machine.moment(),
                 world.setup(machine.index()),
                 generation,
-                machine.marks().stream().map(world::group).toList(),
+                List.copyOf(machine.marks().values()),
                 this);
     }
 
@@ -240,8 +241,9 @@ final class SimulatedProcess extends Told implements CHost {
     @Override
     public void run(Action.RunScript job) {
         if (job.verb() == Verb.START) {
-            machine.marks().add(job.group());
+            machine.marks().putIfAbsent(job.group(), machine.line(job.group(), job.resource()));
         }
+
         machine.scripts()
                 .run(
                         job,
@@ -266,7 +268,7 @@ final class SimulatedProcess extends Told implements CHost {
 
     @Override
     public void in(Duration delay, Runnable what) {
-        world.agenda().in(delay.toNanos(), () -> input(what));
+        machine.in(delay.toNanos(), () -> input(what));
     }
 
     @Override
@@ -315,6 +317,11 @@ final class SimulatedProcess extends Told implements CHost {
     @Override
     public void dropAddresses() {
         machine.leases().drop();
+    }
+
+    @Override
+    public void held(Group line) {
+        machine.marks().put(line.name(), line);
     }
 
     @Override

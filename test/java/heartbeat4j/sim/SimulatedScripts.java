@@ -6,12 +6,14 @@ import heartbeat4j.core.GroupName;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Verb;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * What really runs on one machine, and the scripts that change it: slow, failing, hanging or lying.
@@ -21,7 +23,7 @@ final class SimulatedScripts {
     /** What befalls a script the next times it is called. */
     record Misfortune(int times, boolean hangs) {}
 
-    private record Turn(Verb verb, TreeSet<Integer> places) {}
+    private record Turn(Verb verb, TreeSet<Place> places) {}
 
     /** The address is there long before its script ends. */
     private static final long ADDS_WITHIN = 100 * Time.MILLISECOND;
@@ -38,15 +40,15 @@ final class SimulatedScripts {
     private final World world;
     private final Machine machine;
     private final Random random;
-    private final Map<GroupName, boolean[]> running = new TreeMap<>();
+    private final TreeSet<Place> running = new TreeSet<>();
 
     /** What each group's scripts are run for, and for which of its resources. */
     private final TreeMap<GroupName, Turn> busy = new TreeMap<>();
 
     private final Map<String, Misfortune> misfortunes = new TreeMap<>();
     private final Map<GroupName, Long> obstacles = new TreeMap<>();
-    private final TreeSet<String> died = new TreeSet<>();
-    private final TreeSet<String> dying = new TreeSet<>();
+    private final TreeSet<Place> died = new TreeSet<>();
+    private final TreeSet<Place> dying = new TreeSet<>();
     private Faults faults;
     private long power;
     private long questions;
@@ -66,9 +68,7 @@ final class SimulatedScripts {
     /** Nothing runs any more, and no script of before will end. */
     void powerCut() {
         scriptsAreGone();
-        for (Group group : world.groups()) {
-            running.put(group.name(), new boolean[group.resources().size()]);
-        }
+        running.clear();
     }
 
     /** The daemon starts: what the former one left running in mid-script is ended. */
@@ -84,21 +84,17 @@ final class SimulatedScripts {
 
     /** An operator looks after what a former daemon left running. */
     void tidy(GroupName group) {
-        for (int i = 0; i < running.get(group).length; i++) {
-            flip(group, i, false);
-        }
+        places(group).forEach(place -> flip(place, false));
     }
 
     /** An operator starts by hand what a script could not. */
     void repair(GroupName group) {
-        for (int i = 0; i < running.get(group).length; i++) {
-            flip(group, i, true);
-        }
+        places(group).forEach(place -> flip(place, true));
     }
 
     /** As if a daemon had started all of it. */
     void keep(GroupName group) {
-        world.verifier().launched(machine, group, 0, Verb.START, true);
+        world.verifier().launched(machine, group, places(group).getFirst(), Verb.START, true);
         repair(group);
     }
 
@@ -116,31 +112,32 @@ final class SimulatedScripts {
         return Optional.of(now);
     }
 
+    private List<Place> places(GroupName group) {
+        Group line = world.group(group);
+        return IntStream.range(0, line.resources().size())
+                .mapToObj(i -> new Place(line, i))
+                .toList();
+    }
+
+    boolean runs(Place place) {
+        return running.contains(place);
+    }
+
     boolean runs(GroupName group, int index) {
-        return running.get(group)[index];
+        return runs(new Place(world.group(group), index));
     }
 
     boolean runsAny(GroupName group) {
-        for (boolean one : running.get(group)) {
-            if (one) {
-                return true;
-            }
-        }
-        return false;
+        return !running.isEmpty() && places(group).stream().anyMatch(this::runs);
     }
 
     boolean runsAll(GroupName group) {
-        for (boolean one : running.get(group)) {
-            if (!one) {
-                return false;
-            }
-        }
-        return true;
+        return !running.isEmpty() && running.containsAll(places(group));
     }
 
     /** An address goes without a script. */
-    void takeAway(GroupName group, int index) {
-        flip(group, index, false);
+    void takeAway(Place place) {
+        flip(place, false);
     }
 
     /**
@@ -149,14 +146,17 @@ final class SimulatedScripts {
      * @param forGood it does so after each start here
      */
     void die(GroupName group, int index, boolean forGood) {
+        die(new Place(world.group(group), index), forGood);
+    }
+
+    private void die(Place place, boolean forGood) {
         if (forGood) {
-            dying.add(key(group, index));
+            dying.add(place);
         }
-        if (runs(group, index)) {
-            world.trace(
-                    machine.name(), "%s DIES".formatted(world.group(group).resources().get(index)));
-            died.add(key(group, index));
-            flip(group, index, false);
+        if (runs(place)) {
+            world.trace(machine.name(), "%s DIES".formatted(place.resource()));
+            died.add(place);
+            flip(place, false);
         }
     }
 
@@ -166,12 +166,8 @@ final class SimulatedScripts {
     }
 
     /** It ended without a script, which the daemon may not know yet. */
-    boolean died(GroupName group, int index) {
-        return died.contains(key(group, index));
-    }
-
-    private static String key(GroupName group, int index) {
-        return group + " " + index;
+    boolean died(Place place) {
+        return died.contains(place);
     }
 
     /** A start script of it is under way. */
@@ -180,9 +176,7 @@ final class SimulatedScripts {
     }
 
     void run(Action.RunScript job, Consumer<ScriptResult> whenDone) {
-        boolean address =
-                SimulatedLeases.isAddress(world.group(job.group()), indexOf(job))
-                        && job.verb() == Verb.START;
+        boolean address = placeOf(job).address() && job.verb() == Verb.START;
         if (address && world.asks(machine)) {
             obstacles.remove(job.group());
             ask(job, whenDone, world.now(), machine.life());
@@ -197,22 +191,22 @@ final class SimulatedScripts {
             return;
         }
         if (!machine.attentive()) {
-            world.agenda().in(ASKS_AGAIN, () -> ask(job, whenDone, since, life));
+            machine.in(ASKS_AGAIN, () -> ask(job, whenDone, since, life));
             return;
         }
         if (world.now() > since && givenUp(job.group())) {
             whenDone.accept(new ScriptResult(1, false, "", "its group was given up meanwhile"));
             return;
         }
-        switch (world.verifier().ask(machine, job.group(), indexOf(job), since)) {
+        switch (world.verifier().ask(machine, placeOf(job), since)) {
             case FREE -> launch(job, whenDone);
-            case USED -> world.agenda().in(ASKS_AGAIN, () -> ask(job, whenDone, since, life));
+            case USED -> machine.in(ASKS_AGAIN, () -> ask(job, whenDone, since, life));
             case KEPT -> {
                 long question = ++questions;
                 obstacles.put(job.group(), question);
                 world.trace(machine.name(), "the address of " + job.group() + " is still used");
                 whenDone.accept(new ScriptResult(1, false, "", "its address is still used"));
-                world.agenda().in(ASKS_AGAIN, () -> look(job, question, life));
+                machine.in(ASKS_AGAIN, () -> look(job, question, life));
             }
         }
     }
@@ -230,18 +224,18 @@ final class SimulatedScripts {
             return;
         }
         if (machine.attentive()
-                && world.verifier().ask(machine, group, indexOf(job), 0) == Verifier.Finding.FREE) {
+                && world.verifier().ask(machine, placeOf(job), 0) == Verifier.Finding.FREE) {
             machine.input(
                     engine ->
                             engine.obstacleGone(
                                     machine.moment(), group, "nobody answers for its address"));
         }
-        world.agenda().in(LOOKS_AGAIN, () -> look(job, question, life));
+        machine.in(LOOKS_AGAIN, () -> look(job, question, life));
     }
 
     private void launch(Action.RunScript job, Consumer<ScriptResult> whenDone) {
-        int index = indexOf(job);
-        world.verifier().launched(machine, job.group(), index, job.verb(), hasTurn(job, index));
+        Place place = placeOf(job);
+        world.verifier().launched(machine, job.group(), place, job.verb(), hasTurn(job, place));
         long length = (long) (faults.scriptLength() * (0.2 + random.nextDouble()));
         Optional<Misfortune> misfortune = misfortune(job);
         boolean hangs =
@@ -249,114 +243,111 @@ final class SimulatedScripts {
                         || misfortune.map(Misfortune::hangs).orElse(false);
         boolean killed = hangs || length > job.limit().toNanos();
         long bornWith = power;
-        boolean address = SimulatedLeases.isAddress(world.group(job.group()), index);
+        boolean address = place.address();
         if (address && job.verb() == Verb.STOP) {
-            machine.leases().leave(new SimulatedLeases.Place(job.group(), index));
+            machine.leases().leave(place);
         }
         boolean leased = address && job.verb() == Verb.START && machine.leases().inForce();
         boolean adds = leased && !killed && misfortune.isEmpty();
         if (adds) {
             long delay = Math.min(length / 2, ADDS_WITHIN);
-            world.agenda().in(delay, () -> addAddress(job.group(), index, bornWith));
+            machine.in(delay, () -> addAddress(place, bornWith));
         }
         if (job.verb() == Verb.STOP && world.sabotage() == Sabotage.STOPS_ARE_REPORTED_EARLY) {
-            ended(job.group(), index);
+            ended(job.group(), place);
             whenDone.accept(new ScriptResult(0, false, "", ""));
-            world.agenda().in(length, () -> stopLate(job.group(), index, bornWith));
+            machine.in(length, () -> stopLate(place, bornWith));
             return;
         }
-        world.agenda()
-                .in(
-                        killed ? job.limit().toNanos() : length,
-                        () -> {
-                            if (bornWith == power) {
-                                ended(job.group(), index);
-                                whenDone.accept(
-                                        end(job, index, killed, misfortune.isPresent(), leased));
-                            }
-                        });
+        machine.in(
+                killed ? job.limit().toNanos() : length,
+                () -> {
+                    if (bornWith == power) {
+                        ended(job.group(), place);
+                        whenDone.accept(end(job, place, killed, misfortune.isPresent(), leased));
+                    }
+                });
     }
 
     /** One at a time, but for addresses that the daemon adds or removes by itself. */
-    private boolean hasTurn(Action.RunScript job, int index) {
+    private boolean hasTurn(Action.RunScript job, Place place) {
         Turn turn = busy.computeIfAbsent(job.group(), _ -> new Turn(job.verb(), new TreeSet<>()));
         boolean first = turn.places().isEmpty();
-        turn.places().add(index);
+        turn.places().add(place);
         return first
                 || (turn.verb() == job.verb()
                         && turn.places().stream()
-                                .allMatch(i -> world.builtIn(machine, job.group(), i)));
+                                .allMatch(it -> world.builtIn(machine, it.resource())));
     }
 
-    private void addAddress(GroupName group, int index, long bornWith) {
-        var address = new SimulatedLeases.Place(group, index);
-        if (bornWith == power && !runs(group, index) && machine.leases().add(address)) {
-            flip(group, index, true);
-            machine.leases().keep(address);
+    private void addAddress(Place place, long bornWith) {
+
+        if (bornWith == power && !runs(place) && machine.leases().add(place)) {
+            flip(place, true);
+            machine.leases().keep(place);
         }
     }
 
-    private void ended(GroupName group, int index) {
+    private void ended(GroupName group, Place place) {
         Turn turn = busy.get(group);
-        turn.places().remove(index);
+        turn.places().remove(place);
         if (turn.places().isEmpty()) {
             busy.remove(group);
             world.verifier().attention().ended(machine, group);
         }
     }
 
-    private void stopLate(GroupName group, int index, long bornWith) {
+    private void stopLate(Place place, long bornWith) {
         if (bornWith == power) {
-            flip(group, index, false);
+            flip(place, false);
         }
     }
 
-    private int indexOf(Action.RunScript job) {
-        return world.group(job.group()).resources().indexOf(job.resource());
+    private Place placeOf(Action.RunScript job) {
+        Group line = machine.line(job.group(), job.resource());
+        return new Place(line, line.resources().indexOf(job.resource()));
     }
 
     private ScriptResult end(
-            Action.RunScript job, int index, boolean killed, boolean misfortune, boolean leased) {
+            Action.RunScript job, Place place, boolean killed, boolean misfortune, boolean leased) {
         // What has added an address in time has done its work.
-        boolean late = leased && !runs(job.group(), index);
+        boolean late = leased && !runs(place);
         boolean fails = killed || misfortune || late || random.nextDouble() < faults.scriptFails();
         boolean changes = !leased && (!fails || (!misfortune && random.nextInt(4) == 0));
         if (job.verb() != Verb.STATUS && changes) {
-            flip(job.group(), index, job.verb() == Verb.START);
+            flip(place, job.verb() == Verb.START);
         }
-        boolean address = SimulatedLeases.isAddress(world.group(job.group()), index);
-        if (address && job.verb() != Verb.STOP && runs(job.group(), index)) {
-            machine.leases().keep(new SimulatedLeases.Place(job.group(), index));
+        boolean address = place.address();
+        if (address && job.verb() != Verb.STOP && runs(place)) {
+            machine.leases().keep(place);
         }
         String text =
                 job.verb() != Verb.STATUS || killed || world.lies(job.group())
                         ? ""
-                        : running.get(job.group())[index] ? "running" : "stopped";
+                        : runs(place) ? "running" : "stopped";
         world.trace(
                 machine.name(),
                 job.verb().word() + " " + job.resource() + " " + !fails + " " + text);
         if (job.verb() == Verb.STOP && world.sabotage() == Sabotage.STOP_FAILURE_IS_IGNORED) {
             return new ScriptResult(0, false, text, "");
         }
-        if (job.verb() == Verb.START && dying.contains(key(job.group(), index))) {
-            world.agenda().in(LIVES_FOR, () -> die(job.group(), index, false));
+        if (job.verb() == Verb.START && dying.contains(place)) {
+            machine.in(LIVES_FOR, () -> die(place, false));
         }
         boolean stopped = text.equals("stopped");
         int code = job.verb() == Verb.STATUS ? (stopped ? 3 : 0) : fails ? 1 : 0;
         return new ScriptResult(code, killed, text, "");
     }
 
-    private void flip(GroupName group, int index, boolean on) {
-        boolean[] states = running.get(group);
-        if (states[index] != on) {
-            states[index] = on;
+    private void flip(Place place, boolean on) {
+        if (on ? running.add(place) : running.remove(place)) {
             if (on) {
-                died.remove(key(group, index));
+                died.remove(place);
             }
             if (!on) {
-                machine.leases().removed(new SimulatedLeases.Place(group, index));
+                machine.leases().removed(place);
             }
-            world.verifier().flipped(machine, group, index, on);
+            world.verifier().flipped(machine, place, on);
         }
     }
 }

@@ -1,5 +1,6 @@
 package heartbeat4j.sim;
 
+import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Verb;
 
@@ -132,7 +133,8 @@ final class Verifier {
         world.trace(machine.name(), "daemon starts");
     }
 
-    void launched(Machine machine, GroupName group, int index, Verb verb, boolean onlyOne) {
+    void launched(Machine machine, GroupName group, Place place, Verb verb, boolean onlyOne) {
+        int index = place.index();
         require(onlyOne, "%s: two scripts of %s at once", machine.name(), group);
         if (!repairs(machine, group)) {
             acquisitions.launched(
@@ -144,12 +146,13 @@ final class Verifier {
         }
         if (verb == Verb.START && honest(group)) {
             for (int i = 0; i < index; i++) {
+                Place left = new Place(place.line(), i);
                 boolean lost =
-                        machine.scripts().died(group, i)
-                                || machine.leases().tookAway(group, i)
-                                || together(machine, group, i, index);
+                        machine.scripts().died(left)
+                                || machine.leases().tookAway(left)
+                                || together(machine, place.line(), i, index);
                 require(
-                        lost || machine.scripts().runs(group, i),
+                        lost || machine.scripts().runs(left),
                         "%s: starts number %d of %s before number %d runs",
                         machine.name(),
                         index,
@@ -163,8 +166,9 @@ final class Verifier {
     }
 
     /** Nothing but addresses that the daemon adds by itself stands from the one to the other. */
-    private boolean together(Machine machine, GroupName group, int from, int to) {
-        return IntStream.rangeClosed(from, to).allMatch(i -> world.builtIn(machine, group, i));
+    private boolean together(Machine machine, Group line, int from, int to) {
+        return IntStream.rangeClosed(from, to)
+                .allMatch(i -> world.builtIn(machine, line.resources().get(i)));
     }
 
     /** It puts back what has gone from a group that it has taken before. */
@@ -192,14 +196,16 @@ final class Verifier {
         return world.now() - lastAlive.getOrDefault(path(by, of.index()), NEVER);
     }
 
-    void flipped(Machine machine, GroupName group, int index, boolean on) {
+    void flipped(Machine machine, Place place, boolean on) {
+        GroupName group = place.group();
+        int index = place.index();
         world.trace(machine.name(), group + "[" + index + "] " + (on ? "runs" : "stopped"));
         if (!on) {
             attention.stopped(machine, group);
             return;
         }
         for (Machine other : world.machines()) {
-            if (other != machine && answers(other, group, index)) {
+            if (other != machine && answers(other, place)) {
                 overlaps++;
                 // Behind a pulled cable it answers neither the one who asks for it nor a client.
                 if (reach(machine, other, group)) {
@@ -225,9 +231,10 @@ final class Verifier {
      *
      * @param since the first question for this start
      */
-    Finding ask(Machine asker, GroupName group, int index, long since) {
+    Finding ask(Machine asker, Place place, long since) {
+        GroupName group = place.group();
         for (Machine other : world.machines()) {
-            if (other != asker && answers(other, group, index) && reach(asker, other, group)) {
+            if (other != asker && answers(other, place) && reach(asker, other, group)) {
                 long silent = silence(asker, other);
                 boolean missed = silent > world.timing().deadtime().toNanos();
                 boolean leased = missed && other.leases().inForce();
@@ -248,10 +255,9 @@ final class Verifier {
     }
 
     /** A machine that sleeps answers for no address, and drops it when it wakes up. */
-    private boolean answers(Machine machine, GroupName group, int index) {
+    private boolean answers(Machine machine, Place place) {
         boolean sleeps = machine.suspended() && machine.leases().inForce();
-        return machine.scripts().runs(group, index)
-                && !(sleeps && SimulatedLeases.isAddress(world.group(group), index));
+        return machine.scripts().runs(place) && !(sleeps && place.address());
     }
 
     /** What a liar's scripts say cannot be held against the nodes. */

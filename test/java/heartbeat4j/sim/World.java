@@ -48,7 +48,8 @@ final class World {
     private final Keyring keyring;
     private final List<Machine> machines = new ArrayList<>();
     private final List<NodeName> names;
-    private final List<Group> groups;
+    private final List<Group> allLines = new ArrayList<>();
+    private List<Group> groups;
     private final SimulatedNetwork network;
     private final Verifier verifier;
     private final Faults faults;
@@ -91,7 +92,7 @@ final class World {
         this.moves = new GroupMoves[cast.size()];
         Arrays.fill(moves, cast.moves());
         this.names = cast.names();
-        this.groups = groups;
+        setGroups(groups);
         this.sabotage = sabotage;
         this.transcript = transcript;
         this.verifier = new Verifier(this);
@@ -140,7 +141,7 @@ final class World {
                         names.get(index),
                         names,
                         links,
-                        groups,
+                        machines.get(index).groups(),
                         own,
                         cast.failbacks().get(index),
                         limits,
@@ -208,9 +209,8 @@ final class World {
     }
 
     /** Its daemon adds, finds and removes that resource without a script. */
-    boolean builtIn(Machine machine, GroupName group, int index) {
-        return kind(machine.index()) == Program.Kind.OURS
-                && group(group).resources().get(index).script().equals("IPaddr");
+    boolean builtIn(Machine machine, Resource resource) {
+        return kind(machine.index()) == Program.Kind.OURS && resource.script().equals("IPaddr");
     }
 
     /** Before any daemon starts: from now on each may be another version of our program. */
@@ -324,8 +324,20 @@ final class World {
         return machines.get(names.indexOf(name));
     }
 
+    /** The newest haresources; some machines may still have an older one. */
     List<Group> groups() {
         return groups;
+    }
+
+    void setGroups(List<Group> changed) {
+        groups = changed;
+        allLines.removeAll(changed);
+        allLines.addAll(0, changed);
+    }
+
+    /** Every line that any haresources has had, newest first. */
+    List<Group> allLines() {
+        return allLines;
     }
 
     /** Who may own it, best first: the nodes of its line, or the ring after the only one. */
@@ -339,7 +351,12 @@ final class World {
     }
 
     Group group(GroupName name) {
-        return groups.stream().filter(g -> g.name().equals(name)).findFirst().orElseThrow();
+        for (Group line : allLines) {
+            if (line.name().equals(name)) {
+                return line;
+            }
+        }
+        throw new IllegalArgumentException("no such group: " + name);
     }
 
     SimulatedNetwork network() {

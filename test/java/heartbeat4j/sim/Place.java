@@ -1,0 +1,34 @@
+package heartbeat4j.sim;
+
+import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Resource;
+
+/**
+ * A resource at its position in a line of haresources. Places are ordered by {@link #id}, so a
+ * sorted collection holds a resource once, whichever lines name it.
+ */
+record Place(Group line, int index) implements Comparable<Place> {
+    GroupName group() {
+        return line.name();
+    }
+
+    Resource resource() {
+        return line.resources().get(index);
+    }
+
+    /** Identifies the resource on a host, however it is spelled. */
+    String id() {
+        return resource().key().what();
+    }
+
+    /** An address that the kernel removes when its lease expires. */
+    boolean address() {
+        return SimulatedLeases.isAddress(line, index);
+    }
+
+    @Override
+    public int compareTo(Place other) {
+        return id().compareTo(other.id());
+    }
+}
