@@ -35,6 +35,7 @@ final class Machine {
     private final int index;
     private final NodeName name;
     private final SimulatedScripts scripts;
+    private final SimulatedWatchdog watchdog;
     private final SimulatedLeases leases;
     private final long clockOffset;
     private final double clockRate;
@@ -60,6 +61,7 @@ final class Machine {
         this.world = world;
         this.index = index;
         this.name = name;
+        this.watchdog = new SimulatedWatchdog(world, this);
         this.groups = world.groups();
         this.clockOffset = random.nextLong(1000 * Time.SECOND);
         double drift = (random.nextDouble() - 0.5) * 2 * faults.driftPartsPerMillion();
@@ -78,6 +80,10 @@ final class Machine {
 
     NodeName name() {
         return name;
+    }
+
+    SimulatedWatchdog watchdog() {
+        return watchdog;
     }
 
     SimulatedScripts scripts() {
@@ -221,6 +227,7 @@ final class Machine {
     }
 
     void powerCut() {
+        watchdog.stop();
         crashDaemon();
         thaw();
         suspended = false;
@@ -258,6 +265,7 @@ final class Machine {
     }
 
     void suspend() {
+        watchdog.suspend();
         goAway();
         suspendedSince = suspended ? suspendedSince : world.now();
         suspended = true;
@@ -267,6 +275,7 @@ final class Machine {
     void wakeUp() {
         if (suspended) {
             suspended = false;
+            watchdog.wakeUp();
             if (world.sabotage() == Sabotage.CLOCK_STANDS_STILL_IN_SUSPEND) {
                 clockStoodStill += world.now() - suspendedSince;
             }
@@ -403,6 +412,7 @@ final class Machine {
     }
 
     void exited() {
+        watchdog.disarm();
         gone();
         world.exited(this);
     }
@@ -413,12 +423,14 @@ final class Machine {
 
     /** Its daemon has ended in order to start again, until then. */
     void left(Moment until) {
+        watchdog.disarm();
         leases.leave(until);
         gone();
         whenLeft.accept(until);
     }
 
     void gone() {
+        watchdog.close();
         leases.daemonGone();
         daemon = Optional.empty();
         openRequests.clear();

@@ -65,6 +65,8 @@ enum Sabotage {
     VOTE_IS_FORGOTTEN_AT_RESTART,
     /** An owner relies on votes for so long that others have them meanwhile. */
     OWNER_IGNORES_LOST_MAJORITY,
+    /** The watchdog of a self-fencing node is fed whenever its daemon sends something. */
+    WATCHDOG_IS_FED_WITHOUT_VOTES,
     /** Among more than two, the device says that a node is off long before it is. */
     START_BEFORE_FENCED;
 

@@ -45,6 +45,7 @@ class SabotageTest {
             mode = EnumSource.Mode.EXCLUDE,
             names = {
                 "NONE",
+                "WATCHDOG_IS_FED_WITHOUT_VOTES",
                 "VOTE_IS_FORGOTTEN_AT_RESTART",
                 "HEALTH_IS_NOT_TOLD",
                 "DEAF_NODE_SAYS_THAT_IT_HEARS",

@@ -62,6 +62,7 @@ final class Scenario {
     private List<String> nodes = List.of("alice", "bob");
     private List<String> witnesses = List.of();
     private boolean quorum = true;
+    private boolean selfFence;
     private GroupMoves moves = GroupMoves.TOGETHER;
     private String[] pings = {};
     private boolean asks = true;
@@ -139,6 +140,7 @@ final class Scenario {
             case "nodes" -> nodes = List.of(words).subList(1, words.length);
             case "witness" -> witnesses = List.of(words).subList(1, words.length);
             case "groups_move" -> moves = GroupMoves.valueOf(words[1].toUpperCase(Locale.ROOT));
+            case "self_fence" -> selfFence = words[1].equals("watchdog");
             case "quorum" -> quorum = words[1].equals("on");
             default -> throw new IllegalArgumentException("no such setting: " + words[0]);
         }
@@ -175,6 +177,7 @@ final class Scenario {
                                     this::happened));
             world.get().watch(pings);
             world.get().setLease(lease);
+            world.get().setSelfFence(selfFence);
             world.get().setAsks(asks);
             world.get().setFlaps(flaps);
             world.get()
@@ -219,6 +222,7 @@ final class Scenario {
             case "pause" -> machine(words[1]).pause();
             case "resume" -> machine(words[1]).resume();
             case "suspend" -> machine(words[1]).suspend();
+            case "watchdog" -> machine(words[1]).watchdog().command(words);
             case "wake" -> machine(words[1]).wakeUp();
             case "freeze" -> machine(words[1]).freeze();
             case "thaw" -> machine(words[1]).thaw();

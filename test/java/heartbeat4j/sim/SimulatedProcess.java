@@ -2,6 +2,7 @@ package heartbeat4j.sim;
 
 import heartbeat4j.core.Action;
 import heartbeat4j.core.BuiltIn;
+import heartbeat4j.core.Event;
 import heartbeat4j.core.FenceId;
 import heartbeat4j.core.FenceResult;
 import heartbeat4j.core.Generation;
@@ -218,6 +219,7 @@ final class SimulatedProcess extends Told implements CHost {
     @Override
     public void transmit(byte[] packet) {
         world.countPacket();
+        machine.watchdog().packetSent();
         if (mustBeginAnew && !leaving && ours()) {
             throw new Violation(
                     "%s was away for longer than deadtime and goes on at %s s"
@@ -291,6 +293,31 @@ final class SimulatedProcess extends Told implements CHost {
 
     private void fenced(Action.Fence attempt, FenceResult result) {
         engine().orElseThrow().fenceFinished(machine.moment(), attempt.attempt(), result);
+    }
+
+    @Override
+    public Optional<Event.WatchdogReport> feedWatchdog(Action.FeedWatchdog feed) {
+        return machine.watchdog().feed(feed);
+    }
+
+    @Override
+    public void endSelfFence() {
+        machine.watchdog().disarm();
+    }
+
+    @Override
+    public void keepWatchdogArmed() {
+        machine.watchdog().keepArmed();
+    }
+
+    @Override
+    public void storeTakeoverWait(Duration wait) {
+        machine.watchdog().storeWait(wait);
+    }
+
+    @Override
+    public Duration storedTakeoverWait() {
+        return machine.watchdog().storedWait();
     }
 
     @Override

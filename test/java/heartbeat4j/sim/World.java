@@ -115,7 +115,7 @@ final class World {
     }
 
     Setup setup(int index) {
-        Timing own = timing;
+        Timing own = machines.get(index).watchdog().timing();
         if (sabotage == Sabotage.DEADTIME_IS_HALVED) {
             own =
                     new Timing(
@@ -147,7 +147,7 @@ final class World {
                         limits,
                         1,
                         pings.policy(own.deadtime()),
-                        quorum(),
+                        quorum(index),
                         fenceRules(),
                         sabotage == Sabotage.LEASE_IS_NOT_AWAITED && longLease().isPresent()
                                 ? new AddressLease.Fixed(1)
@@ -160,9 +160,17 @@ final class World {
         return new Setup(policy, keyring, SENDING, new NodeUuid(index + 1, 7));
     }
 
-    private Quorum quorum() {
+    private Quorum quorum(int index) {
         boolean required = cast.quorum() && sabotage != Sabotage.MINORITY_MAY_OWN;
-        return new Quorum(required, names.subList(names.size() - cast.witnesses(), names.size()));
+        return new Quorum(
+                required,
+                names.subList(names.size() - cast.witnesses(), names.size()),
+                machines.get(index).watchdog().configured());
+    }
+
+    /** Writes {@code self_fence watchdog} into every ha.cf, or removes it. */
+    void setSelfFence(boolean on) {
+        machines.forEach(machine -> machine.watchdog().configure(on));
     }
 
     /** Before any daemon starts; in legacy mode ipfail does nothing. */

@@ -1,0 +1,181 @@
+package heartbeat4j.sim;
+
+import heartbeat4j.core.Action;
+import heartbeat4j.core.Durations;
+import heartbeat4j.core.Event;
+import heartbeat4j.core.Timing;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The watchdog device of one machine, as Linux implements it: opening it, writing to it and closing
+ * it without the magic character all restart the timer. The timer stops while the machine is
+ * suspended or frozen. A reset is a power cut. The settings of the machine that decide how the
+ * device is used are kept here too.
+ */
+final class SimulatedWatchdog {
+    private final World world;
+    private final Machine machine;
+    private boolean configured;
+    private Timing timing;
+    private boolean broken;
+    private int fixedSeconds;
+    private int seconds;
+    private boolean open;
+    private boolean running;
+    private boolean keptArmed;
+    private long expiresAt;
+    private long suspendedAt;
+    private Duration storedWait = Duration.ZERO;
+
+    SimulatedWatchdog(World world, Machine machine) {
+        this.world = world;
+        this.machine = machine;
+        this.timing = world.timing();
+    }
+
+    /** "watchdog MACHINE on|off|broken|repaired|forget|timeout SECONDS|deadtime SECONDS". */
+    void command(String... words) {
+        switch (words[2]) {
+            case "on", "off" -> configure(words[2].equals("on"));
+            case "broken", "repaired" -> setBroken(words[2].equals("broken"));
+            case "forget" -> storeWait(Duration.ZERO);
+            case "timeout" -> fixTimeout(Integer.parseInt(words[3]));
+            case "deadtime" -> setDeadtime(Duration.ofSeconds(Integer.parseInt(words[3])));
+            default -> throw new IllegalArgumentException("no such watchdog command: " + words[2]);
+        }
+    }
+
+    /** Adds or removes the directive; a running daemon reloads. */
+    void configure(boolean selfFence) {
+        configured = selfFence;
+        reload();
+    }
+
+    private void setDeadtime(Duration deadtime) {
+        Duration initdead = Durations.longer(deadtime, world.timing().initdead());
+        timing =
+                new Timing(
+                        timing.keepalive(),
+                        timing.warntime(),
+                        deadtime,
+                        initdead,
+                        timing.retransmitDelay());
+        reload();
+    }
+
+    private void reload() {
+        machine.input(engine -> engine.reload(machine.moment(), world.setup(machine.index())));
+    }
+
+    boolean configured() {
+        return configured;
+    }
+
+    Timing timing() {
+        return timing;
+    }
+
+    /** A broken or missing device fails every call and resets nothing. */
+    void setBroken(boolean isBroken) {
+        broken = isBroken;
+        if (broken) {
+            stop();
+        }
+    }
+
+    /** The device ignores requests for another timeout; zero lets it follow them. */
+    void fixTimeout(int timeoutSeconds) {
+        fixedSeconds = timeoutSeconds;
+    }
+
+    boolean running() {
+        return running;
+    }
+
+    Optional<Event.WatchdogReport> feed(Action.FeedWatchdog feed) {
+        Verifier.require(
+                !machine.moment().reached(feed.deadline()),
+                "%s feeds its watchdog after the deadline",
+                machine.name());
+        if (broken) {
+            return Optional.of(new Event.WatchdogFailed("the device is broken"));
+        }
+        open = true;
+        seconds = fixedSeconds > 0 ? fixedSeconds : feed.timeoutSeconds();
+        restartTimer();
+        return Optional.of(new Event.WatchdogFed(feed.timeoutSeconds(), seconds));
+    }
+
+    void packetSent() {
+        if (open && world.sabotage() == Sabotage.WATCHDOG_IS_FED_WITHOUT_VOTES) {
+            restartTimer();
+        }
+    }
+
+    void keepArmed() {
+        keptArmed = true;
+    }
+
+    /** The daemon ends as planned, or no longer fences itself. */
+    void disarm() {
+        if (open && !keptArmed) {
+            stop();
+        }
+    }
+
+    /** The daemon is gone, in whatever way. */
+    void close() {
+        if (open) {
+            restartTimer();
+        }
+        open = false;
+        keptArmed = false;
+    }
+
+    void stop() {
+        open = false;
+        running = false;
+    }
+
+    /** Called before the machine counts as suspended. */
+    void suspend() {
+        if (!machine.suspended()) {
+            suspendedAt = machine.runningTime();
+        }
+    }
+
+    void wakeUp() {
+        if (running) {
+            expireIn(Math.clamp(expiresAt - suspendedAt, 0, seconds * Time.SECOND));
+        }
+    }
+
+    private void restartTimer() {
+        running = true;
+        expireIn(seconds * Time.SECOND);
+    }
+
+    private void expireIn(long nanos) {
+        expiresAt = machine.runningTime() + nanos;
+        machine.in(nanos, this::expire);
+    }
+
+    private void expire() {
+        if (running && machine.runningTime() >= expiresAt && !machine.suspended()) {
+            world.trace(machine.name(), "RESET by its watchdog");
+            machine.powerCut();
+            world.exited(machine);
+        }
+    }
+
+    /** The file takeover_wait, which survives a power cut. */
+    Duration storedWait() {
+        return storedWait;
+    }
+
+    void storeWait(Duration wait) {
+        storedWait = wait;
+    }
+}
