@@ -34,6 +34,7 @@ usage: [LAB=name] hosts.sh COMMAND ...
   down                     remove the lab; safe to repeat
 LAB names the lab, so that several run side by side. LAB_ROOT is the parent folder of all labs.
 LAB_ETC, but for authkeys, is copied to each host's /etc/ha.d; LAB_PATH comes first in its PATH.
+With LAB_PACKAGES, only the files of those Debian packages are copied from the machine's /etc/ha.d and /etc/init.d.
 With LAB_INIT=systemd each host has a systemd of its own as process 1 (systemd.sh).
 With LAB_SYSTEM=own a host may change all files and harms none of the machine's (system.sh).
 Exit codes: 0 done, 1 failed, 2 wrong call, 4 this machine does not allow it.
@@ -178,7 +179,7 @@ arrange_disk() {
     local host=$1 disk=$lab/$1
     mkdir -p "$disk"/{ha.d,init.d,lib/cores/root,log,etc,var}
     # A copy, not an overlay: without root most of /etc could not be changed through one.
-    [ -e "$disk/etc/passwd" ] || cp -r --preserve=mode,links /etc/. "$disk/etc/" 2>/dev/null || true
+    [ -e "$disk/etc/passwd" ] || copy_etc "$disk/etc"
     mount --bind "$disk/etc" /etc
     echo "$host" >/etc/hostname
     cp "$lab/hosts" /etc/hosts
@@ -194,6 +195,21 @@ arrange_disk() {
     mkdir -p /run/lock /run/heartbeat/rsctmp /run/heartbeat/ccm /run/heartbeat/dopd /run/resource-agents
     chown -R hacluster:haclient /run/heartbeat 2>/dev/null || true
     if [ -S /dev/log ] && [ ! -L /dev/log ]; then mount --bind /dev/null /dev/log; fi
+}
+
+# Without what would make a host depend on the machine: its enabled services, network and cluster settings.
+copy_etc() {
+    local etc=${1:?} level
+    cp -r --preserve=mode,links /etc/. "$etc/" 2>/dev/null || true
+    # find follows no link, which could lead out of the copy.
+    (cd "$etc" && find . -regextype posix-extended ! -type d \( \
+        -regex '\./(rc\.d/)?rc.\.d/.*' -o -regex '\./systemd/(system|network)/.*' -o \
+        -regex '\./(netplan|NetworkManager|keepalived)/.*' -o -regex '\./(network/interfaces|sysconfig/network).*' -o \
+        -regex '\./(dhcpcd\.conf|ldirectord\.cf|(default|sysconfig)/heartbeat)' \) -delete)
+    # The package heartbeat enables its service.
+    for level in "$etc"/rc[2-5].d; do
+        if [ -d "$level" ] && [ ! -L "$level" ]; then ln -s ../init.d/heartbeat "$level/S01heartbeat"; fi
+    done
 }
 
 # --- wiring -------------------------------------------------------------------------------------------
@@ -298,11 +314,24 @@ seed() {
     local disk=$lab/$1
     mkdir -p "$disk"/{ha.d,init.d,lib,log}
     # Without its authkeys, which only their owner can read: each lab brings its own.
-    if [ -n "${LAB_ETC:-}" ]; then
+    if [ -n "${LAB_PACKAGES:-}" ] && [ "${LAB_ETC:-}" = /etc/ha.d ]; then
+        copy_packaged ha.d "$disk"
+    elif [ -n "${LAB_ETC:-}" ]; then
         tar -C "$LAB_ETC" --exclude=./authkeys -c . |
             tar -C "$disk/ha.d" --no-same-owner -x || fail "LAB_ETC=$LAB_ETC cannot be read"
     fi
-    if [ -d /etc/init.d ]; then cp -r --preserve=mode,links /etc/init.d/. "$disk/init.d/"; fi 2>/dev/null
+    if [ -n "${LAB_PACKAGES:-}" ]; then
+        copy_packaged init.d "$disk"
+    elif [ -d /etc/init.d ]; then
+        cp -r --preserve=mode,links /etc/init.d/. "$disk/init.d/" 2>/dev/null
+    fi
+}
+
+copy_packaged() { # copy_packaged DIRECTORY-OF-ETC DISK; a package that is not installed has no files
+    # shellcheck disable=SC2086  # A list of names.
+    { dpkg-query -L $LAB_PACKAGES 2>/dev/null || true; } | sed -n "s|^/etc/$1/|$1/|p" |
+        tar -C /etc --no-recursion -c -T - | tar -C "$2" --no-same-owner -x ||
+        fail "/etc/$1 lacks files of the packages $LAB_PACKAGES; reinstall them"
 }
 
 power_on() {

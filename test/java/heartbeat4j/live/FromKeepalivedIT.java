@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What people run with keepalived runs here: by files of their own, and by imported ones. */
+/**
+ * What people run with keepalived runs here: by files of their own, and by imported ones. The
+ * checks have a long timeout: the default, one interval, is too short for a busy machine.
+ */
 @LabTest
 class FromKeepalivedIT {
     private static final String FIRST = "198.51.100.101";
@@ -57,7 +60,7 @@ class FromKeepalivedIT {
 
     private static void floatip(WebPair pair) {
         pair.install(
-                UNICAST + "auto_failback on\ntrack_script chk_nginx pidof nginx\n",
+                UNICAST + "auto_failback on\ntrack_script chk_nginx timeout=30s pidof nginx\n",
                 "alice floatip\n");
         for (LabHost host : pair.lab.hosts()) {
             host.write("ha.d/floatip.token", "rw-------", LabCloud.TOKEN + "\n");
@@ -89,6 +92,8 @@ class FromKeepalivedIT {
         }
         pair.importFrom(
                 "web",
+                "interval 2",
+                "interval 2\n    timeout 30",
                 "192.0.2.11",
                 "192.0.2.5",
                 "192.0.2.12",
@@ -113,11 +118,16 @@ class FromKeepalivedIT {
                                 auto_failback on
                                 flap_damping off
                                 track_interface eth0 eth1
-                                track_script chk_proxy interval=3s fall=1 pidof nginx
+                                track_script chk_proxy interval=3s fall=1 timeout=30s pidof nginx
                                 """,
                                 "alice %s/24/eth0:1\nbob %s/24/eth0:2\n".formatted(FIRST, SECOND));
                 case IMPORTED ->
-                        pair.importFrom("proxies", "/usr/sbin/squid -k check", "pidof nginx");
+                        pair.importFrom(
+                                "proxies",
+                                "/usr/sbin/squid -k check",
+                                "pidof nginx",
+                                "interval 3",
+                                "interval 3\n    timeout 30");
             }
             pair.start();
             awaitEachAtHome(pair);
@@ -201,7 +211,8 @@ class FromKeepalivedIT {
     void withFailbackOffTheAddressStaysWhenTheOldOwnerIsWellAgain() {
         try (WebPair pair = WebPair.up()) {
             pair.install(
-                    UNICAST + "auto_failback off\ntrack_script chk interval=1s pidof nginx\n",
+                    UNICAST
+                            + "auto_failback off\ntrack_script chk interval=1s timeout=30s pidof nginx\n",
                     "alice %s/24/eth0\n".formatted(FIRST));
             pair.start();
             pair.awaitPageOf(FIRST, pair.alice);
@@ -225,7 +236,7 @@ class FromKeepalivedIT {
             pair.install(
                     UNICAST
                             + "auto_failback on\nflap_damping 3 2m\n"
-                            + "track_script chk interval=1s fall=1 pidof nginx\n",
+                            + "track_script chk interval=1s fall=1 timeout=30s pidof nginx\n",
                     "alice %s/24/eth0\n".formatted(FIRST));
             pair.start();
             pair.awaitPageOf(FIRST, pair.alice);
