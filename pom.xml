@@ -411,6 +411,8 @@
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <systemPropertyVariables>
             <heartbeat.home>${project.build.directory}/heartbeat</heartbeat.home>
+            <!-- @Disabled and its relatives would skip a live test unnoticed by LiveTestPolicy. -->
+            <junit.jupiter.conditions.deactivate>org.junit.*</junit.jupiter.conditions.deactivate>
           </systemPropertyVariables>
         </configuration>
         <executions>
@@ -739,7 +741,8 @@
         <deb.arch>arm64</deb.arch>
       </properties>
     </profile>
-    <!-- One live test that lost a race with a busy machine must not hold up everything, but it must be seen. -->
+    <!-- One live test that lost a race with a busy machine must not hold up everything, but it must be seen.
+         After a failed safety assertion, LiveTestPolicy fails the rerun without running it. -->
     <profile>
       <id>ci</id>
       <activation>

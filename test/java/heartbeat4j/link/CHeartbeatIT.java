@@ -1,6 +1,5 @@
 package heartbeat4j.link;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -24,7 +23,6 @@ class CHeartbeatIT extends TwoMachines {
     @BeforeEach
     void requireHeartbeat() {
         boolean installed = Files.isExecutable(PROGRAM);
-        assertTrue(installed || !"true".equals(System.getenv("CI")), PROGRAM + " is missing");
         assumeTrue(installed, "Heartbeat 3 is not installed");
     }
 

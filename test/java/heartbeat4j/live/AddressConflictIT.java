@@ -65,8 +65,8 @@ class AddressConflictIT {
                     "the group has failed on both",
                     () -> status(cluster.secondary).contains("failed: start"));
             assertTrue(status(cluster.secondary).contains(refusal), cluster.lab::diagnostics);
-            assertFalse(cluster.secondary.serves("p"));
-            assertFalse(cluster.primary.serves("p"));
+            Safety.check(() -> assertFalse(cluster.secondary.serves("p")));
+            Safety.check(() -> assertFalse(cluster.primary.serves("p")));
             assertFalse(cluster.primary.run("ip", "addr").text().contains(address));
 
             stranger(cluster, "del", address);
@@ -130,7 +130,11 @@ class AddressConflictIT {
                         "the group has failed on both",
                         () -> status(cluster.secondary).contains(found + "not taken"));
                 assertTrue(log(cluster.primary).contains(found + "not taken"));
-                assertFalse(cluster.primary.serves("p") || cluster.secondary.serves("p"));
+                Safety.check(
+                        () ->
+                                assertFalse(
+                                        cluster.primary.serves("p")
+                                                || cluster.secondary.serves("p")));
             }
         }
     }

@@ -139,6 +139,17 @@ final class ArpWatch implements AutoCloseable {
         return timeline.all();
     }
 
+    /** A safety assertion: two hosts have never answered at the same time. */
+    void assertNeverOnTwoHosts() {
+        Safety.assertNoOverlap(Safety.Subject.ADDRESS, overlaps());
+        check();
+    }
+
+    private List<String> overlaps() {
+        AnswerTimeline.Part all = timeline.all();
+        return all.twice().isZero() ? List.of() : List.of("two hosts answered:\n" + all);
+    }
+
     AnswerTimeline.Part since(long mark) {
         return between(mark, System.nanoTime());
     }
@@ -184,6 +195,7 @@ final class ArpWatch implements AutoCloseable {
     @Override
     public void close() {
         closing = true;
+        Safety.observed(Safety.Subject.ADDRESS, overlaps());
         try {
             thread.join(Await.GENEROUS);
         } catch (InterruptedException e) {

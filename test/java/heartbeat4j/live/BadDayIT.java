@@ -2,9 +2,9 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -79,14 +79,10 @@ class BadDayIT {
     }
 
     @Test
-    void ordinaryUserIsToldToBeRoot() {
+    void ordinaryUserIsToldToBeRoot(@TempDir Path directory) {
         try (Sandbox sandbox = new Sandbox()) {
-            String program = Program.JAVA.daemon();
+            String program = Program.publicCopy(directory) + "/bin/heartbeat";
             String[] user = {"setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"};
-            assumeTrue(
-                    sandbox.run(user[0], user[1], user[2], user[3], "test", "-x", program).exit()
-                            == 0,
-                    "the build's folder is closed to others");
 
             Shell.Output unreadable =
                     sandbox.run(user[0], user[1], user[2], user[3], program, "-f");

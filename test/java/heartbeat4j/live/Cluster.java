@@ -1,6 +1,7 @@
 package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -194,6 +195,9 @@ final class Cluster implements Lives.Life {
                         .filter(h -> h.power().equals("on") && h.holds(FLOATING))
                         .map(LabHost::name)
                         .toList();
+        // The hosts are queried one by one: an address that has just moved is no violation.
+        boolean twice = holders.size() > 1 && lab.host(holders.getFirst()).holds(FLOATING);
+        Safety.check(() -> assertFalse(twice, () -> "on " + holders + "\n" + lab.diagnostics()));
         assertEquals(List.of(owner.name()), holders, lab::diagnostics);
     }
 

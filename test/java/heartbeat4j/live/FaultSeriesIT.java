@@ -88,20 +88,16 @@ class FaultSeriesIT {
         Files.writeString(
                 REPORT, line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         if (!PARTITIONS.contains(step.fault())) {
-            watches.values()
-                    .forEach(
-                            watch ->
-                                    assertEquals(
-                                            Duration.ZERO,
-                                            watch.since(begin).twice(),
-                                            () ->
-                                                    step
-                                                            + "\n"
-                                                            + watch.since(begin)
-                                                            + "\n"
-                                                            + series.replay(step)
-                                                            + "\n"
-                                                            + lab.diagnostics()));
+            for (ArpWatch watch : watches.values()) {
+                AnswerTimeline.Part seen = watch.since(begin);
+                String context = step + "\n" + seen + "\n" + series.replay(step) + "\n";
+                Safety.check(
+                        () ->
+                                assertEquals(
+                                        Duration.ZERO,
+                                        seen.twice(),
+                                        () -> context + lab.diagnostics()));
+            }
         }
     }
 

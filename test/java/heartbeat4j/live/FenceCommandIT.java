@@ -29,7 +29,7 @@ class FenceCommandIT {
             String status = cluster.secondary.command("ha", "status").text();
             assertTrue(status.contains("resetting primary"), status);
             assertTrue(status.contains("ha fence-confirm primary"), status);
-            assertEquals(0, SvcLog.of(cluster.lab).count("secondary", "p", "start"));
+            SvcLog.of(cluster.lab).assertNotStarted("secondary", "p");
             assertEquals("on", cluster.primary.power());
 
             cluster.secondary.remove("ha.d/fence-fails");
@@ -132,7 +132,7 @@ class FenceCommandIT {
                 lab.await(
                         "the script fails",
                         () -> lab.host("alpha").log("ha-log").contains("the switch is broken"));
-                assertEquals(0, SvcLog.of(lab).count("alpha", "c", "start"));
+                SvcLog.of(lab).assertNotStarted("alpha", "c");
                 assertEquals("", lab.host("beta").log("fence"));
 
                 lab.host("alpha").remove("ha.d/fence-fails");

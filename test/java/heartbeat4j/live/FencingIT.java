@@ -78,12 +78,9 @@ class FencingIT {
                                             == 0);
                     // Long enough for a takeover that does not wait.
                     for (int i = 0; i < 5; i++) {
-                        assertNotEquals("all", cluster.secondary.holdings());
+                        Safety.check(() -> assertNotEquals("all", cluster.secondary.holdings()));
                     }
-                    assertEquals(
-                            0,
-                            SvcLog.of(cluster.lab).count("secondary", "p", "start"),
-                            cluster.lab::diagnostics);
+                    SvcLog.of(cluster.lab).assertNotStarted("secondary", "p");
                     assertEquals(List.of(), results(cluster.secondary));
 
                     String confirmed = cluster.secondary.run("date", "+%s.%N").line();
@@ -92,7 +89,11 @@ class FencingIT {
                             .mustSucceed();
 
                     cluster.lab.await("p runs on secondary", () -> cluster.secondary.serves("p"));
-                    assertTrue(firstStart(cluster, "secondary") > Double.parseDouble(confirmed));
+                    Safety.check(
+                            () ->
+                                    assertTrue(
+                                            firstStart(cluster, "secondary")
+                                                    > Double.parseDouble(confirmed)));
                     cluster.lab.await(
                             "the result is announced",
                             () -> results(cluster.secondary).equals(List.of("primary OK")));
@@ -109,10 +110,7 @@ class FencingIT {
                     () -> cluster.secondary.log("ha-log").contains("STONITH of primary failed"));
             String status = cluster.secondary.command("ha", "status").text();
             assertTrue(status.contains("ha fence-confirm primary"), status);
-            assertEquals(
-                    0,
-                    SvcLog.of(cluster.lab).count("secondary", "p", "start"),
-                    cluster.lab::diagnostics);
+            SvcLog.of(cluster.lab).assertNotStarted("secondary", "p");
 
             cluster.secondary.command("ha", "fence-confirm", "primary").mustSucceed();
 

@@ -39,13 +39,22 @@ final class Lab implements Lives.Life {
         this.pair = pair;
         this.environment =
                 Map.of(
-                        "LAB", name,
-                        "LAB_ROOT", ROOT.toString(),
-                        "LAB_LINKS", Integer.toString(links),
-                        "LAB_INIT", init,
-                        "LAB_SYSTEM", system,
-                        "LAB_ETC", pair.etc().toString(),
-                        "LAB_PATH", pair.commands().toString());
+                        "LAB",
+                        name,
+                        "LAB_ROOT",
+                        ROOT.toString(),
+                        "LAB_LINKS",
+                        Integer.toString(links),
+                        "LAB_INIT",
+                        init,
+                        "LAB_SYSTEM",
+                        system,
+                        "LAB_PACKAGES",
+                        "heartbeat resource-agents cluster-glue nginx-common",
+                        "LAB_ETC",
+                        pair.etc().toString(),
+                        "LAB_PATH",
+                        pair.commands().toString());
         this.folder = Path.of(script("dir").mustSucceed().line());
     }
 
@@ -222,7 +231,11 @@ final class Lab implements Lives.Life {
 
     @Override
     public void close() {
-        remove();
+        try {
+            Safety.observed(Safety.Subject.SERVICE, SvcLog.of(this).overlaps());
+        } finally {
+            remove();
+        }
         try {
             Runtime.getRuntime().removeShutdownHook(cleaner);
         } catch (IllegalStateException e) {

@@ -50,9 +50,6 @@ final class LabCondition implements ExecutionCondition {
     }
 
     static void need(boolean there, String remedy) {
-        if (!there && gate()) {
-            throw new AssertionError("CI=true, but " + remedy);
-        }
         assumeTrue(there, remedy);
     }
 

@@ -1,6 +1,5 @@
 package heartbeat4j.live;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.AfterEach;
@@ -8,8 +7,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import java.time.Duration;
 
 /** An owner that stands still or is killed loses its address before another one has it. */
 @LabTest
@@ -57,7 +54,7 @@ class LeaseIT {
             LabHost owner = seconds < 3 ? cluster.primary : cluster.secondary;
             cluster.awaitOwner("p", owner);
             watch.awaitOwners(owner.name());
-            assertEquals(Duration.ZERO, watch.all().twice(), watch.all()::toString);
+            watch.assertNeverOnTwoHosts();
         }
     }
 
@@ -69,7 +66,7 @@ class LeaseIT {
             cluster.primary.kill();
 
             watch.awaitOwners("secondary");
-            assertEquals(Duration.ZERO, watch.all().twice(), watch.all()::toString);
+            watch.assertNeverOnTwoHosts();
         }
     }
 

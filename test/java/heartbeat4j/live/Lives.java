@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 /**
  * Begins a cluster's life anew, a few times. Two scripts of C that write to its FIFO at the same
  * time spoil each other's message, and then a group may stay down or the node in transition for
- * ever.
+ * ever. A {@link Safety} violation is never replayed.
  */
 final class Lives {
     private static final int LIVES_MAX = 4;
@@ -36,6 +36,7 @@ final class Lives {
                 if (lives == LIVES_MAX) {
                     throw lost;
                 }
+                Safety.current().beginAttempt();
             }
         }
     }

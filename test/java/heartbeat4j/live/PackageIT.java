@@ -109,6 +109,7 @@ class PackageIT {
             watch.awaitOwners("primary");
             dpkg(host, "-i", PACKAGE);
             cluster.awaitHoldings("local", "local");
+            watch.assertNeverOnTwoHosts();
             assertTrue(watch.all().only("primary", ArpWatch.MISSED), watch.all()::toString);
         }
         assertNotEquals(before, pid(host));

@@ -138,7 +138,7 @@ class PartitionIT {
             cluster.lab.await(
                     "p is left to primary", () -> cluster.secondary.log("ha-log").contains(left));
             cluster.assertAddressOn(cluster.primary);
-            assertFalse(cluster.secondary.serves("p"));
+            Safety.check(() -> assertFalse(cluster.secondary.serves("p")));
 
             cluster.primary.heal("eth1");
             cluster.awaitHoldings("local", "local");
@@ -172,6 +172,10 @@ class PartitionIT {
             cluster.lab.await(
                     "each group runs on exactly one node",
                     () -> cluster.owners("p").size() == 1 && cluster.owners("s").size() == 1);
+            // The address is stopped after its service.
+            cluster.lab.await(
+                    "one node has released the address",
+                    () -> !cluster.lab.hosts().stream().allMatch(h -> h.holds(Cluster.FLOATING)));
             String owner = cluster.owners("p").getFirst();
             cluster.assertAddressOn(cluster.lab.host(owner));
             ClientProbe.start(cluster.lab, Cluster.FLOATING).awaitAnswerFrom(owner);

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-import java.time.Duration;
 import java.util.List;
 
 /** A daemon that is restarted, on purpose or not, moves nothing when the next one comes in time. */
@@ -22,6 +21,7 @@ class PlannedRestartIT {
 
     private static void assertNothingMoved(Cluster cluster, ArpWatch watch) {
         cluster.awaitHoldings("local", "local");
+        watch.assertNeverOnTwoHosts();
         assertTrue(watch.all().only("primary", ArpWatch.MISSED), watch.all()::toString);
         SvcLog log = SvcLog.of(cluster.lab);
         assertEquals(List.of(), log.done().stream().filter(l -> l.endsWith("stop")).toList());
@@ -59,7 +59,7 @@ class PlannedRestartIT {
 
             watch.awaitOwners("secondary");
 
-            assertEquals(Duration.ZERO, watch.all().twice(), watch.all()::toString);
+            watch.assertNeverOnTwoHosts();
             String log = cluster.secondary.log("ha-log");
             assertTrue(log.contains("its limit is 7.6 s"), cluster.lab::diagnostics);
         }

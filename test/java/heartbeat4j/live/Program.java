@@ -2,6 +2,7 @@ package heartbeat4j.live;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** The heartbeat under test: ours as built, or Debian's C program as the control. */
 enum Program {
@@ -42,6 +43,14 @@ enum Program {
     /** What comes first in the hosts' PATH. */
     Path commands() {
         return Path.of(command("hb_standby")).getParent();
+    }
+
+    /** Copies this build to where every user can run it; the checkout may be private. */
+    static Path publicCopy(Path directory) {
+        Path copy = directory.resolve("heartbeat");
+        Shell.run(List.of("cp", "-a", HOME + "/.", copy.toString())).mustSucceed();
+        Shell.run(List.of("chmod", "-R", "a+rX", directory.toString())).mustSucceed();
+        return copy;
     }
 
     boolean installed() {

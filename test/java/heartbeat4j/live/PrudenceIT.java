@@ -1,10 +1,6 @@
 package heartbeat4j.live;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import org.junit.jupiter.api.Test;
-
-import java.time.Duration;
 
 /** Nodes that hear badly, are cut off, or see groups move to and fro, act with care. */
 @LabTest
@@ -34,7 +30,7 @@ class PrudenceIT {
             cluster.primary.heal("eth0");
             cluster.awaitHoldings("none", "all");
             watch.awaitOwners("secondary");
-            assertEquals(Duration.ZERO, watch.all().twice(), watch.all()::toString);
+            watch.assertNeverOnTwoHosts();
             SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
         }
     }

@@ -157,7 +157,12 @@ final class RowCluster implements Lives.Life {
     /** What moved since the mark was all stopped before any of it was started. */
     void assertStopsBeforeStarts() {
         List<String> actions = moves().stream().map(SvcLog.Line::action).toList();
-        assertEquals(actions.stream().sorted().toList().reversed(), actions, lab::diagnostics);
+        Safety.check(
+                () ->
+                        assertEquals(
+                                actions.stream().sorted().toList().reversed(),
+                                actions,
+                                lab::diagnostics));
     }
 
     long starts() {

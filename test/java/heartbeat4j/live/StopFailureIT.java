@@ -68,7 +68,7 @@ class StopFailureIT {
             assertEquals("on", rows.primary.power());
             assertTrue(rows.primary.serves("p1") && rows.primary.serves("p2"));
             rows.awaitHoldings("local", "local");
-            assertEquals(0, rows.calls("secondary p1 start"));
+            Safety.check(() -> assertEquals(0, rows.calls("secondary p1 start")));
         } else {
             rows.await("primary is off", () -> rows.primary.power().equals("off"));
             rows.awaitRuns(rows.secondary, "p1", "p2");

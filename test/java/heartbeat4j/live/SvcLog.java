@@ -59,6 +59,15 @@ record SvcLog(List<Line> lines) {
      * Only for scenarios in which every host stays alive.
      */
     void assertNeverOnTwoHosts() {
+        Safety.assertNoOverlap(Safety.Subject.SERVICE, overlaps());
+    }
+
+    /** A safety assertion, for a host that must wait for fencing or may own nothing. */
+    void assertNotStarted(String host, String service) {
+        Safety.check(() -> assertEquals(0, count(host, service, "start"), lines::toString));
+    }
+
+    List<String> overlaps() {
         TreeSet<String> running = new TreeSet<>();
         List<String> wrong = new ArrayList<>();
         for (Line line : lines) {
@@ -72,6 +81,6 @@ record SvcLog(List<Line> lines) {
                 running.remove(line.host() + " " + line.service());
             }
         }
-        assertEquals(List.of(), wrong);
+        return wrong;
     }
 }

@@ -42,6 +42,7 @@ class SystemdIT {
 
     private static void assertNothingMoved(Cluster cluster, ArpWatch watch) {
         cluster.awaitHoldings("local", "local");
+        watch.assertNeverOnTwoHosts();
         assertTrue(watch.all().only("primary", ArpWatch.MISSED), watch.all()::toString);
         assertEquals(0, SvcLog.of(cluster.lab).count("primary", "p", "stop"));
     }

@@ -116,7 +116,7 @@ class ThreeNodesIT {
                 awaitHome(lab);
             }
             SvcLog.of(lab).assertNeverOnTwoHosts();
-            assertEquals(0, watch.all().twice().toMillis(), watch.all()::toString);
+            watch.assertNeverOnTwoHosts();
         }
     }
 
@@ -130,7 +130,7 @@ class ThreeNodesIT {
             lab.host("alpha").startDaemon();
             awaitHome(lab);
 
-            assertEquals(0, watch.all().twice().toMillis(), watch.all()::toString);
+            watch.assertNeverOnTwoHosts();
         }
     }
 
@@ -145,6 +145,7 @@ class ThreeNodesIT {
                 awaitHome(lab);
             }
 
+            watch.assertNeverOnTwoHosts();
             assertTrue(watch.all().only("alpha", ArpWatch.MISSED), watch.all()::toString);
             SvcLog log = SvcLog.of(lab);
             assertEquals(3, log.done().size(), log.done()::toString);
@@ -184,8 +185,8 @@ class ThreeNodesIT {
             lab.host("beta").powerCut();
             lab.await("nobody serves a", () -> owners(lab, "a").isEmpty());
 
-            assertEquals(0, SvcLog.of(lab).count("gamma", "a", "start"));
-            assertEquals(0, SvcLog.of(lab).count("gamma", "b", "start"));
+            SvcLog.of(lab).assertNotStarted("gamma", "a");
+            SvcLog.of(lab).assertNotStarted("gamma", "b");
         }
     }
 }

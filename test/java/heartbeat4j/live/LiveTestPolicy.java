@@ -1,0 +1,71 @@
+package heartbeat4j.live;
+
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.LifecycleMethodExecutionExceptionHandler;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
+import org.opentest4j.TestAbortedException;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Fails the rerun of a test that has violated {@link Safety}, and with CI=true fails every live
+ * test that would be skipped. JUnit loads it as a service, so no test class can omit it.
+ */
+public final class LiveTestPolicy
+        implements BeforeEachCallback,
+                AfterEachCallback,
+                TestExecutionExceptionHandler,
+                LifecycleMethodExecutionExceptionHandler {
+    /** Static: Failsafe reruns a test in the same JVM, but with new extension instances. */
+    private static final Map<String, Safety> BY_TEST = new ConcurrentHashMap<>();
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        if (isLive(context.getRequiredTestClass())) {
+            safetyOf(context).beginAttempt();
+        }
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        if (isLive(context.getRequiredTestClass())) {
+            safetyOf(context).endAttempt();
+        }
+    }
+
+    private static Safety safetyOf(ExtensionContext context) {
+        return BY_TEST.computeIfAbsent(context.getUniqueId(), _ -> new Safety());
+    }
+
+    @Override
+    public void handleTestExecutionException(ExtensionContext context, Throwable thrown)
+            throws Throwable {
+        throw outcome(context.getRequiredTestClass(), LabCondition.gate(), thrown);
+    }
+
+    @Override
+    public void handleBeforeAllMethodExecutionException(ExtensionContext context, Throwable thrown)
+            throws Throwable {
+        handleTestExecutionException(context, thrown);
+    }
+
+    @Override
+    public void handleBeforeEachMethodExecutionException(ExtensionContext context, Throwable thrown)
+            throws Throwable {
+        handleTestExecutionException(context, thrown);
+    }
+
+    static Throwable outcome(Class<?> test, boolean ci, Throwable thrown) {
+        return ci && isLive(test) && thrown instanceof TestAbortedException
+                ? new AssertionError(
+                        "CI=true allows no skipped test: " + thrown.getMessage(), thrown)
+                : thrown;
+    }
+
+    private static boolean isLive(Class<?> test) {
+        return test.getNestHost().getName().endsWith("IT");
+    }
+}

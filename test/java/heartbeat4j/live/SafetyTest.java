@@ -1,0 +1,104 @@
+package heartbeat4j.live;
+
+import static heartbeat4j.live.Safety.Subject.SERVICE;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.opentest4j.TestAbortedException;
+
+import java.util.List;
+
+/** Which failures of a live test may be retried or skipped. */
+class SafetyTest {
+    private final Safety safety = new Safety();
+    private int attempts;
+
+    @BeforeEach
+    void begin() {
+        safety.beginAttempt();
+    }
+
+    @Test
+    void aCaughtViolationStillFailsTheAttemptAndTheRerun() {
+        Error first = assertThrows(Safety.Violation.class, () -> Safety.check(() -> fail("twice")));
+
+        assertSame(first, assertThrows(Safety.Violation.class, safety::endAttempt));
+        assertSame(first, assertThrows(Safety.Violation.class, safety::beginAttempt));
+    }
+
+    @Test
+    void aViolationIsNotReplayed() {
+        assertThrows(
+                Safety.Violation.class,
+                () -> play(() -> Safety.assertNoOverlap(SERVICE, List.of("p twice")), () -> {}));
+
+        assertEquals(1, attempts);
+    }
+
+    @Test
+    void anOverlapBeforeATimeoutFailsTheAssertionOfTheReplay() {
+        Error violation =
+                assertThrows(
+                        Safety.Violation.class,
+                        () -> play(SafetyTest::overlap, SafetyTest::assertNone));
+
+        assertTrue(violation.getMessage().endsWith("in an earlier attempt: p twice"));
+    }
+
+    @Test
+    void aTestThatAllowsOverlapsIsReplayed() {
+        play(SafetyTest::overlap, SafetyTest::overlap);
+
+        assertEquals(2, attempts);
+    }
+
+    @Test
+    void anOverlapAfterTheAssertionIsAllowed() {
+        play(
+                () -> {
+                    assertNone();
+                    overlap();
+                },
+                SafetyTest::assertNone);
+
+        assertEquals(2, attempts);
+    }
+
+    @Test
+    void aSkipIsAnErrorOnlyForALiveTestInCi() {
+        Throwable skip = new TestAbortedException("needs root");
+
+        assertInstanceOf(AssertionError.class, LiveTestPolicy.outcome(ReleaseIT.class, true, skip));
+        assertSame(skip, LiveTestPolicy.outcome(ReleaseIT.class, false, skip));
+        assertSame(skip, LiveTestPolicy.outcome(SafetyTest.class, true, skip));
+    }
+
+    private static void overlap() {
+        Safety.observed(SERVICE, List.of("p twice"));
+    }
+
+    private static void assertNone() {
+        Safety.assertNoOverlap(SERVICE, List.of());
+    }
+
+    /** The first attempt ends with a failure that may be replayed. */
+    private void play(Runnable first, Runnable second) {
+        Lives.Life life = () -> attempts++;
+        Lives.play(
+                () -> life,
+                _ -> {
+                    if (attempts == 0) {
+                        first.run();
+                        throw new Lives.LostByC("the takeover", "");
+                    }
+                    second.run();
+                });
+    }
+}
