@@ -212,7 +212,8 @@ class FromKeepalivedIT {
         try (WebPair pair = WebPair.up()) {
             pair.install(
                     UNICAST
-                            + "auto_failback off\ntrack_script chk interval=1s timeout=30s pidof nginx\n",
+                            + "auto_failback off\n"
+                            + "track_script chk interval=1s timeout=30s pidof nginx\n",
                     "alice %s/24/eth0\n".formatted(FIRST));
             pair.start();
             pair.awaitPageOf(FIRST, pair.alice);

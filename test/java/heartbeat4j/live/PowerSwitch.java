@@ -1,5 +1,8 @@
 package heartbeat4j.live;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,9 +23,8 @@ final class PowerSwitch implements AutoCloseable {
             #!/bin/sh
             echo "$1: $2" >>/var/log/fence
             if [ -e /etc/ha.d/fence-fails ]; then echo "the switch is broken" >&2; exit 1; fi
-            echo "$1" >/var/log/fence.wish
-            until [ -e /var/log/fence.done ]; do sleep 0.1; done
-            rm /var/log/fence.done
+            request=$(mktemp "/var/log/fence.request.$1.XXXXXX") || exit 1
+            while [ -e "$request" ]; do sleep 0.1; done
             """;
 
     private final Lab lab;
@@ -58,22 +60,24 @@ final class PowerSwitch implements AutoCloseable {
         }
     }
 
-    private void serve(LabHost host) {
-        Path wish = lab.folder().resolve(host.name()).resolve("log/fence.wish");
-        String victim = host.log("fence.wish").strip();
-        if (!victim.isEmpty() && wish.toFile().delete()) {
-            cut.add(victim);
-            lab.host(victim).powerCut();
-            touch(wish.resolveSibling("fence.done"));
+    /** Each call has its own file, so an aborted call leaves no confirmation for the next one. */
+    private synchronized void serve(LabHost host) {
+        Path logs = lab.folder().resolve(host.name()).resolve("log");
+        try (DirectoryStream<Path> requests = Files.newDirectoryStream(logs, "fence.request.*")) {
+            for (Path request : requests) {
+                String victim = request.getFileName().toString().split("\\.")[2];
+                cut.add(victim);
+                lab.host(victim).powerCut();
+                Files.delete(request);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
-    private static void touch(Path file) {
-        try {
-            Files.writeString(file, "");
-        } catch (java.io.IOException e) {
-            throw new java.io.UncheckedIOException(e);
-        }
+    /** Delays fencing during the action: the lab cannot cut the power of a host while it boots. */
+    synchronized void exclusively(Runnable action) {
+        action.run();
     }
 
     /** Whose power was cut, in that order. */

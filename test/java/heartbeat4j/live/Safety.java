@@ -43,13 +43,18 @@ final class Safety {
         }
     }
 
+    /** Records a violation, which the caller throws. */
+    static Violation violation(String message) {
+        return current().violated(new AssertionError(message));
+    }
+
     /** Also fails on the overlaps of an earlier attempt that ended before this assertion. */
     static void assertNoOverlap(Subject subject, List<String> overlaps) {
         Safety safety = current();
         List<String> all = new ArrayList<>(overlaps);
         all.addAll(safety.fromEarlierAttempts.getOrDefault(subject, List.of()));
         if (!all.isEmpty()) {
-            throw safety.violated(new AssertionError(String.join("\n", all)));
+            throw violation(String.join("\n", all));
         }
         safety.unchecked.put(subject, List.of());
     }

@@ -1,0 +1,169 @@
+package heartbeat4j.live;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A cluster whose resource {@code Writer::disk} appends to one file that all hosts share. Every
+ * wait, and closing the cluster, fails if two hosts have written at the same time.
+ */
+final class DiskCluster implements AutoCloseable {
+    private static final List<String> NAMES = List.of("alice", "bob", "carol", "dave", "erin");
+
+    /** How test/lab/Writer behaves on a host. A slow action takes 6 s. */
+    enum Mode {
+        NORMAL,
+        SLOW_STOP,
+        FAILING_STOP,
+        SLOW_START,
+        FAILING_START
+    }
+
+    final Lab lab;
+    final PowerSwitch power;
+    private final Path disk;
+    private final WriteLog log = new WriteLog();
+    private long bytesRead;
+
+    /** Builds the hosts; no daemon runs yet. The directives overrule the timings set here. */
+    DiskCluster(int nodes, String directives, String haresources) {
+        List<String> names = NAMES.subList(0, nodes);
+        lab = Lab.build(Pair.JJ, 1, names.toArray(String[]::new));
+        disk = lab.folder().resolve("shared-disk");
+        List<String> owners =
+                names.stream().filter(n -> !directives.contains("witness " + n)).toList();
+        String config =
+                """
+                logfile /var/log/ha-log
+                bcast eth0
+                keepalive 200ms
+                warntime 1
+                deadtime 2
+                initdead 60
+                auto_failback off
+                node %s
+                %s
+                """
+                        .formatted(String.join(" ", owners), directives);
+        try {
+            Files.createFile(disk);
+            String writer = Files.readString(Lab.FOLDER.resolve("Writer"));
+            for (LabHost host : lab.hosts()) {
+                host.write("ha.d/ha.cf", "rw-r--r--", config);
+                host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 not-a-secret\n");
+                host.write("ha.d/haresources", "rw-r--r--", haresources);
+                host.write("ha.d/resource.d/Svc", "rwxr-xr-x", Cluster.svc());
+                host.write("ha.d/resource.d/Writer", "rwxr-xr-x", writer);
+                host.run("ln", "-s", disk.toString(), "/etc/ha.d/shared-disk").mustSucceed();
+            }
+        } catch (IOException e) {
+            lab.close();
+            throw new UncheckedIOException(e);
+        }
+        PowerSwitch.install(lab);
+        power = PowerSwitch.of(lab);
+    }
+
+    /** Boots and starts whatever is down, until all nodes are members and one of them writes. */
+    void start() {
+        await(
+                "all nodes are members and the disk is active",
+                () -> {
+                    lab.hosts().forEach(this::revive);
+                    return lab.hosts().stream().anyMatch(host -> host.serves("disk"))
+                            && lab.hosts().stream().allMatch(this::seesAll)
+                            && isWritten();
+                });
+    }
+
+    private void revive(LabHost host) {
+        power.exclusively(
+                () -> {
+                    if (host.power().equals("off")) {
+                        host.powerOn();
+                    }
+                    if (!host.daemonRuns()) {
+                        // Fails if the host has just rebooted itself; the next round repeats it.
+                        lab.script("start", host.name(), Program.JAVA.daemon(), "-f");
+                    }
+                });
+    }
+
+    private boolean seesAll(LabHost host) {
+        return others(host).stream().allMatch(other -> host.sees(other).equals("active"));
+    }
+
+    /** Whether records have arrived since the file was last read. */
+    private boolean isWritten() {
+        long before = log.records();
+        return log().records() > before;
+    }
+
+    List<LabHost> others(LabHost host) {
+        return lab.hosts().stream().filter(other -> other != host).toList();
+    }
+
+    /** The host that wrote last. */
+    LabHost writer() {
+        return lab.host(log().writer().orElseThrow());
+    }
+
+    /** Waits until another host has written enough records for an overlap to show. */
+    void awaitTakeoverFrom(LabHost owner) {
+        await("the disk leaves " + owner.name(), () -> writer() != owner);
+        long records = log().records();
+        await("the new owner keeps writing", () -> log().records() > records + 10);
+    }
+
+    static void setMode(LabHost host, Mode mode) {
+        host.write("ha.d/writer-mode", "rw-r--r--", mode + "\n");
+    }
+
+    static Shell.Output reload(LabHost host, String haresources) {
+        host.write("ha.d/haresources", "rw-r--r--", haresources);
+        return host.command("heartbeat", "-r");
+    }
+
+    void await(String fact, BooleanSupplier holds) {
+        lab.await(
+                fact,
+                () -> {
+                    assertOneWriterAtATime();
+                    return holds.getAsBoolean();
+                });
+    }
+
+    private void assertOneWriterAtATime() {
+        List<String> violations = log().violations();
+        if (!violations.isEmpty()) {
+            throw Safety.violation(violations.getFirst() + "\n" + lab.diagnostics());
+        }
+    }
+
+    /** All records so far. */
+    WriteLog log() {
+        try (InputStream in = Files.newInputStream(disk)) {
+            in.skipNBytes(bytesRead);
+            byte[] bytes = in.readAllBytes();
+            bytesRead += bytes.length;
+            log.append(new String(bytes, StandardCharsets.US_ASCII));
+            return log;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        try (lab) {
+            power.close();
+            assertOneWriterAtATime();
+        }
+    }
+}
