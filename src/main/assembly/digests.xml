@@ -1,7 +1,7 @@
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0"
           xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
           xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 http://maven.apache.org/xsd/assembly-2.2.0.xsd">
-  <!-- Of Bouncy Castle only the digests are used. The whole jar is sixteen times larger, and its signature, which Java
+  <!-- Of Bouncy Castle only the digests and HMac are used. The whole jar is sixteen times larger, and its signature, which Java
        checks at each start and which keeps its classes out of a start-up archive, costs the daemon 11 MB of memory. -->
   <id>digests</id>
   <formats>
@@ -21,6 +21,7 @@
           <include>org/bouncycastle/asn1/x9/*.class</include>
           <include>org/bouncycastle/crypto/*.class</include>
           <include>org/bouncycastle/crypto/digests/*.class</include>
+          <include>org/bouncycastle/crypto/macs/HMac.class</include>
           <include>org/bouncycastle/crypto/params/*.class</include>
           <include>org/bouncycastle/util/*.class</include>
           <include>org/bouncycastle/util/encoders/*.class</include>

@@ -26,6 +26,8 @@ final class Provisions {
                     "org/bouncycastle/crypto/digests/SHA1Digest",
                     "org/bouncycastle/crypto/digests/SHA256Digest",
                     "org/bouncycastle/crypto/digests/SHA512Digest",
+                    "org/bouncycastle/crypto/macs/HMac",
+                    "org/bouncycastle/crypto/params/KeyParameter",
                     "org/slf4j/",
                     "ch/qos/logback/classic/spi/",
                     "ch/qos/logback/core/spi/",
