@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
@@ -37,6 +38,28 @@ class ClientSocketMisuseTest {
     @AfterEach
     void close() throws IOException {
         daemon.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1000, stonith, false",
+        "1000, delnode, false",
+        "1000, ip-request-resp, false",
+        "1000, ask_resources, true",
+        "0, stonith, true"
+    })
+    void onlyRootMaySendTheDaemonsOwnMessages(int uid, String type, boolean sent) throws Exception {
+        daemon.user = OptionalInt.of(uid);
+        daemon.permit("tester", new ApiPermissions.Permission(List.of("" + uid), List.of()));
+        try (TestClient program = TestClient.connect(socket)) {
+            program.say(program.signOn().with("from_id", "tester").with("uid", "" + uid));
+            program.say(ClientMessage.of("t", type));
+            program.say(ClientMessage.of("t", "last"));
+            program.hearUntil("t=last");
+
+            assertTrue(daemon.sentSoFar().toString().contains("last"));
+            assertEquals(sent, daemon.sentSoFar().toString().contains(type));
+        }
     }
 
     @ParameterizedTest

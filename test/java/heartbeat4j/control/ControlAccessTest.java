@@ -2,6 +2,7 @@ package heartbeat4j.control;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,30 @@ class ControlAccessTest {
         "nobody, nogroup, false"
     })
     void rootAndMembersOfHaclientMayOrder(String user, String group, boolean may) {
-        assertEquals(may, access.mayOrder(user, group));
+        assertEquals(may, access.mayOrder(new ControlRequest.Reload(), user, group));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "standby all, true",
+        "takeover local, true",
+        "move web bob 0, true",
+        "reload, true",
+        "stop, false",
+        "restart 30, false",
+        "fence bob yes, false",
+        "fence-confirm bob, false",
+        "clear web, false",
+        "weigh web1 0 0, false",
+        "debug +1, false"
+    })
+    void membersMayOnlyMoveGroupsAndReload(String line, boolean allowed) {
+        var request = ((ControlRequest.Parsed.Understood) ControlRequest.parse(line)).request();
+
+        assertEquals(allowed, access.mayOrder(request, "alice", "users"));
+        assertEquals(allowed, access.mayOrder(request, "carol", "haclient"));
+        assertEquals(allowed, access.refusal(request).contains("haclient"));
+        assertTrue(access.mayOrder(request, "root", "root"));
     }
 
     @Test
@@ -46,6 +70,6 @@ class ControlAccessTest {
         ControlAccess blind =
                 new ControlAccess(List.of("root"), "haclient", folder.resolve("none"));
 
-        assertFalse(blind.mayOrder("alice", "users"));
+        assertFalse(blind.mayOrder(new ControlRequest.Reload(), "alice", "users"));
     }
 }

@@ -1,7 +1,9 @@
 package heartbeat4j.control;
 
+import heartbeat4j.core.Message;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
+import heartbeat4j.core.membership.Roster;
 import heartbeat4j.wire.Field;
 
 import java.util.ArrayDeque;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Serves the client programs as Heartbeat does: signs them on, answers, sends what named clients
@@ -20,6 +23,10 @@ public final class ClientDesk {
     private static final int SIGKILL = 9;
     private static final int SIGSTOP = 19;
     private static final int SIGNALS_MAX = 32;
+
+    /** Peers act on these as if the daemon had sent them: "stonith" confirms a fencing. */
+    private static final Pattern DAEMON_TYPES =
+            Pattern.compile("stonith|ip-request(-resp)?|NS_.*|h4j_.*");
 
     private final ClientSurroundings daemon;
     private final ClientAnswers answers;
@@ -175,11 +182,24 @@ public final class ClientDesk {
             warn("message [%s] of %s not sent: %s".formatted(message.type(), client, why));
             return;
         }
+        if (client.line().credentials().uid() != 0 && reservedForRoot(message)) {
+            warn(
+                    "message [%s] of %s not sent: only root may send it"
+                            .formatted(message.type(), client));
+            return;
+        }
         daemon.send(
                 message.with("from_id", client.id())
                         .with("to_id", client.id())
                         .with("client_gen", Integer.toString(client.generation()))
                         .texts());
+    }
+
+    private static boolean reservedForRoot(ClientMessage message) {
+        return message.texts().stream()
+                .filter(field -> field.name().equals("t"))
+                .map(Message.Text::value)
+                .anyMatch(type -> Roster.changes(type) || DAEMON_TYPES.matcher(type).matches());
     }
 
     private void request(ClientProgram client, ClientMessage request) {

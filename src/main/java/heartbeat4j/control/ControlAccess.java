@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Decides who may order: root, the user of the daemon, and the members of group haclient. The
- * kernel says who the client is.
+ * Authorizes control requests by the peer credentials of the socket. Anybody may read; members of
+ * group haclient may move groups and reload; the rest is for root and the user of the daemon.
  */
 record ControlAccess(List<String> users, String group, Path groupFile) {
     static ControlAccess standard() {
@@ -22,20 +22,28 @@ record ControlAccess(List<String> users, String group, Path groupFile) {
     }
 
     boolean allows(ControlRequest request, SocketChannel client) {
-        return request.readsOnly() || mayOrder(client);
+        return request.readsOnly() || mayOrder(request, client);
     }
 
-    private boolean mayOrder(SocketChannel client) {
+    private boolean mayOrder(ControlRequest request, SocketChannel client) {
         try {
             UnixDomainPrincipal peer = client.getOption(ExtendedSocketOptions.SO_PEERCRED);
-            return mayOrder(peer.user().getName(), peer.group().getName());
+            return mayOrder(request, peer.user().getName(), peer.group().getName());
         } catch (IOException e) {
             return false; // Without credentials nobody orders.
         }
     }
 
-    boolean mayOrder(String user, String primaryGroup) {
-        return users.contains(user) || primaryGroup.equals(group) || isMember(user);
+    boolean mayOrder(ControlRequest request, String user, String primaryGroup) {
+        return users.contains(user)
+                || (openToGroup(request) && (primaryGroup.equals(group) || isMember(user)));
+    }
+
+    private static boolean openToGroup(ControlRequest request) {
+        return request instanceof ControlRequest.Standby
+                || request instanceof ControlRequest.Takeover
+                || request instanceof ControlRequest.Move
+                || request instanceof ControlRequest.Reload;
     }
 
     /**
@@ -53,7 +61,8 @@ record ControlAccess(List<String> users, String group, Path groupFile) {
         }
     }
 
-    String refusal() {
-        return "only root and members of group " + group + " may do this; run it as root (sudo)";
+    String refusal(ControlRequest request) {
+        String others = openToGroup(request) ? " and members of group " + group : "";
+        return "only root" + others + " may do this; run it as root (sudo)";
     }
 }

@@ -109,7 +109,7 @@ final class ControlSession implements Guest {
 
     private ControlAnswer ask(ControlRequest request) {
         if (!access.allows(request, client)) {
-            return new ControlAnswer.Refused(access.refusal());
+            return new ControlAnswer.Refused(access.refusal(request));
         }
         CompletableFuture<ControlAnswer> answer = new CompletableFuture<>();
         handler.handle(
