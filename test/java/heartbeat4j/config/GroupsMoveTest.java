@@ -21,7 +21,6 @@ class GroupsMoveTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'', ALONE",
         "groups_move together, TOGETHER",
         "groups_move alone, ALONE",
         "'groups_move alone\nauto_failback legacy', ALONE",
@@ -45,7 +44,8 @@ class GroupsMoveTest {
 
     @ParameterizedTest
     @CsvSource({
-        "192.0.2.10/24/eth0 httpd, mysql IPaddr2::192.0.2.11/24/eth0:1, ALONE",
+        "192.0.2.10/24/eth0 httpd, mysql IPaddr2::192.0.2.11/24/eth0:1, LINKED",
+        "192.0.2.10/24/eth0, IPaddr2::192.0.2.11/24/eth0:1, ALONE",
         "192.0.2.10, httpd, TOGETHER",
         "mysql, httpd, TOGETHER",
         "192.0.2.10/24/eth0, 198.51.100.10/24/eth1, TOGETHER"

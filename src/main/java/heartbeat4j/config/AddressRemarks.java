@@ -168,7 +168,7 @@ final class AddressRemarks {
                         Texts.quoted(before.text()),
                         same
                                 ? ""
-                                : ": each of the groups takes it away from the other. Name all"
+                                : ": both groups have to run on one node. Name all"
                                         + " services of an address in one line");
     }
 }

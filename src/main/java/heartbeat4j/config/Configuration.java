@@ -36,6 +36,7 @@ import java.util.TreeSet;
  * @param apiauth by client, Heartbeat's built-in permissions included
  * @param env what env lines set, without the prefix {@code HA_}; values may be secret
  * @param groupMoves whether the groups of a node stay together
+ * @param guarantee when a resource may be active on two nodes
  * @param quorum counts among more than two nodes
  * @param flaps how often a group may move before moves that nobody needs are held
  * @param tiebreaker decides between two nodes that miss each other
@@ -62,6 +63,7 @@ public record Configuration(
         AuthKeys keys,
         List<Group> groups,
         GroupMoves groupMoves,
+        Guarantee guarantee,
         ScriptLimits limits,
         AddressRules addressRules,
         Quorum quorum,

@@ -46,6 +46,8 @@ final class Draft {
     /** Members that own nothing. */
     final Set<NodeName> witnesses = new LinkedHashSet<>();
 
+    final Set<String> stonithHosts = new LinkedHashSet<>();
+
     int nodeCount;
 
     final List<Medium> media = new ArrayList<>();

@@ -1,7 +1,6 @@
 package heartbeat4j.config;
 
 import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupMoves;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Resource;
 import heartbeat4j.core.Timing;
@@ -47,6 +46,9 @@ public final class Explanation {
         lines.add("addresses: " + configuration.addressRules());
         HealthWords.cables(configuration).ifPresent(lines::add);
         lines.add(quorum());
+        if (configuration.nodes().size() > 1) {
+            lines.add(configuration.guarantee().explanation());
+        }
         PrudenceWords.of(configuration).forEach(lines::add);
         configuration.daemon().watchdog().ifPresent(device -> lines.add(watchdog(device)));
         configuration.programs().forEach(client -> lines.add(program(client)));
@@ -144,15 +146,21 @@ public final class Explanation {
         }
         boolean pair = configuration.nodes().size() == 2;
         return Optional.of(
-                configuration.groupMoves() == GroupMoves.ALONE
-                        ? "groups_move alone: "
-                                + (pair
-                                        ? "each group moves by itself"
-                                        : "the groups of a dead node are spread over the others")
-                        : "groups_move together: "
-                                + (pair
-                                        ? "all groups of a node move as one"
-                                        : "the groups of a dead node go to the next one"));
+                switch (configuration.groupMoves()) {
+                    case ALONE ->
+                            pair
+                                    ? "groups_move alone: each group moves by itself"
+                                    : "groups_move alone: the groups of a dead node"
+                                            + " are spread over the others";
+                    case LINKED ->
+                            "groups_move (default): the groups of a node fail over together;"
+                                    + " ha move and checks with groups= move single groups";
+                    case TOGETHER, AS_HEARTBEAT ->
+                            pair
+                                    ? "groups_move together: all groups of a node move as one"
+                                    : "groups_move together: the groups of a dead node"
+                                            + " go to the next one";
+                });
     }
 
     private Optional<String> connectivity() {
@@ -220,6 +228,12 @@ public final class Explanation {
     }
 
     private String watchdog(String device) {
+        if (configuration.quorum().selfFence()
+                && !configuration.quorum().witnesses().contains(configuration.self())) {
+            return "self_fence: watchdog %s resets this node when it loses quorum"
+                            .formatted(Texts.visible(device))
+                    + " and cannot stop its groups in time";
+        }
         return "watchdog %s resets this node when its heartbeat stops for longer than deadtime"
                 .formatted(Texts.visible(device));
     }
@@ -261,6 +275,7 @@ public final class Explanation {
         values.put("deadtime_ms", timing.deadtime().toMillis());
         values.put("initdead_ms", timing.initdead().toMillis());
         values.put("auto_failback", configuration.failback().name().toLowerCase(Locale.ROOT));
+        values.put("guarantee", configuration.guarantee().name().toLowerCase(Locale.ROOT));
         values.put("groups", configuration.groups().stream().map(Explanation::valuesOf).toList());
         values.put("parameters", configuration.parameters());
         return values;

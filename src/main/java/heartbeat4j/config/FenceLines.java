@@ -81,6 +81,7 @@ final class FenceLines {
             return;
         }
         String host = words.getFirst();
+        draft.stonithHosts.add(Texts.lowerCase(host));
         if (host.length() > HOST_MAX) {
             place.error("stonith_host: the host name is longer than %d characters", HOST_MAX);
         } else if (!host.equals("*") && !Texts.lowerCase(host).equals(draft.self.text())) {

@@ -75,6 +75,7 @@ final class Finish {
                 keys,
                 groups,
                 groupMoves(groups),
+                Guarantee.of(draft),
                 limits(),
                 addressRules(),
                 new Quorum(

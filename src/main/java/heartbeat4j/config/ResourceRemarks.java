@@ -25,6 +25,7 @@ final class ResourceRemarks {
     private final Surroundings host;
     private final AddressRemarks addresses;
     private final BootServices boot;
+    private final ExclusionChecks exclusion;
     private final Map<String, Place> places = new HashMap<>();
 
     /** Each script is looked for once. */
@@ -36,6 +37,7 @@ final class ResourceRemarks {
         this.draft = draft;
         this.host = draft.surroundings;
         this.addresses = new AddressRemarks(host);
+        this.exclusion = new ExclusionChecks(draft);
         this.boot = new BootServices(host);
     }
 
@@ -49,6 +51,7 @@ final class ResourceRemarks {
                     Texts.quoted(key));
         }
         group.resources().forEach(resource -> on(place, resource));
+        exclusion.on(place, group);
     }
 
     private void on(Place place, Resource resource) {

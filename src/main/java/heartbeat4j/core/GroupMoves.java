@@ -6,8 +6,10 @@ import java.util.List;
 public enum GroupMoves {
     /** Together, and in the words of a Heartbeat: the other node knows no others. */
     AS_HEARTBEAT,
-    /** Of two nodes they move as one; among more, the same node is the next for all of them. */
+    /** Of two nodes they move as one; among more, as with {@link #LINKED}. */
     TOGETHER,
+    /** They fail over and back together; an operator or a check for one group may part them. */
+    LINKED,
     /** Each by itself; among more than two nodes they are spread. */
     ALONE;
 
@@ -17,7 +19,8 @@ public enum GroupMoves {
     /**
      * Where ha.cf says nothing. Files for Heartbeat rely on the lines of a node staying together: a
      * service in one needs the address in another, a router its addresses on both sides. So lines
-     * part only where each has an address, and all on the same interfaces.
+     * can part only where each has an address, and all on the same interfaces; and a failure parts
+     * them only if they hold nothing else.
      */
     public static GroupMoves usual(int nodes, List<Group> groups) {
         boolean several = groups.stream().map(Group::preferred).distinct().count() < groups.size();
@@ -26,7 +29,16 @@ public enum GroupMoves {
             return TOGETHER;
         }
         List<List<String>> kinds = groups.stream().map(GroupMoves::interfaces).distinct().toList();
-        return kinds.size() == 1 && !kinds.getFirst().isEmpty() ? ALONE : TOGETHER;
+        if (kinds.size() != 1 || kinds.getFirst().isEmpty()) {
+            return TOGETHER;
+        }
+        return onlyAddresses(groups) ? ALONE : LINKED;
+    }
+
+    public static boolean onlyAddresses(List<Group> groups) {
+        return groups.stream()
+                .flatMap(group -> group.resources().stream())
+                .allMatch(resource -> AddressArgument.of(resource).isPresent());
     }
 
     private static List<String> interfaces(Group group) {
@@ -36,6 +48,11 @@ public enum GroupMoves {
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /** What peers are told. They need to know only whether lines are owned separately. */
+    public GroupMoves advertised() {
+        return this == LINKED ? ALONE : this;
     }
 
     public GroupMoves and(GroupMoves other) {

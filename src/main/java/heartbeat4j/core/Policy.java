@@ -79,7 +79,7 @@ public record Policy(
 
     /** Nodes tell each other only whose groups they hold: all groups of one move together. */
     public boolean pair() {
-        return nodes.size() < 2 || (nodes.size() == 2 && moves != GroupMoves.ALONE);
+        return nodes.size() < 2 || (nodes.size() == 2 && moves.advertised() != GroupMoves.ALONE);
     }
 
     /** A group may be owned only by whom a majority hears; of two nodes there is none. */

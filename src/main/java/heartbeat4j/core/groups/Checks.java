@@ -11,6 +11,7 @@ import heartbeat4j.core.HealthRules;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Outbox;
 import heartbeat4j.core.Points;
+import heartbeat4j.core.Policy;
 import heartbeat4j.core.Status;
 
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -34,6 +36,8 @@ public final class Checks {
     private final Map<CheckName, Found> board = new LinkedHashMap<>();
     private List<Check> ordered = List.of();
     private List<Check> interfaces = List.of();
+    private Colocation colocation = Colocation.NONE;
+    private List<GroupName> failedStarts = List.of();
 
     /** What is known of one check; before its first answer it speaks against nothing. */
     private static final class Found {
@@ -148,10 +152,39 @@ public final class Checks {
         return !its.isEmpty() && its.stream().allMatch(check -> board.get(check.name()).bad());
     }
 
+    /** Sets which groups fail over together. */
+    public void colocate(Policy policy) {
+        colocation = Colocation.of(policy);
+    }
+
+    /** Sets the groups that were recently left to other nodes because they did not start here. */
+    public void setFailedStarts(List<GroupName> groups) {
+        failedStarts = groups;
+    }
+
+    /** Maps the groups that leave this node together to the one whose failure is the cause. */
+    private Map<GroupName, GroupName> colocatedFailures(Set<GroupName> ailing) {
+        List<GroupName> failed = new ArrayList<>(ailing);
+        failed.addAll(failedStarts);
+        for (Check link : interfaces) {
+            Found found = board.get(link.name());
+            // With a track_interface line the operator has chosen the groups and the weight.
+            if (found.bad() && !ordered.contains(found.check)) {
+                failed.addAll(link.groups());
+            }
+        }
+        return colocation.affectedBy(failed);
+    }
+
     /** How much worse this node is by what is bad now. */
     public Points points() {
-        Map<GroupName, String> ailing = resources.ailing();
-        TreeSet<GroupName> apart = new TreeSet<>(ailing.keySet());
+        Set<GroupName> unfit = new TreeSet<>(resources.ailing().keySet());
+        unfit.addAll(colocatedFailures(unfit).keySet());
+        return points(unfit);
+    }
+
+    private Points points(Set<GroupName> unfit) {
+        TreeSet<GroupName> apart = new TreeSet<>(unfit);
         int others = 0;
         for (Found found : board.values()) {
             if (found.bad()) {
@@ -164,7 +197,7 @@ public final class Checks {
         }
         TreeMap<GroupName, Integer> named = new TreeMap<>();
         for (GroupName group : apart) {
-            int points = ailing.containsKey(group) ? Points.UNFIT : ofChecks(group);
+            int points = unfit.contains(group) ? Points.UNFIT : ofChecks(group);
             if (points > others && named.size() < Points.NAMED_MAX) {
                 named.put(group, points);
             }
@@ -188,7 +221,7 @@ public final class Checks {
 
     /** Why this node should not have a group at all, a clause; as things are now. */
     public Function<GroupName, Optional<String>> unfit() {
-        Points now = points();
+        Points now = points(resources.ailing().keySet());
         return group ->
                 now.of(group) == Points.UNFIT ? Optional.of(against(group)) : Optional.empty();
     }
@@ -202,6 +235,12 @@ public final class Checks {
             }
         }
         resources.ailing(group).ifPresent(reasons::add);
+        if (reasons.isEmpty() && colocation.includes(group)) {
+            GroupName cause = colocatedFailures(resources.ailing().keySet()).get(group);
+            if (cause != null) {
+                reasons.add("group %s has failed here".formatted(cause));
+            }
+        }
         return String.join(", ", reasons);
     }
 

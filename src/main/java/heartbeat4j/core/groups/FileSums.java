@@ -5,7 +5,9 @@ import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupMoves;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Policy;
+import heartbeat4j.core.Quorum;
 import heartbeat4j.core.Resource;
+import heartbeat4j.core.ResourceIdentity;
 import heartbeat4j.core.Timing;
 
 import java.security.MessageDigest;
@@ -45,15 +47,35 @@ public final class FileSums {
         sums.put("nodes", sum(nodes.toString()));
         sums.put("auto_failback", sum(policy.failback().name()));
         if (policy.nodes().size() > 2) {
-            sums.put("quorum", sum(policy.quorum().toString()));
+            sums.put("quorum", sum(text(policy.quorum())));
         } else {
             sums.put("tiebreaker", sum(policy.tiebreaker().toString()));
         }
         if (policy.moves() != GroupMoves.AS_HEARTBEAT) {
-            sums.put(Files.MOVES, sum(policy.moves().name()));
+            sums.put(Files.MOVES, sum(policy.moves().advertised().name()));
         }
-
+        if (policy.nodes().size() > 2 && limitsSpreading(policy)) {
+            // Nodes spread groups only while all sums are equal. This one stops a release that
+            // would spread every line, and is not reported there as a difference.
+            sums.put("colocation", sum(policy.moves().name()));
+        }
         return sums;
+    }
+
+    /** Peers of earlier releases hash exactly this text. */
+    private static String text(Quorum quorum) {
+        return "Quorum[required=%s, witnesses=%s]".formatted(quorum.required(), quorum.witnesses())
+                + (quorum.selfFence() ? " self_fence" : "");
+    }
+
+    private static boolean limitsSpreading(Policy policy) {
+        List<String> keys =
+                policy.groups().stream()
+                        .flatMap(line -> ResourceIdentity.exclusiveKeys(line).stream())
+                        .toList();
+        boolean shared = new TreeSet<>(keys).size() < keys.size();
+        return policy.moves() == GroupMoves.LINKED
+                || (policy.moves() == GroupMoves.ALONE && shared);
     }
 
     private static List<String> lines(Policy policy) {

@@ -80,6 +80,7 @@ final class TwoNodes extends Forwarding {
                         switch (moves) {
                             case AS_HEARTBEAT -> "Groups move as with Heartbeat 3.";
                             case TOGETHER -> "The groups of a node move together.";
+                            case LINKED -> "The groups of a node fail over together.";
                             case ALONE -> "Each group moves by itself.";
                         },
                         because(theirs));
@@ -98,7 +99,7 @@ final class TwoNodes extends Forwarding {
         if (moves == GroupMoves.AS_HEARTBEAT) {
             return peer.name() + " runs it, or an older heartbeat4j";
         }
-        return moves == theirs
+        return moves.advertised() == theirs
                 ? "%s says the same".formatted(peer.name())
                 : "the configuration says so";
     }
@@ -148,6 +149,9 @@ final class TwoNodes extends Forwarding {
     @Override
     public Policy adapt(Policy changed) {
         wanted = changed.moves();
+        if (wanted.advertised() == moves.advertised()) {
+            moves = wanted;
+        }
         return changed.with(moves);
     }
 

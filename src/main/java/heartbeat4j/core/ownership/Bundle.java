@@ -19,16 +19,16 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Groups that are owned by one node and move as one: a single group, or between two nodes all that
- * are at home on the same one. Each of two nodes has one even without a line in haresources, for
- * {@code cl_status rscstatus} tells who holds that side all the same.
+ * Groups that are owned by one node and move as one: a single group, several that share a resource,
+ * or between two nodes all that are at home on the same one. Each of two nodes has one even without
+ * a line in haresources, for {@code cl_status rscstatus} tells who holds that side all the same.
  *
- * @param name as nodes call it among each other
+ * @param parts its names in heartbeats; several if {@link Bundles} has merged it
  * @param order the nodes that may own it, best first
  * @param turn present where all nodes but the first are as good as each other: so many groups of
  *     its node come before it when those are dealt out
  */
-record Bundle(GroupName name, List<NodeName> order, OptionalInt turn, List<Group> groups) {
+record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, List<Group> groups) {
     /** Before the name of a node whose groups move together; no resource is called so. */
     private static final String SIDE = "@";
 
@@ -36,6 +36,7 @@ record Bundle(GroupName name, List<NodeName> order, OptionalInt turn, List<Group
     private static final String EMPTY_SIDE = "+";
 
     Bundle {
+        parts = List.copyOf(parts);
         order = List.copyOf(order);
         groups = List.copyOf(groups);
     }
@@ -44,14 +45,14 @@ record Bundle(GroupName name, List<NodeName> order, OptionalInt turn, List<Group
     static List<Bundle> of(Policy policy, List<Group> lines) {
         Map<GroupName, List<Group>> byName = new LinkedHashMap<>();
         lines.forEach(
-                it -> byName.computeIfAbsent(name(policy, it), _ -> new ArrayList<>()).add(it));
+                it -> byName.computeIfAbsent(partName(policy, it), _ -> new ArrayList<>()).add(it));
         Map<GroupName, OptionalInt> turns = turns(policy, lines);
         List<Bundle> bundles = new ArrayList<>();
         byName.forEach(
                 (name, groups) ->
                         bundles.add(
                                 new Bundle(
-                                        name,
+                                        List.of(name),
                                         policy.pair()
                                                 ? side(policy, groups.getFirst().preferred())
                                                 : policy.candidates(groups.getFirst()),
@@ -61,14 +62,41 @@ record Bundle(GroupName name, List<NodeName> order, OptionalInt turn, List<Group
             if (policy.nodes().size() == 2
                     && lines.stream().noneMatch(it -> it.preferred().equals(node))) {
                 GroupName name = new GroupName((policy.pair() ? SIDE : EMPTY_SIDE) + node);
-                bundles.add(new Bundle(name, side(policy, node), OptionalInt.empty(), List.of()));
+                bundles.add(
+                        new Bundle(
+                                List.of(name), side(policy, node), OptionalInt.empty(), List.of()));
             }
         }
         return bundles;
     }
 
+    /** Independent of the order of lines. Nodes that may run every line are preferred. */
+    static Bundle merge(List<Bundle> unsorted) {
+        List<Bundle> all =
+                unsorted.stream()
+                        .sorted(Comparator.comparing(Bundle::home).thenComparing(Bundle::name))
+                        .toList();
+        Comparator<NodeName> byLinesExcluded =
+                Comparator.comparingLong(
+                        node -> all.stream().filter(it -> !it.order.contains(node)).count());
+        boolean spread = all.stream().allMatch(it -> it.turn.isPresent());
+        return new Bundle(
+                all.stream().map(Bundle::name).toList(),
+                all.stream()
+                        .flatMap(it -> it.order.stream())
+                        .distinct()
+                        .sorted(byLinesExcluded)
+                        .toList(),
+                spread ? all.getFirst().turn : OptionalInt.empty(),
+                all.stream().flatMap(it -> it.groups.stream()).toList());
+    }
+
+    GroupName name() {
+        return parts.getFirst();
+    }
+
     /** The files of two nodes may write a line differently, as for cards of different names. */
-    private static GroupName name(Policy policy, Group group) {
+    private static GroupName partName(Policy policy, Group group) {
         if (policy.nodes().size() > 2) {
             return group.name();
         }
@@ -108,6 +136,19 @@ record Bundle(GroupName name, List<NodeName> order, OptionalInt turn, List<Group
         return name.text().startsWith(SIDE) == policy.pair();
     }
 
+    /** It holds all groups of a node, whether they share anything or not. */
+    boolean wholeSide() {
+        return name().text().startsWith(SIDE);
+    }
+
+    /** The node may own the bundle for another line, but this group's line does not list it. */
+    boolean excludes(NodeName node, GroupName group) {
+        return parts.size() > 1
+                && groups.stream()
+                        .filter(it -> it.order().size() > 1 && it.name().equals(group))
+                        .anyMatch(it -> !it.order().contains(node));
+    }
+
     NodeName home() {
         return order.getFirst();
     }
@@ -124,7 +165,7 @@ record Bundle(GroupName name, List<NodeName> order, OptionalInt turn, List<Group
 
     Bundle without(Predicate<GroupName> gone) {
         return new Bundle(
-                name, order, turn, groups.stream().filter(it -> !gone.test(it.name())).toList());
+                parts, order, turn, groups.stream().filter(it -> !gone.test(it.name())).toList());
     }
 
     boolean empty() {
@@ -153,13 +194,19 @@ record Bundle(GroupName name, List<NodeName> order, OptionalInt turn, List<Group
     public String toString() {
         return groups.size() == 1
                 ? "resource group " + groups.getFirst().name()
-                : "the resource groups of " + home();
+                : "the resource groups " + members();
     }
 
     /** For operators: the begin of a sentence. */
     String are() {
         return groups.size() == 1
                 ? "Group %s is".formatted(groups.getFirst().name())
-                : "The groups of %s are".formatted(home());
+                : "The groups %s are".formatted(members());
+    }
+
+    private String members() {
+        return parts.size() == 1
+                ? "of " + home()
+                : String.join(", ", names().stream().map(GroupName::text).toList());
     }
 }

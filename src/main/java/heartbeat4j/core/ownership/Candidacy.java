@@ -96,7 +96,7 @@ final class Candidacy {
     }
 
     private boolean running() {
-        return bundle.all(resources::running);
+        return bundle.all(it -> resources.running(it) || bundle.excludes(electorate.self(), it));
     }
 
     /** Nothing of it runs here. */
@@ -546,6 +546,10 @@ final class Candidacy {
             return Stance.RELEASING;
         }
         return unstarted() && !electorate.any(PeerVoice::present) ? Stance.UNFIT : stance;
+    }
+
+    Wish wish(GroupName group, boolean mayStart) {
+        return bundle.excludes(electorate.self(), group) ? Wish.UNWANTED : wish(mayStart);
     }
 
     Wish wish(boolean mayStart) {

@@ -135,14 +135,7 @@ public final class Moves {
         if (foreign.isEmpty()) {
             return Optional.of("this node owns these groups already");
         }
-        foreign.forEach(
-                each ->
-                        transmitter.send(
-                                new Body.MoveRequest(
-                                        each.name(),
-                                        electorate.self(),
-                                        Duration.ZERO,
-                                        "hb_takeover")));
+        foreign.forEach(each -> request(each, electorate.self(), Duration.ZERO, "hb_takeover"));
         return Optional.empty();
     }
 
@@ -152,6 +145,11 @@ public final class Moves {
         if (candidacy == null) {
             return Optional.of(order.group().notAmong(electorate.groups()));
         }
+        if (candidacy.bundle().excludes(order.to(), order.group())) {
+            return Optional.of(
+                    "%s cannot own group %s; its line in haresources does not list that node"
+                            .formatted(order.to(), order.group()));
+        }
         Optional<String> refusal = refusal(now, phase, candidacy, order.to());
         if (refusal.isPresent()) {
             return refusal;
@@ -159,21 +157,34 @@ public final class Moves {
         if (candidacy.stance() == Stance.OWNING) {
             handOver(now, candidacy, order.to(), order.left(), order.reason());
         } else {
-            transmitter.send(
-                    new Body.MoveRequest(
-                            candidacy.name(), order.to(), order.left(), order.reason()));
+            request(candidacy, order.to(), order.left(), order.reason());
         }
         return Optional.empty();
+    }
+
+    /** For each part, since the owner may hold them separately. */
+    private void request(Candidacy candidacy, NodeName to, Duration left, String reason) {
+        for (GroupName part : candidacy.bundle().parts()) {
+            transmitter.send(new Body.MoveRequest(part, to, left, reason));
+        }
+    }
+
+    /** Requests a part without which this node cannot take what a peer is handing over. */
+    void takeAlong(GroupName part, Handing handing) {
+        String reason = "it shares a resource with a group that moves";
+        transmitter.send(new Body.MoveRequest(part, handing.to(), handing.left(), reason));
     }
 
     private Optional<String> refusal(Moment now, Phase phase, Candidacy candidacy, NodeName to) {
         if (!phase.stable()) {
             return Optional.of("this node is " + phase.word());
         }
-        if (candidacy.bundle().groups().size() != 1) {
+        Bundle bundle = candidacy.bundle();
+        if (bundle.empty()
+                || (bundle.wholeSide() && bundle.groups().size() > bundle.parts().size())) {
             return Optional.of(TOGETHER.formatted("groups_move alone in ha.cf ends that"));
         }
-        GroupName group = candidacy.bundle().names().getFirst();
+        GroupName group = bundle.names().getFirst();
         if (!electorate.mayOwn(to, candidacy)) {
             return Optional.of(
                     "%s cannot own group %s; these can: %s"

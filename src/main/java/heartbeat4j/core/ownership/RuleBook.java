@@ -18,6 +18,7 @@ import heartbeat4j.core.Status;
 import heartbeat4j.core.Voice;
 import heartbeat4j.core.Voice.Stance;
 import heartbeat4j.core.Wait;
+import heartbeat4j.core.groups.Checks;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.OwnPulse;
@@ -31,7 +32,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -53,6 +53,7 @@ public final class RuleBook implements Takeover {
     private final Outbox outbox;
     private final ResourceTable resources;
     private final Electorate electorate;
+    private final Checks checks;
     private final Voter voter;
     private final Moves moves;
     private final Sides sides;
@@ -64,10 +65,7 @@ public final class RuleBook implements Takeover {
     private final Map<GroupName, Candidacy> candidacies = new LinkedHashMap<>();
 
     /** As haresources has them now. */
-    private final Map<GroupName, Bundle> bundles = new LinkedHashMap<>();
-
-    /** The bundle of each group. */
-    private final Map<GroupName, GroupName> homes = new LinkedHashMap<>();
+    private Bundles bundles;
 
     private Policy policy;
     private final Stage stage;
@@ -95,6 +93,8 @@ public final class RuleBook implements Takeover {
         this.outbox = context.outbox();
         this.transmitter = context.transmitter();
         this.resources = context.resources();
+        this.checks = own.checks();
+        this.bundles = new Bundles(policy, List.of());
         this.now = now;
         this.stage = context.stage();
         this.electorate = new Electorate(policy, peers, context.accord(), transmitter, own);
@@ -121,40 +121,34 @@ public final class RuleBook implements Takeover {
     private void bundle() {
         if (revision != resources.revision()) {
             revision = resources.revision();
-            bundles.clear();
-            homes.clear();
-            Bundle.of(policy, resources.lines()).forEach(this::add);
+            Bundles before = bundles;
+            bundles = new Bundles(policy, resources.lines());
+            bundles.all().forEach(bundle -> add(bundle, before.hasPart(bundle.name())));
+            checks.colocate(policy);
             // What has got another name is not waited for under its old one.
             candidacies.values().stream()
                     .filter(each -> !configured(each))
-                    .forEach(each -> each.redefine(each.bundle().without(homes::containsKey)));
+                    .forEach(each -> each.redefine(each.bundle().without(bundles::hasGroup)));
             review.all();
             tellFences();
         }
     }
 
-    private void add(Bundle bundle) {
-        bundles.put(bundle.name(), bundle);
-        bundle.names().forEach(group -> homes.put(group, bundle.name()));
-        candidacies
-                .computeIfAbsent(
+    private void add(Bundle bundle, boolean known) {
+        Candidacy candidacy =
+                candidacies.computeIfAbsent(
                         bundle.name(),
-                        _ -> new Candidacy(now, bundle, electorate, resources, outbox))
-                .redefine(bundle);
+                        _ -> new Candidacy(now, bundle, electorate, resources, outbox));
+        candidacy.redefine(bundle);
+        // A part that is split off must not be reported as idle, even for one heartbeat.
+        if (known && phase().stable() && !policy.pair()) {
+            candidacy.renamed(now);
+        }
     }
 
     /** By the name of a group, or by its own. */
     private Optional<Candidacy> of(GroupName group) {
-        return Optional.ofNullable(candidacies.get(homes.getOrDefault(group, group)));
-    }
-
-    /** The groups of haresources in what another node calls by these names. */
-    private List<GroupName> groupsOf(List<GroupName> names) {
-        return names.stream()
-                .map(bundles::get)
-                .filter(Objects::nonNull)
-                .flatMap(bundle -> bundle.names().stream())
-                .toList();
+        return Optional.ofNullable(candidacies.get(bundles.nameOf(group)));
     }
 
     @Override
@@ -230,7 +224,7 @@ public final class RuleBook implements Takeover {
 
     @Override
     public List<GroupName> coming() {
-        return groupsOf(electorate.handedToUs());
+        return bundles.groupsOf(electorate.handedToUs());
     }
 
     @Override
@@ -313,7 +307,11 @@ public final class RuleBook implements Takeover {
                         || voice.words().stream()
                                 .allMatch(word -> Bundle.called(policy, word.group()));
         if (understood && voice.runs().isEmpty()) {
-            review.of(member.told(sequence, voice, policy.self(), transmitter));
+            var news = member.told(sequence, bundles.summarize(voice), policy.self(), transmitter);
+            review.of(news);
+            if (!news.isEmpty()) {
+                bundles.leftBehind(voice, policy.self()).forEach(moves::takeAlong);
+            }
         }
     }
 
@@ -466,16 +464,18 @@ public final class RuleBook implements Takeover {
         }
         List<Candidacy> judged =
                 candidacies.values().stream().filter(each -> groups.contains(each.name())).toList();
+        judged.forEach(each -> groups.addAll(each.bundle().parts()));
         boolean changed = true;
         // A stance and the own vote follow from each other; each changes once or twice.
         for (int i = 0; changed && i < 4; i++) {
-            changed = voter.settle(now, groups, chooses, candidacies);
+            changed = voter.settle(now, groups, chooses, bundles.byPart(candidacies));
             for (Candidacy candidacy : judged) {
                 changed |= candidacy.settle(now, ownVote(candidacy), ends(candidacy));
             }
         }
         judged.forEach(each -> each.judged(now, ownVote(each)));
         List<Voice.Word> words = words();
+        checks.setFailedStarts(bundles.groupsOf(words, Stance.UNFIT::equals));
         if (!words.equals(said)) {
             said = List.copyOf(words);
             tellFences();
@@ -483,18 +483,13 @@ public final class RuleBook implements Takeover {
     }
 
     private int groupsHeldBy(PeerVoice member) {
-        return groupsOf(member.occupied()).size();
+        return bundles.groupsOf(member.occupied()).size();
     }
 
     private void tellFences() {
-        List<GroupName> held =
-                said.stream()
-                        .filter(word -> word.stance().occupies())
-                        .map(Voice.Word::group)
-                        .toList();
         boolean all =
                 candidacies.values().stream().allMatch(each -> each.stance() == Stance.OWNING);
-        fences.holds(now, groupsOf(held), all);
+        fences.holds(now, bundles.groupsOf(said, Stance::occupies), all);
     }
 
     /** This node takes groups, once it has a majority. */
@@ -508,7 +503,7 @@ public final class RuleBook implements Takeover {
             candidacies.values().stream()
                     .filter(each -> !leaving() && !policy.pair() && configured(each))
                     .forEach(each -> each.renamed(now));
-            resources.wantEach(group -> of(group).orElseThrow().wish(mayStart.test(group)));
+            resources.wantEach(group -> of(group).orElseThrow().wish(group, mayStart.test(group)));
         }
     }
 
@@ -518,7 +513,7 @@ public final class RuleBook implements Takeover {
     }
 
     private boolean configured(Candidacy candidacy) {
-        return bundles.containsKey(candidacy.name());
+        return bundles.contains(candidacy.name());
     }
 
     private boolean ownVote(Candidacy candidacy) {
@@ -600,8 +595,9 @@ public final class RuleBook implements Takeover {
 
     private List<Voice.Word> words() {
         List<Voice.Word> words = new ArrayList<>();
-        for (GroupName group : voter.named(candidacies)) {
-            Optional<Candidacy> own = Optional.ofNullable(candidacies.get(group));
+        Map<GroupName, Candidacy> byPart = bundles.byPart(candidacies);
+        for (GroupName group : voter.named(byPart)) {
+            Optional<Candidacy> own = Optional.ofNullable(byPart.get(group));
             Voice.Word word =
                     new Voice.Word(
                             group,
@@ -673,7 +669,11 @@ public final class RuleBook implements Takeover {
         Map<GroupName, UnaryOperator<Status.GroupView>> words = new LinkedHashMap<>();
         candidacies.forEach((name, each) -> words.put(name, each.explanation(now)));
         return views.stream()
-                .map(view -> words.getOrDefault(homes.get(view.name()), it -> it).apply(view))
+                .map(
+                        it ->
+                                bundles.hasGroup(it.name())
+                                        ? words.get(bundles.nameOf(it.name())).apply(it)
+                                        : it)
                 .toList();
     }
 

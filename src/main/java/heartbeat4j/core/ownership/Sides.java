@@ -4,6 +4,7 @@ import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
 import heartbeat4j.core.Body;
+import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
@@ -57,6 +58,12 @@ public final class Sides {
     }
 
     private Holdings side(Candidacy candidacy) {
+        List<Group> lines = candidacy.bundle().groups();
+        if (lines.size() > 1 && !electorate.translated()) {
+            // An address may tie lines of different nodes together.
+            Predicate<Group> local = line -> line.preferred().equals(electorate.self());
+            return Holdings.of(lines.stream().anyMatch(local), !lines.stream().allMatch(local));
+        }
         return candidacy.bundle().home().equals(electorate.self())
                 ? Holdings.LOCAL
                 : Holdings.FOREIGN;
@@ -65,7 +72,7 @@ public final class Sides {
     private Holdings where(Predicate<Candidacy> rule) {
         Holdings sides = Holdings.NONE;
         for (Candidacy candidacy : candidacies) {
-            if (sides.disjoint(side(candidacy)) && rule.test(candidacy)) {
+            if (side(candidacy).minus(sides) != Holdings.NONE && rule.test(candidacy)) {
                 sides = sides.plus(side(candidacy));
             }
         }

@@ -1,0 +1,61 @@
+package heartbeat4j.core.groups;
+
+import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupMoves;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Policy;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The groups that are owned separately but fail over together: those with the same order of nodes.
+ * A failure of one makes the node unfit for all, so placement chooses the same node for each.
+ */
+final class Colocation {
+    static final Colocation NONE = new Colocation(new TreeMap<>());
+
+    private final Map<GroupName, List<GroupName>> sets;
+
+    private Colocation(Map<GroupName, List<GroupName>> sets) {
+        this.sets = sets;
+    }
+
+    static Colocation of(Policy policy) {
+        if (policy.pair()
+                || policy.moves() == GroupMoves.ALONE
+                || GroupMoves.onlyAddresses(policy.groups())) {
+            return NONE;
+        }
+        Map<GroupName, List<GroupName>> sets = new TreeMap<>();
+        Map<List<NodeName>, List<GroupName>> byOrder = new LinkedHashMap<>();
+        for (Group group : policy.groups()) {
+            List<GroupName> set =
+                    byOrder.computeIfAbsent(policy.candidates(group), _ -> new ArrayList<>());
+            set.add(group.name());
+            sets.put(group.name(), set);
+        }
+        sets.values().removeIf(set -> set.size() == 1);
+        return new Colocation(sets);
+    }
+
+    boolean includes(GroupName group) {
+        return sets.containsKey(group);
+    }
+
+    /** Maps each group in a set with a failure to the first failed group of that set. */
+    Map<GroupName, GroupName> affectedBy(Collection<GroupName> failed) {
+        Map<GroupName, GroupName> causes = new TreeMap<>();
+        for (GroupName cause : failed) {
+            if (!causes.containsKey(cause)) {
+                sets.getOrDefault(cause, List.of()).forEach(group -> causes.put(group, cause));
+            }
+        }
+        return causes;
+    }
+}

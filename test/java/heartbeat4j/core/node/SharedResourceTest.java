@@ -1,0 +1,117 @@
+package heartbeat4j.core.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.core.Event;
+import heartbeat4j.core.Failback;
+import heartbeat4j.core.GroupMoves;
+import heartbeat4j.core.Holdings;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Lines that name one resource. The hosts do not probe for addresses, and fail the test if a
+ * resource starts while another host runs it.
+ */
+@ParameterizedClass
+@CsvSource({"2, TOGETHER", "2, LINKED", "2, ALONE", "3, TOGETHER", "3, LINKED", "3, ALONE"})
+class SharedResourceTest {
+    private static final String WEB = "alice 192.0.2.1 disk web";
+    private static final String MAIL = "alice 192.0.2.2 disk mail spool filter";
+
+    private final List<String> nodes;
+    private final GroupMoves moves;
+    private ReloadedHosts hosts;
+
+    SharedResourceTest(int size, GroupMoves moves) {
+        this.nodes = List.of("alice", "bob", "carol").subList(0, size);
+        this.moves = moves;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "192.0.2.1, IPaddr2::192.0.2.1",
+        "192.0.2.1/24/eth0, 192.0.2.9 IPaddr::192.0.2.1/255.255.255.0/eth0:1",
+        "IPv6addr::2001:db8:0:0:0:0:0:a, IPaddr2::2001:0DB8::A",
+    })
+    void addressInLinesOfTwoNodesHasOneOwner(String first, String second) {
+        start("alice " + first + " web", "bob " + second + " mail");
+        assertOn("alice", "web", "mail");
+
+        standby();
+
+        assertOn("bob", "web", "mail");
+    }
+
+    @Test
+    void addingALineThatSharesTheDiskStopsNothing() {
+        start(WEB);
+        hosts.scripts();
+
+        reload(WEB, "alice 192.0.2.0 disk", "alice 192.0.2.3 disk");
+
+        assertEquals(
+                List.of("alice start 192.0.2.0", "alice start 192.0.2.3"),
+                hosts.scripts().stream().sorted().toList());
+    }
+
+    @Test
+    void removingALineLeavesTheDiskToTheOther() {
+        start(WEB, MAIL);
+        hosts.scripts();
+
+        reload(MAIL);
+
+        assertEquals(List.of("alice stop web", "alice stop 192.0.2.1"), hosts.scripts());
+    }
+
+    @Test
+    void linesThatNoLongerShareTheDiskKeepRunningAwayFromTheirNode() {
+        start(WEB, MAIL);
+        standby();
+        hosts.scripts();
+
+        reload(WEB, MAIL.replace(" disk", ""));
+
+        assertEquals(List.of(), hosts.scripts());
+        assertOn("bob", "disk", "web", "mail");
+    }
+
+    @Test
+    void linesOnTwoNodesMeetWhenTheyBeginToShareTheDisk() {
+        start(WEB, "bob 192.0.2.2 mail");
+
+        reload(WEB, MAIL);
+
+        assertOn(hosts.places().getOrDefault("disk::", "nowhere"), "disk", "web", "mail");
+    }
+
+    private void start(String... lines) {
+        hosts = new ReloadedHosts(1, Failback.OFF, Optional.of(moves), nodes, lines);
+        hosts.run(20);
+    }
+
+    private void standby() {
+        hosts.host("alice").order(new Event.Order.Standby(Holdings.ALL));
+        hosts.run(20);
+    }
+
+    private void reload(String... lines) {
+        for (ReloadedHosts.Host host : hosts.hosts()) {
+            host.reload(lines);
+            hosts.run(20);
+        }
+    }
+
+    private void assertOn(String node, String... services) {
+        for (String service : services) {
+            assertEquals(node, hosts.places().get(service + "::"), hosts::story);
+        }
+    }
+}
