@@ -240,7 +240,7 @@ class EngineTest {
         }
 
         @Override
-        public Optional<Generation> nextGeneration() {
+        public Optional<Generation> nextGeneration(Generation floor) {
             return Optional.empty();
         }
 

@@ -247,6 +247,15 @@ final class Machine {
         }
     }
 
+    /** The disk is restored from a backup that is so many daemon starts old. */
+    void restoreBackup(int starts) {
+        storedGeneration -= starts;
+    }
+
+    void raiseGeneration(Generation floor) {
+        storedGeneration = Math.max(storedGeneration, floor.number());
+    }
+
     void pause() {
         goAway();
         daemon.ifPresent(SimulatedProcess::pause);
@@ -326,7 +335,7 @@ final class Machine {
                         d ->
                                 d.packet(
                                         () -> {
-                                            if (heartbeat > 0) {
+                                            if (heartbeat > 0 && d.segments().completes(packet)) {
                                                 world.verifier().heard(this, from, heartbeat);
                                             }
                                             LinkName name = world.linkName(link);

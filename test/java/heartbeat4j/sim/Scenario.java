@@ -239,6 +239,8 @@ final class Scenario {
             case "takeover" -> machine(words[1]).order(new Event.Order.Takeover(words[2]));
             case "cut" -> cut(Arrays.copyOfRange(words, 1, words.length));
             case "isolate" -> isolate(machine(words[1]));
+            case "mtu" -> world().network().dropFragments(Integer.parseInt(words[1]));
+            case "restore" -> machine(words[1]).restoreBackup(Integer.parseInt(words[2]));
             case "heal" -> world().network().heal();
             case "unplug" -> world().pings().unplug(machine(words[1]), NodeName.of(words[2]));
             case "plug" -> world().pings().plug(machine(words[1]), NodeName.of(words[2]));

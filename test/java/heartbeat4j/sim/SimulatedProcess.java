@@ -20,7 +20,6 @@ import heartbeat4j.daemon.Engine;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -50,6 +49,7 @@ final class SimulatedProcess extends Told implements CHost {
     private final long life;
     private final Deque<Runnable> backlog = new ArrayDeque<>();
     private final Map<Integer, Long> heartbeats = new HashMap<>();
+    private final SegmentedHeartbeats segments = new SegmentedHeartbeats();
     private final Program program;
     private boolean paused;
     private long pausedAt;
@@ -85,6 +85,10 @@ final class SimulatedProcess extends Told implements CHost {
                 generation,
                 List.copyOf(machine.marks().values()),
                 this);
+    }
+
+    SegmentedHeartbeats segments() {
+        return segments;
     }
 
     Program program() {
@@ -235,8 +239,9 @@ final class SimulatedProcess extends Told implements CHost {
 
     /** One that is repeated on request keeps its number: it may come before the original. */
     private long heartbeatNumber(byte[] packet) {
-        return SimulatedNetwork.isHeartbeat(packet)
-                ? heartbeats.computeIfAbsent(Arrays.hashCode(packet), _ -> world.nextHeartbeat())
+        OptionalInt identity = SegmentedHeartbeats.identity(packet);
+        return identity.isPresent()
+                ? heartbeats.computeIfAbsent(identity.getAsInt(), _ -> world.nextHeartbeat())
                 : 0;
     }
 
@@ -375,7 +380,8 @@ final class SimulatedProcess extends Told implements CHost {
     }
 
     @Override
-    public Optional<Generation> nextGeneration() {
+    public Optional<Generation> nextGeneration(Generation floor) {
+        machine.raiseGeneration(floor);
         mustBeginAnew = false;
         return Optional.of(machine.beginLife());
     }

@@ -94,7 +94,8 @@ public final class Daemon {
         Site site = new Site(options, configuration, process.journal());
         Parts parts = new Parts(site, process.supervisor());
         RealEffects effects = new RealEffects(site, parts);
-        Generation generation = effects.nextGeneration().orElseThrow(Refusal::alreadySaid);
+        Generation generation =
+                effects.nextGeneration(Generation.UNKNOWN).orElseThrow(Refusal::alreadySaid);
         process.say(INFO, "Heartbeat generation: " + generation);
         closeAtEnd(parts, effects);
         parts.addresses().changed();

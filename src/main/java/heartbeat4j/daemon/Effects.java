@@ -121,10 +121,10 @@ public interface Effects {
     /** A packet was dropped; the text holds no secret. */
     void rejected(LinkName link, DropReason reason, String text);
 
-    /** A generation higher than every earlier one, stored durably; empty when it cannot be. */
-    Optional<Generation> nextGeneration();
+    /** A generation above the floor and every earlier one, stored durably; empty on failure. */
+    Optional<Generation> nextGeneration(Generation floor);
 
-    /** Unix seconds; only shown, never decided upon. */
+    /** Unix seconds; no timeout depends on it. */
     long wallSeconds();
 
     /** The first line of /proc/loadavg. */

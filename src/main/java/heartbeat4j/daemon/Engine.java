@@ -85,6 +85,7 @@ public final class Engine implements EventLoop.Driven {
                         generation,
                         leftRunning,
                         FormerLife.stored(effects.storedTakeoverWait()));
+        node.daemonStartedAt(effects.wallSeconds());
         return new Engine(setup, effects, node);
     }
 
@@ -321,7 +322,7 @@ public final class Engine implements EventLoop.Driven {
             case Action.Send(Message message) -> send(message);
             case Action.Ping(Message message) -> ping(message);
             case Action.Resend(long sequence) ->
-                    sent.get(sequence).ifPresent(body -> effects.transmit(door.seal(body)));
+                    sent.get(sequence).ifPresent(packet -> transmit(packet, false));
             case Action.RunScript job -> effects.run(job);
             case Action.AbortScript(JobId job) -> effects.abort(job);
             case Action.GroupHeld(Group line) -> effects.held(line);
@@ -439,12 +440,23 @@ public final class Engine implements EventLoop.Driven {
     }
 
     private void sent(Message message, byte[] body) {
+        var packet =
+                new SentPackets.Sent(message.header(), message.body() instanceof Body.Status, body);
         if (message.body().numbered()) {
-            sent.keep(message.header().sequence(), body);
+            sent.keep(packet);
         }
-        effects.transmit(door.seal(body));
+        transmit(packet, true);
         if (message.body() instanceof Body.Status) {
             effects.heartbeatSent(node.lease());
+        }
+    }
+
+    private void transmit(SentPackets.Sent packet, boolean redundant) {
+        if (packet.heartbeat()) {
+            door.datagrams(packet.header(), packet.body(), node.allPeersReassemble(), redundant)
+                    .forEach(effects::transmit);
+        } else {
+            effects.transmit(door.seal(packet.body()));
         }
     }
 
@@ -493,7 +505,7 @@ public final class Engine implements EventLoop.Driven {
 
     /** Everything is released; the next life asks the others what they hold. */
     private void rejoin(Moment now, boolean joined, String why) {
-        Optional<Generation> generation = effects.nextGeneration();
+        Optional<Generation> generation = effects.nextGeneration(node.generationFloor());
         if (generation.isEmpty()) {
             exit(why + ", and the next generation cannot be stored");
             return;

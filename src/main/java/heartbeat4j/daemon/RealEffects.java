@@ -268,12 +268,12 @@ final class RealEffects implements Effects {
     }
 
     @Override
-    public Optional<Generation> nextGeneration() {
+    public Optional<Generation> nextGeneration(Generation floor) {
         if (site.configuration().daemon().generationFrom() == Configuration.Source.TIME) {
-            lastGeneration = Math.max(wallSeconds(), lastGeneration + 1);
+            lastGeneration = Math.max(wallSeconds(), Math.max(lastGeneration, floor.number()) + 1);
             return Optional.of(new Generation(lastGeneration));
         }
-        return switch (parts.generations().next(wallSeconds())) {
+        return switch (parts.generations().next(wallSeconds(), floor)) {
             case GenerationFile.Next.Stored(Generation generation, Optional<String> notice) -> {
                 notice.ifPresent(this::warn);
                 yield Optional.of(generation);

@@ -1,5 +1,7 @@
 package heartbeat4j.daemon;
 
+import heartbeat4j.core.Message;
+
 import java.util.LinkedHashMap;
 import java.util.Optional;
 
@@ -11,16 +13,20 @@ final class SentPackets {
     /** As in Heartbeat. */
     static final int PACKETS_MAX = 500;
 
-    private final LinkedHashMap<Long, byte[]> bodies = new LinkedHashMap<>();
+    /** An encoded message without its signature. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Sent(Message.Header header, boolean heartbeat, byte[] body) {}
 
-    void keep(long sequence, byte[] body) {
-        bodies.put(sequence, body);
+    private final LinkedHashMap<Long, Sent> bodies = new LinkedHashMap<>();
+
+    void keep(Sent sent) {
+        bodies.put(sent.header().sequence(), sent);
         if (bodies.size() > PACKETS_MAX) {
             bodies.pollFirstEntry();
         }
     }
 
-    Optional<byte[]> get(long sequence) {
+    Optional<Sent> get(long sequence) {
         return Optional.ofNullable(bodies.get(sequence));
     }
 }
