@@ -126,6 +126,8 @@ class FenceLinesTest {
         assertError(lines, "add a third node");
         assertError(lines + "node third\nquorum off\n", "remove \"quorum off\"");
         assertError("witness third\nself_fence watchdog\n", "needs a device");
+        String missing = "witness third\nwatchdog /dev/missing\nself_fence watchdog\n";
+        assertTrue(warnings(haCfWith(missing)).toString().contains("can own nothing"));
         assertError("self_fence on\n", "write one of watchdog, off");
     }
 

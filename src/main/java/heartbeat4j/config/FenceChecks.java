@@ -81,8 +81,22 @@ final class FenceChecks {
         } else if ("off".equals(draft.parameters.get("quorum"))) {
             place.error("self_fence watchdog needs quorum; remove \"quorum off\"");
         }
-        if (!draft.occurred("watchdog") && !draft.witnesses.contains(draft.self)) {
+        if (!draft.witnesses.contains(draft.self)) {
+            selfFenceDevice(place);
+        }
+    }
+
+    private void selfFenceDevice(Place place) {
+        String device = draft.parameters.get("watchdog");
+        if (device == null) {
             place.error("self_fence watchdog needs a device; add \"watchdog /dev/watchdog\"");
+        } else if (draft.surroundings.filesAreKnown()
+                && draft.surroundings.file(device) == Surroundings.FileKind.MISSING) {
+            draft.placeOf("watchdog")
+                    .warn(
+                            "watchdog %s does not exist, so this node can own nothing; load a"
+                                    + " driver, for example: modprobe softdog",
+                            Texts.quoted(device));
         }
     }
 }
