@@ -11,11 +11,13 @@ import java.util.Optional;
  * heartbeats of the others it has heard.
  *
  * @param ready it takes groups: joined, not leaving, no witness
- * @param quorate a majority hears it and is heard by it
+ * @param quorate a majority hears it and is heard by it; in a pair, false while it misses both the
+ *     peer and the tie-breaker
  * @param patience so long after the last heartbeat that a voter has heard of it, it relies on no
  *     vote any more and has had half of that time to stop its groups; only then the vote is free
  * @param words one for each group of which there is anything to say
  * @param runs in place of the words, on the way to nodes that have the same list of groups
+ * @param connectivity absent from earlier releases
  */
 public record Voice(
         boolean ready,
@@ -23,7 +25,8 @@ public record Voice(
         Duration patience,
         List<Echo> heard,
         List<Word> words,
-        Optional<Runs> runs) {
+        Optional<Runs> runs,
+        Optional<Connectivity> connectivity) {
     /** On reaching it the rest is left unsaid, and unread. */
     public static final int WORDS_MAX = 1000;
 
@@ -37,7 +40,7 @@ public record Voice(
     /** With its words written out. */
     public Voice(
             boolean ready, boolean quorate, Duration patience, List<Echo> heard, List<Word> words) {
-        this(ready, quorate, patience, heard, words, Optional.empty());
+        this(ready, quorate, patience, heard, words, Optional.empty(), Optional.empty());
     }
 
     /**
@@ -134,19 +137,39 @@ public record Voice(
 
     /** The same from a node that is waited for so long at least. */
     Voice silentFor(Duration silence) {
-        return new Voice(ready, quorate, Durations.longer(silence, patience), heard, words, runs);
+        return new Voice(
+                ready,
+                quorate,
+                Durations.longer(silence, patience),
+                heard,
+                words,
+                runs,
+                connectivity);
     }
 
     public Voice saying(Runs inShort) {
-        return new Voice(ready, quorate, patience, heard, List.of(), Optional.of(inShort));
+        return new Voice(
+                ready, quorate, patience, heard, List.of(), Optional.of(inShort), connectivity);
     }
 
     public Voice saying(List<Word> writtenOut) {
-        return new Voice(ready, quorate, patience, heard, writtenOut);
+        return new Voice(
+                ready, quorate, patience, heard, writtenOut, Optional.empty(), connectivity);
+    }
+
+    public Voice with(Connectivity links) {
+        return new Voice(ready, quorate, patience, heard, words, runs, Optional.of(links));
     }
 
     /** The echo of others' heartbeats changes all the time and is no news. */
     Voice withoutEcho() {
-        return new Voice(ready, quorate, patience, List.of(), words, runs);
+        return new Voice(
+                ready,
+                quorate,
+                patience,
+                List.of(),
+                words,
+                runs,
+                connectivity.map(Connectivity::urgent));
     }
 }

@@ -56,6 +56,7 @@ final class VoiceFields {
         voice.runs().ifPresent(runs -> add(fields, "h4j_list", runs.list()));
         // Under another name: a release that does not know runs must not take them for groups.
         add(fields, voice.runs().isPresent() ? "h4j_short" : "h4j_groups", groups.toString());
+        voice.connectivity().ifPresent(it -> ConnectivityFields.write(it, fields));
     }
 
     private static void row(
@@ -75,7 +76,7 @@ final class VoiceFields {
         fields.add(Field.text(name, value));
     }
 
-    private static void append(StringBuilder text, String word) {
+    static void append(StringBuilder text, String word) {
         text.append(word).append(' ');
     }
 
@@ -112,7 +113,8 @@ final class VoiceFields {
                         Duration.ofMillis(patience),
                         echoes.stream().flatMap(Optional::stream).toList(),
                         words.stream().flatMap(Optional::stream).toList(),
-                        inShort ? runs(map) : Optional.empty()));
+                        inShort ? runs(map) : Optional.empty(),
+                        ConnectivityFields.read(map)));
     }
 
     private static Optional<Voice.Runs> runs(FieldMap map) {
@@ -184,11 +186,11 @@ final class VoiceFields {
                                         node(to).map(n -> new Voice.Handing(n, stays, left))));
     }
 
-    private static Optional<Stance> stance(String word) {
+    static Optional<Stance> stance(String word) {
         return Arrays.stream(Stance.values()).filter(s -> word(s).equals(word)).findFirst();
     }
 
-    private static String word(Stance stance) {
+    static String word(Stance stance) {
         return stance.name().toLowerCase(Locale.ROOT);
     }
 
@@ -197,11 +199,11 @@ final class VoiceFields {
     }
 
     /** Short enough for a number without sign, and for its thousandfold. */
-    private static boolean isHex(String word) {
+    static boolean isHex(String word) {
         return HEX.matcher(word).matches();
     }
 
-    private static long hex(String word) {
+    static long hex(String word) {
         return Long.parseLong(word, 16);
     }
 }

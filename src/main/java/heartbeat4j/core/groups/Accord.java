@@ -217,6 +217,11 @@ public final class Accord {
                 .anyMatch(word -> word.stance().occupies());
     }
 
+    /** The checksum of this node's haresources. */
+    public String haresources() {
+        return sums.get(Files.GROUPS);
+    }
+
     /** All others that live have read the same haresources. */
     public boolean agreed() {
         return !any(peer -> differs(peer) || keepsSilent(peer));
@@ -258,6 +263,11 @@ public final class Accord {
             return Optional.empty();
         }
         Heard word = last.get();
+        if (word.ourBeat() == 0 && word.voice().isPresent()) {
+            // It receives nothing from this node, so it cannot be asked. The ownership rules hold
+            // back all starts while such a peer may run anything by another file.
+            return Optional.empty();
+        }
         if (word.ourBeat() <= changedAfter && changedAfter > 0) {
             return Optional.of(peer.name() + " is to hear of the changed haresources first");
         }

@@ -182,6 +182,11 @@ public final class Transmitter {
         return before == null || now.since(before).compareTo(pause) >= 0;
     }
 
+    /** The sequence number of the last heartbeat. */
+    public long lastBeat() {
+        return beats.isEmpty() ? 0 : beats.lastEntry().getKey();
+    }
+
     public long lastSent() {
         return lastSent;
     }

@@ -243,7 +243,7 @@ public final class Node {
         // Before the rules: they may let a group that does not stop run on.
         stopFailures.settle();
         takeover.settle(pings.allKnown(membership.communicationUp()));
-        roles.settle(takeover.leaving() && !takeover.silent());
+        roles.settle(takeover.leaving() && !takeover.phase().rejoins());
         restart.settle(now);
         if (!outbox.ending()) {
             ipfail.settle(now);
@@ -456,12 +456,18 @@ public final class Node {
         if (takeover.active() && lastBeat.filter(beat::saysTheSame).isEmpty()) {
             nextBeat = Moment.earlier(nextBeat, lastBeatAt.plus(takeover.gathers()));
         }
-        if (now.reached(nextBeat)) {
+        if (now.reached(beatDue())) {
             send(now, beat);
             nextBeat = now.plus(policy.timing().keepalive());
             pings.ask(now);
             condition.tiebreaker().ask(now);
         }
+    }
+
+    private Moment beatDue() {
+        return takeover.bySides() || outbox.ending()
+                ? nextBeat
+                : Moment.earlier(nextBeat, takeover.extraBeatAt(lastBeatAt));
     }
 
     private void send(Moment now, Body.Status beat) {
@@ -493,7 +499,7 @@ public final class Node {
         if (takeover.silent()) {
             return takeover.wakeAt();
         }
-        Moment next = Moment.earlier(nextBeat, membership.wakeAt(pulse));
+        Moment next = Moment.earlier(beatDue(), membership.wakeAt(pulse));
         next = Moment.earlier(next, foresight.wakeAt(policy));
         next = Moment.earlier(next, pings.wakeAt(pulse));
         next = Moment.earlier(next, ipfail.wakeAt());

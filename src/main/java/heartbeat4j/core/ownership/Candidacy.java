@@ -232,8 +232,7 @@ final class Candidacy {
      * For that its word is enough even before it is believed.
      */
     private boolean contested(Moment now) {
-        return !electorate.majority().decides()
-                && electorate.any(each -> each.present() && each.stance(now, name()).occupies());
+        return electorate.any(each -> each.present() && each.stance(now, name()).occupies());
     }
 
     /**
@@ -269,12 +268,20 @@ final class Candidacy {
         if (electorate.willing()) {
             release(now, Optional.empty(), "haresources has changed");
         } else {
-            release(now, nextOwner(now, false), "this node leaves");
+            release(
+                    now,
+                    nextOwner(now, false),
+                    electorate.selfFence().unarmed().orElse("this node leaves"));
         }
     }
 
     private void lose(Moment now) {
-        release(now, Optional.empty(), electorate.majority().words(now));
+        release(
+                now,
+                Optional.empty(),
+                electorate.quorate(now)
+                        ? "no majority votes for this node"
+                        : electorate.majority().words(now));
     }
 
     private void settleHanding(Moment now, boolean occupied) {
@@ -327,7 +334,7 @@ final class Candidacy {
     private void settleAsking(Moment now, boolean occupied, boolean majority, boolean ends) {
         if (ends || !electorate.eligible(now, electorate.self(), this)) {
             enter(now, Stance.IDLE);
-        } else if (majority && !occupied) {
+        } else if (majority && !occupied && objection(now).isEmpty()) {
             own(now, whyHere(now) + voters());
         } else if (occupied || electorate.betterAsks(now, this)) {
             enter(now, Stance.IDLE);
@@ -338,6 +345,10 @@ final class Candidacy {
                     now.plus(Durations.part(Durations.times(electorate.patience(), place), 4));
             enter(now, Stance.IDLE);
         }
+    }
+
+    private Optional<String> objection(Moment now) {
+        return electorate.selfFence().objection(now, electorate, this);
     }
 
     private String whyHere(Moment now) {
@@ -366,18 +377,14 @@ final class Candidacy {
     }
 
     private void settleOwning(Moment now, boolean majority, boolean ends) {
-        Optional<NodeName> rival = electorate.betterOwner(now, this);
-        Optional<NodeName> deaf = electorate.deafOwner(now, this);
+        Optional<DualOwnership.Loss> loss = electorate.dualOwnership().loss(now, this);
         if (ends) {
             end(now);
         } else if (!majority) {
             lose(now);
-        } else if (rival.isPresent()) {
-            tellDoubled(rival.get());
-            release(now, Optional.empty(), rival.get() + " owns it too and is preferred");
-        } else if (deaf.isPresent()) {
-            tellDoubled(deaf.get());
-            release(now, Optional.empty(), deaf.get() + " does not hear us and has taken it");
+        } else if (loss.isPresent()) {
+            tellDoubled(loss.get().to());
+            release(now, Optional.empty(), loss.get().because());
         } else if (failedHere()) {
             if (!preemption.held(now) && electorate.otherEligible(now, this)) {
                 leaveToOthers(now);
@@ -452,11 +459,12 @@ final class Candidacy {
             end(now);
         } else if (!regrouped && !electorate.mayOwn(electorate.self(), this)) {
             release(now, Optional.empty(), "this node may not own it");
-        } else if (majority && !occupied) {
+        } else if (majority && !occupied && objection(now).isEmpty()) {
             own(now, "it runs here" + voters());
         } else if (!majority && takenByOther(now)) {
             settleFoundTwice(now, ownVote);
-        } else if (now.reached(since.plus(electorate.patience()))) {
+        } else if (now.reached(since.plus(electorate.patience()))
+                && !electorate.selfFence().awaitsOwnVote(now, since, electorate, this)) {
             if (electorate.majority().decides()) {
                 lose(now);
             } else if (!occupied) {
@@ -647,13 +655,16 @@ final class Candidacy {
         return switch (stance) {
             case IDLE ->
                     Words.clauses(
+                            electorate.selfFence().unarmed().orElse(""),
                             electorate.against(this),
                             electorate.votesInTheWay(now, this),
                             preemption.heldWords(now));
             case OWNING -> preemption.words(now);
             case ASKING ->
-                    "asks for it: %d of %d votes"
-                            .formatted(promises() + 1, electorate.majority().votesNeeded());
+                    Words.clauses(
+                            "asks for it: %d of %d votes"
+                                    .formatted(promises() + 1, electorate.majority().votesNeeded()),
+                            objection(now).orElse(""));
             case FOUND -> "found running here; asks for it";
             case RELEASING -> "gives it up" + handing.map(it -> ", to " + it.to()).orElse("");
             case UNFIT -> "it did not start here";

@@ -1,6 +1,7 @@
 package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.AddressLease;
+import heartbeat4j.core.Connectivity;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Failback;
 import heartbeat4j.core.FlapLimit;
@@ -41,7 +42,11 @@ final class Electorate {
     private final Accord accord;
     private final VoteTerm term;
     private final Majority majority;
+    private final ReportRelay relay;
+    private final DualOwnership dualOwnership = new DualOwnership(this);
+    private final VoteRenewal renewal = new VoteRenewal();
     private Policy policy;
+    private boolean tiebreakLost;
     private boolean willing;
     private boolean spreads;
     private boolean agreed;
@@ -58,12 +63,14 @@ final class Electorate {
             OwnCondition condition) {
         this.condition = condition;
         this.accord = accord;
+        this.relay = new ReportRelay(this, accord);
         this.policy = policy;
         this.transmitter = transmitter;
         this.term = new VoteTerm(policy);
         this.majority = new Majority(policy, members.values(), term);
         for (Peer peer : peers) {
-            members.put(peer.name(), new PeerVoice(peer, policy, untold(peer, policy)));
+            Duration wait = Durations.longer(untold(peer, policy), selfFence().initialWait());
+            members.put(peer.name(), new PeerVoice(peer, policy, wait));
         }
     }
 
@@ -93,6 +100,34 @@ final class Electorate {
         own = condition.checks().points();
         spreads = accord.alike();
         agreed = accord.agreed();
+    }
+
+    /** Updates what follows from the state of the links; comes before the groups are evaluated. */
+    void settle(Moment now, Tiebreak tiebreak, Collection<Candidacy> candidacies) {
+        tiebreakLost = tiebreak.undecided(now);
+        dualOwnership.settle(now, candidacies);
+        if (majority.decides()) {
+            renewal.expiresAt(majority.quorateUntil(), patience());
+        } else {
+            renewal.expiresAt(tiebreak.isolatedFrom(), patience());
+            members.values()
+                    .forEach(
+                            it ->
+                                    it.settleAbstention(
+                                            now, transmitter.generation(), tiebreak.won(now)));
+        }
+    }
+
+    ReportRelay relay() {
+        return relay;
+    }
+
+    DualOwnership dualOwnership() {
+        return dualOwnership;
+    }
+
+    VoteRenewal renewal() {
+        return renewal;
     }
 
     /** What the ping nodes allow; see {@link Takeover#heedPings}. */
@@ -191,7 +226,14 @@ final class Electorate {
                         new Voice.Echo(peer.name(), peer.generation(), peer.lastStatusSequence()));
             }
         }
-        return new Voice(willing, quorate(now), patience(), heard, said);
+        Duration wait = Durations.longer(patience(), selfFence().advertisedWait());
+        return new Voice(willing, quorate(now) && !tiebreakLost, wait, heard, said)
+                .with(
+                        new Connectivity(
+                                renewal.retrying(now),
+                                dualOwnership.declaredDead(),
+                                relay.holders(now),
+                                relay.reports()));
     }
 
     // ---- votes ----
@@ -276,6 +318,13 @@ final class Electorate {
     Optional<NodeName> fencer(Moment now, PeerVoice victim) {
         return policy.nodes().stream()
                 .filter(node -> !node.equals(victim.name()) && mayFence(now, node))
+                // A node that does not receive the victim's request does not act on it.
+                .filter(
+                        node ->
+                                !victim.asksForFence()
+                                        || member(node)
+                                                .filter(it -> it.misses(victim.name()))
+                                                .isEmpty())
                 .findFirst();
     }
 
@@ -287,25 +336,7 @@ final class Electorate {
         return member.ready() && member.peer().fence().able() && !member.asksForFence();
     }
 
-    /** A member is in the way until it was reset. */
-    boolean awaitsFence() {
-        return members.values().stream().anyMatch(PeerVoice::awaitsFence);
-    }
-
     // ---- who should own a group ----
-
-    /**
-     * Without quorum, a node that owns the group too and has not heard this one for a while: it
-     * believes this one dead, and only this one can end that.
-     */
-    Optional<NodeName> deafOwner(Moment now, Candidacy candidacy) {
-        Duration patience = policy.timing().keepalives(Peer.DEAF_BEATS);
-        return members.values().stream()
-                .filter(_ -> !majority.decides())
-                .filter(member -> member.ownsDeafly(now, candidacy.name(), patience))
-                .map(PeerVoice::name)
-                .findFirst();
-    }
 
     /** Another node owns the group, or may still be running it. */
     boolean occupiedByOther(Moment now, GroupName group) {
@@ -354,6 +385,9 @@ final class Electorate {
     }
 
     private Optional<String> unable(Moment now, NodeName node, Candidacy candidacy) {
+        if (selfFence().lacksWatchdog(member(node))) {
+            return Optional.of("has no armed watchdog");
+        }
         Optional<String> unready =
                 node.equals(self())
                         ? PeerVoice.unready(willing, quorate(now))
@@ -423,6 +457,10 @@ final class Electorate {
     String because(NodeName node, Candidacy candidacy) {
         return "%s; %s is %s"
                 .formatted(against(candidacy), node, Points.words(points(node, candidacy)));
+    }
+
+    SelfFence selfFence() {
+        return condition.selfFence();
     }
 
     Homecoming homecoming() {
@@ -511,11 +549,13 @@ final class Electorate {
                                                 == Stance.ASKING);
     }
 
-    /** Another node owns the group too, and keeps it. */
-    Optional<NodeName> betterOwner(Moment now, Candidacy candidacy) {
-        return occupiedByOther(now, candidacy.name())
-                ? placement(now, candidacy).keeper().filter(node -> !node.equals(self()))
-                : Optional.empty();
+    /** Of two owners, that one comes before this node. */
+    boolean preferred(Moment now, NodeName owner, Candidacy candidacy) {
+        List<Placement.Place> both =
+                placement(now, candidacy).places().stream()
+                        .filter(it -> it.node().equals(owner) || it.node().equals(self()))
+                        .toList();
+        return new Placement(both).keeper().equals(Optional.of(owner));
     }
 
     /** Somebody else is there who may own the group, perhaps later. */

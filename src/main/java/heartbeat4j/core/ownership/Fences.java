@@ -136,11 +136,24 @@ public final class Fences {
     void settle(Moment now, boolean undecided) {
         for (PeerVoice member : electorate.members()) {
             learn(member);
-            boolean needed = policy.fence().isPresent() && needsFence(member);
+            boolean fenceable = fenceable(member);
+            member.setFenceable(fenceable);
+            boolean needed = fenceable && needsFence(member);
             member.awaitFence(needed && member.peer().dead());
             boolean ours = needed && electorate.fencer(now, member).equals(ours());
             settle(now, member, ours, undecided);
         }
+    }
+
+    /** A node without a device, such as a witness, waits for the peers that have one. */
+    private boolean fenceable(PeerVoice member) {
+        return !policy.quorum().witnesses().contains(member.name())
+                && (policy.fence().isPresent()
+                        || electorate.any(
+                                each ->
+                                        each != member
+                                                && each.present()
+                                                && each.peer().fence().able()));
     }
 
     private Optional<NodeName> ours() {
@@ -162,7 +175,7 @@ public final class Fences {
                         .filter(FenceWords.Silent::off)
                         .map(FenceWords.Silent::generation)
                         .max(Comparator.naturalOrder());
-        if (known.filter(life -> !beyond(member.peer().generation(), life)).isPresent()) {
+        if (known.filter(life -> !beyond(member.generation(), life)).isPresent()) {
             member.confirmOff(known.get());
             outbox.decide(
                     INFO, "Node %s is off".formatted(member.name()), "another node has reset it");
@@ -174,8 +187,7 @@ public final class Fences {
     }
 
     private boolean needsFence(PeerVoice member) {
-        boolean witness = policy.quorum().witnesses().contains(member.name());
-        if (witness || settled(member)) {
+        if (settled(member)) {
             return false;
         }
         // If it was off, another node has heard a later life of it.
@@ -206,7 +218,7 @@ public final class Fences {
                 electorate.members().stream()
                         .flatMap(teller -> teller.silent(member.name()).stream())
                         .map(FenceWords.Silent::generation);
-        return Stream.concat(Stream.of(member.peer().generation()), told)
+        return Stream.concat(Stream.of(member.generation()), told)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
     }
@@ -306,7 +318,13 @@ public final class Fences {
 
     /** An operator vouches for the node being off; returns why that changes nothing, if so. */
     public Optional<String> confirm(NodeName node) {
-        Optional<PeerVoice> member = electorate.member(node).filter(PeerVoice::awaitsFence);
+        Optional<PeerVoice> member =
+                electorate
+                        .member(node)
+                        .filter(
+                                it ->
+                                        it.awaitsFence()
+                                                || electorate.selfFence().awaitsOperator(it));
         if (member.isEmpty()) {
             return FenceLog.notAwaited(node);
         }
@@ -373,7 +391,7 @@ public final class Fences {
         for (PeerVoice member : electorate.members()) {
             boolean nothing = member.off() || member.left();
             if (nothing || member.awaitsFence()) {
-                Generation life = member.off() ? member.offUpTo() : member.peer().generation();
+                Generation life = member.off() ? member.offUpTo() : member.generation();
                 words.add(new FenceWords.Silent(member.name(), life, nothing));
             }
         }

@@ -109,6 +109,11 @@ public abstract class Forwarding implements Takeover {
     }
 
     @Override
+    public Moment extraBeatAt(Moment lastBeat) {
+        return rules().extraBeatAt(lastBeat);
+    }
+
+    @Override
     public Body.Status heartbeat(String state, Duration deadtime) {
         return rules().heartbeat(state, deadtime);
     }

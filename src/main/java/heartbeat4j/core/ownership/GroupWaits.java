@@ -1,12 +1,14 @@
 package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Wait;
 
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Says what groups wait for that this node should take, each by itself. */
 final class GroupWaits {
@@ -22,10 +24,25 @@ final class GroupWaits {
         GroupWaits waits = new GroupWaits(electorate, now);
         // Nearly always there is nothing to look at.
         boolean missed = electorate.members().stream().anyMatch(each -> each.missed(now));
-        return candidacies.stream()
-                .filter(each -> !each.bundle().empty() && (missed || !each.settled()))
-                .flatMap(each -> waits.of(each).stream())
+        Stream<Wait> groups =
+                candidacies.stream()
+                        .filter(each -> !each.bundle().empty() && (missed || !each.settled()))
+                        .flatMap(each -> waits.of(each).stream());
+        return Stream.concat(
+                        groups,
+                        electorate
+                                .relay()
+                                .unreachableHolder(now)
+                                .map(GroupWaits::otherFile)
+                                .stream())
                 .toList();
+    }
+
+    private static Wait otherFile(NodeName node) {
+        return Wait.atMostUntil(
+                Moment.NEVER,
+                "Resources are not started",
+                node + " is unreachable and may run them by a different haresources");
     }
 
     private Optional<Wait> of(Candidacy candidacy) {

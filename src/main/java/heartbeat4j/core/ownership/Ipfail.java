@@ -260,7 +260,7 @@ public final class Ipfail {
     public void settle(Moment moment) {
         now = moment;
         if (takeover.leaving()) {
-            if (!takeover.silent()) {
+            if (!takeover.phase().rejoins()) {
                 leave();
             }
             return;

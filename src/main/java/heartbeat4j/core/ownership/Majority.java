@@ -39,7 +39,7 @@ final class Majority {
     int votesNeeded() {
         return decides()
                 ? Quorum.majority(policy.nodes().size())
-                : 1 + (int) members.stream().filter(PeerVoice::present).count();
+                : 1 + (int) members.stream().filter(PeerVoice::mustAgree).count();
     }
 
     /** So many members may vote for somebody else without preventing a majority. */
@@ -56,7 +56,7 @@ final class Majority {
     Moment supportedUntil(Predicate<PeerVoice> promised, boolean ownVote) {
         List<Moment> votes = new ArrayList<>();
         for (PeerVoice member : members) {
-            if ((decides() || member.present()) && promised.test(member)) {
+            if ((decides() || member.mustAgree()) && promised.test(member)) {
                 votes.add(reliedOnUntil(member));
             }
         }

@@ -1,7 +1,11 @@
 package heartbeat4j.core.ownership;
 
+import heartbeat4j.core.Connectivity;
+import heartbeat4j.core.Connectivity.Holder;
+import heartbeat4j.core.Connectivity.Report;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.FenceWords;
+import heartbeat4j.core.Files;
 import heartbeat4j.core.Fitness;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.GroupName;
@@ -28,6 +32,9 @@ import java.util.Set;
 final class PeerVoice implements OnlyPeer {
     private static final Map<GroupName, Voice.Word> NOTHING = new LinkedHashMap<>();
 
+    /** In place of the haresources checksum of a peer that has not sent one. */
+    private static final String NO_CHECKSUM = "-";
+
     /** All that concerns every group alike, for comparing it with what was known before. */
     record Standing(
             boolean alive,
@@ -39,6 +46,7 @@ final class PeerVoice implements OnlyPeer {
             boolean off,
             boolean awaitsFence,
             boolean awaitsTiebreak,
+            boolean abstains,
             boolean plain,
             Duration patience,
             Fitness fitness) {}
@@ -66,6 +74,11 @@ final class PeerVoice implements OnlyPeer {
     private Generation offUpTo = Generation.UNKNOWN;
     private boolean awaitsFence;
     private boolean awaitsTiebreak;
+    private boolean fenceable;
+    private boolean abstains;
+    private String haresources = NO_CHECKSUM;
+    private Optional<Report> relayed = Optional.empty();
+    private Generation knownOtherwise = Generation.UNKNOWN;
     private boolean plain;
     private long toldBy;
     private long heardBeat;
@@ -112,6 +125,7 @@ final class PeerVoice implements OnlyPeer {
                 off,
                 awaitsFence,
                 awaitsTiebreak,
+                abstains,
                 plain,
                 patience,
                 peer.fitness());
@@ -125,6 +139,40 @@ final class PeerVoice implements OnlyPeer {
     /** It lives, as far as is known, and has not left. */
     boolean present() {
         return peer.alive() && !left && !off;
+    }
+
+    /** Where no majority decides, a group is taken only with its vote. */
+    boolean mustAgree() {
+        return present() && !abstains;
+    }
+
+    /**
+     * A peer that receives nothing from this node cannot vote. Its vote is not needed while it
+     * reports that it cannot take anything itself.
+     *
+     * @param tiebreakerReached by this node, or there is none
+     */
+    void settleAbstention(Moment now, Generation ours, boolean tiebreakerReached) {
+        abstains =
+                tiebreakerReached
+                        && !translated()
+                        && present()
+                        && deaf(now)
+                        && (voice.filter(it -> !it.quorate()).isPresent()
+                                || mustFenceUs(now, ours));
+    }
+
+    private boolean mustFenceUs(Moment now, Generation ours) {
+        // An attempt that has already reset this machine may still be confirmed, until its timeout.
+        boolean timedOut = policy.fence().filter(it -> peer.deafFor(now, it.limit())).isPresent();
+        return peer.fence().silent().stream()
+                .filter(it -> it.node().equals(policy.self()) && !it.off())
+                .anyMatch(it -> timedOut || it.generation().equals(ours));
+    }
+
+    /** What it reports is current, and not a late or replayed heartbeat. */
+    boolean believed() {
+        return believed;
     }
 
     /** It lives, and has yet to say that it takes groups. */
@@ -174,6 +222,25 @@ final class PeerVoice implements OnlyPeer {
         return awaitsFence;
     }
 
+    /** A majority decides, and some node can fence this peer: its silence frees nothing. */
+    boolean fenceable() {
+        return fenceable;
+    }
+
+    void setFenceable(boolean deviceExists) {
+        fenceable = deviceExists && policy.majorityDecides();
+    }
+
+    /** It is silent here, and has neither reported everything stopped nor been fenced. */
+    private boolean unclean() {
+        return awaitsFence || (fenceable && peer.dead() && !off && !left && mayHold());
+    }
+
+    /** The newest generation of it that this node knows of. */
+    Generation generation() {
+        return knownOtherwise.compareTo(peer.generation()) > 0 ? knownOtherwise : peer.generation();
+    }
+
     /** It is in the way: silence proves nothing while this node may be the one that is cut off. */
     void awaitTiebreak(boolean undecided) {
         awaitsTiebreak = undecided;
@@ -220,8 +287,93 @@ final class PeerVoice implements OnlyPeer {
 
     @Override
     public boolean mayHold() {
-        return !believed
-                || voice.get().words().stream().anyMatch(word -> word.stance().inTheRace());
+        return !believed || holdsAny();
+    }
+
+    private boolean holdsAny() {
+        return haresources.equals(Holder.UNDEFINED)
+                || words.values().stream().anyMatch(word -> word.stance().inTheRace());
+    }
+
+    /** See {@link Holder#haresources}. */
+    String haresources() {
+        return haresources;
+    }
+
+    /** It may run resources that the file with this checksum assigns to other groups. */
+    boolean holdsByOtherFile(String checksum) {
+        boolean same = haresources.equals(checksum) && !checksum.equals(Holder.UNDEFINED);
+        return !same
+                && !haresources.equals(NO_CHECKSUM)
+                && !checksum.equals(NO_CHECKSUM)
+                && holdsAny();
+    }
+
+    /**
+     * Records the configuration of its newest heartbeat.
+     *
+     * @param readable this node could tell which groups the heartbeat reports on
+     */
+    void toldFiles(Files files, boolean readable) {
+        boolean reloading = files.held().filter(held -> !held.runs().isEmpty()).isPresent();
+        haresources =
+                reloading || !readable
+                        ? Holder.UNDEFINED
+                        : files.sums().getOrDefault(Files.GROUPS, NO_CHECKSUM);
+    }
+
+    /** From its last heartbeat; absent from an earlier release. */
+    Optional<Connectivity> connectivity() {
+        return voice.flatMap(Voice::connectivity);
+    }
+
+    /** It receives heartbeats from this node, but none from that one. */
+    boolean misses(NodeName node) {
+        return informed()
+                && voice.orElseThrow().heard().size() < policy.nodes().size() - 1
+                && voice.orElseThrow().echo(node).isEmpty();
+    }
+
+    /** Its newest report, for nodes that do not receive its heartbeats. */
+    Optional<Report> report() {
+        if (!believed || relayed.isPresent()) {
+            return relayed.filter(_ -> believed);
+        }
+        List<Voice.Word> claims =
+                words.values().stream()
+                        .filter(it -> it.stance().inTheRace())
+                        .map(
+                                it ->
+                                        new Voice.Word(
+                                                it.group(),
+                                                it.stance(),
+                                                Optional.empty(),
+                                                Optional.empty()))
+                        .toList();
+        return Optional.of(new Report(name(), peer.generation(), toldBy, haresources, claims));
+    }
+
+    /** Accepts a newer report of this peer from another node; returns the groups it changes. */
+    Collection<GroupName> relayed(Moment now, Report report) {
+        boolean ended =
+                (off || left) && report.generation().compareTo(off ? offUpTo : generation()) <= 0;
+        boolean newer =
+                peer.isNews(report.generation(), report.beat())
+                        && relayed.map(it -> report.follows(it.generation(), it.beat()))
+                                .orElse(true);
+        if (!fenceable || !peer.dead() || ended || !newer) {
+            return List.of();
+        }
+        returnedElsewhere();
+        relayed = Optional.of(report);
+        haresources = report.haresources();
+        believed |= speaksOn(now);
+        if (believed || report.generation().compareTo(knownOtherwise) > 0) {
+            knownOtherwise = report.generation();
+        }
+        Map<GroupName, Voice.Word> before = words;
+        keep(report.claims());
+        return differences(before, words);
     }
 
     /** What it says of a member that it does not hear. */
@@ -234,17 +386,17 @@ final class PeerVoice implements OnlyPeer {
     /** It runs nothing that we know of any more, whatever its votes and ours were. */
     boolean gone(Moment now) {
         boolean silent = peer.dead() && now.reached(peer.lastStatus().plus(patience()));
-        return left || off || (silent && !awaitsFence && !awaitsTiebreak);
+        return left || off || (silent && !unclean() && !awaitsTiebreak);
     }
 
     /** It is dead, and by its silence alone it will soon be {@link #gone}. */
     boolean missed(Moment now) {
-        return peer.dead() && !awaitsFence && !awaitsTiebreak && !gone(now);
+        return peer.dead() && !unclean() && !awaitsTiebreak && !gone(now);
     }
 
     /** When {@link #gone} becomes true by silence alone. */
     Moment goneAt() {
-        return left || off || awaitsFence || awaitsTiebreak
+        return left || off || unclean() || awaitsTiebreak
                 ? Moment.NEVER
                 : peer.lastStatus().plus(patience());
     }
@@ -266,6 +418,8 @@ final class PeerVoice implements OnlyPeer {
     }
 
     private void forgetWords() {
+        relayed = Optional.empty();
+        abstains = false;
         voice = Optional.empty();
         words = NOTHING;
         handings = List.of();
@@ -286,19 +440,21 @@ final class PeerVoice implements OnlyPeer {
         toldBy = sequence;
         plain = false;
         Collection<GroupName> news = List.of();
-        if (voice.isEmpty() || !said.words().equals(voice.get().words())) {
+        if (voice.isEmpty() || relayed.isPresent() || !said.words().equals(voice.get().words())) {
             Map<GroupName, Voice.Word> before = words;
             keep(said.words());
             news = differences(before, words);
         }
         voice = Optional.of(said);
+        relayed = Optional.empty();
         patience = said.patience();
         Optional<Voice.Echo> echo =
                 said.echo(self).filter(it -> it.generation().equals(we.generation()));
         informed = echo.isPresent();
-        believed |= informed || speaksOn();
+        believed |= informed || speaksOn(peer.lastStatus());
         peer.hears(peer.lastStatus(), informed);
         if (informed) {
+            knownOtherwise = Generation.UNKNOWN;
             heardBeat = echo.get().beat();
             Moment at = we.beatAt(heardBeat);
             heardUsAt = at.equals(Moment.NEVER) ? heardUsAt : Moment.later(heardUsAt, at);
@@ -360,9 +516,9 @@ final class PeerVoice implements OnlyPeer {
      * An old heartbeat may come late, and be the first that this life of ours hears. So what a
      * member says counts once it has heard us; one that cannot hear us has to go on speaking.
      */
-    private boolean speaksOn() {
-        speaksSince = Moment.earlier(speaksSince, peer.lastStatus());
-        return peer.lastStatus().reached(speaksSince.plus(patience()));
+    private boolean speaksOn(Moment heardAt) {
+        speaksSince = Moment.earlier(speaksSince, heardAt);
+        return heardAt.reached(speaksSince.plus(patience()));
     }
 
     /** After so long a silence it has stopped its groups, and its addresses may be asked for. */
@@ -394,7 +550,7 @@ final class PeerVoice implements OnlyPeer {
     boolean mayRun(Moment now, GroupName group) {
         // Where no votes are needed it may have taken anything since its last word.
         boolean open = !policy.majorityDecides() && peer.dead() && !gone(now);
-        if (open || (!believed && (awaitsFence || present()))) {
+        if (open || (!believed && (unclean() || present()))) {
             return true;
         }
         Stance stance = stance(now, group);
@@ -426,9 +582,9 @@ final class PeerVoice implements OnlyPeer {
         return believed && stance(now, group).occupies();
     }
 
-    /** It has the group, and has not heard this life of ours for so long that it will not now. */
-    boolean ownsDeafly(Moment now, GroupName group, Duration patience) {
-        return peer.deafFor(now, patience) && believed && stance(now, group) == Stance.OWNING;
+    /** Its heartbeats show that it has received none of ours for too long to be a delay. */
+    boolean deaf(Moment now) {
+        return believed && peer.deafFor(now, policy.timing().keepalives(Peer.DEAF_BEATS));
     }
 
     boolean handsOver() {

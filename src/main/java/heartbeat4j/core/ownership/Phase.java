@@ -24,7 +24,7 @@ public sealed interface Phase {
     /**
      * Releasing everything.
      *
-     * @param rejoin silently, because the others have taken us for dead; a new life follows
+     * @param rejoin peers may have declared this node dead; a new generation follows
      * @param joined it had joined the cluster before
      */
     record Leaving(boolean rejoin, boolean joined, String why) implements Phase {}
@@ -50,8 +50,8 @@ public sealed interface Phase {
         return this instanceof Stable;
     }
 
-    /** Any heartbeat of this life would only confuse those who have taken us for dead. */
-    default boolean silent() {
+    /** It stops everything because peers may have taken over, and then joins again. */
+    default boolean rejoins() {
         return switch (this) {
             case Leaving(boolean rejoin, _, _) -> rejoin;
             case Left(_, boolean rejoin, _) -> rejoin;

@@ -57,6 +57,7 @@ public final class RuleBook implements Takeover {
     private final Voter voter;
     private final Moves moves;
     private final Sides sides;
+    private final HeartbeatReader heartbeats;
     private final Fences fences;
     private final Tiebreak tiebreak;
     private final Review review = new Review();
@@ -103,6 +104,7 @@ public final class RuleBook implements Takeover {
         this.sides = new Sides(electorate, candidacies.values(), resources, outbox);
         this.voter = new Voter(electorate, now);
         this.moves = new Moves(electorate, this::of, transmitter, outbox);
+        this.heartbeats = new HeartbeatReader(electorate, sides, moves, review, context);
         this.fences =
                 new Fences(
                         policy,
@@ -213,7 +215,11 @@ public final class RuleBook implements Takeover {
         }
         switch (change) {
             case NONE -> {}
-            case RETURNED -> electorate.member(peer.name()).orElseThrow().returned();
+            case RETURNED -> {
+                electorate.member(peer.name()).orElseThrow().returned();
+                // It may still serve what this node has taken over.
+                electorate.renewal().answerWith(electorate.nextBeat());
+            }
             case FIRST_HEARD, RESTARTED -> {
                 PeerVoice member = electorate.member(peer.name()).orElseThrow();
                 member.beginLife();
@@ -251,7 +257,8 @@ public final class RuleBook implements Takeover {
     public void arrived(Message message) {
         PeerVoice member = electorate.member(message.header().source()).orElseThrow();
         switch (message.body()) {
-            case Body.Status status -> heartbeat(member, message.header().sequence(), status);
+            case Body.Status status ->
+                    heartbeats.read(policy, bundles, member, message.header().sequence(), status);
             case Body.MoveRequest request -> {
                 moves.wanted(now, phase(), member.name(), request);
                 review.all();
@@ -282,37 +289,6 @@ public final class RuleBook implements Takeover {
         electorate.onlyPeer().orElseThrow().told(now, translation);
         mayStart = translation.mayStart();
         review.all();
-    }
-
-    private void heartbeat(PeerVoice member, long sequence, Body.Status status) {
-        if (status.voice().isEmpty()) {
-            boolean plain = status.state().equals(Peer.ACTIVE) && policy.nodes().size() > 2;
-            if (plain && !member.plain()) {
-                outbox.announce(
-                        ERROR,
-                        "%s runs Heartbeat 3, or its ha.cf names two nodes only: among more than"
-                                        .formatted(member.name())
-                                + " two nodes all must run heartbeat4j with the same nodes");
-                member.heardPlain();
-            }
-            return;
-        }
-        if (sequence == member.peer().lastStatusSequence()) {
-            status.claim().ifPresent(sides::claimed);
-        }
-        Voice voice = status.voice().get();
-        // It has yet to read, or to hear, that groups are others or move otherwise now.
-        boolean understood =
-                electorate.onlyPeer().isEmpty()
-                        || voice.words().stream()
-                                .allMatch(word -> Bundle.called(policy, word.group()));
-        if (understood && voice.runs().isEmpty()) {
-            var news = member.told(sequence, bundles.summarize(voice), policy.self(), transmitter);
-            review.of(news);
-            if (!news.isEmpty()) {
-                bundles.leftBehind(voice, policy.self()).forEach(moves::takeAlong);
-            }
-        }
     }
 
     /** Among more than two nodes each group is asked for by its name. */
@@ -417,6 +393,7 @@ public final class RuleBook implements Takeover {
         partner.filter(other -> !other.translated())
                 .ifPresent(other -> sides.tellHandOver(other, this::settledHere));
         resources.settle(now);
+        electorate.selfFence().settle(now, electorate, candidacies.values());
         candidacies.values().removeIf(each -> !configured(each) && each.released());
         switch (phase()) {
             case Phase.Leaving leaving ->
@@ -436,6 +413,7 @@ public final class RuleBook implements Takeover {
         }
         electorate.onlyPeer().ifPresent(it -> it.awaitTiebreak(tiebreak.awaited(now)));
         tiebreak.settle(now);
+        electorate.settle(now, tiebreak, candidacies.values());
     }
 
     /** A start that has failed would be tried again. */
@@ -494,7 +472,9 @@ public final class RuleBook implements Takeover {
 
     /** This node takes groups, once it has a majority. */
     private boolean willing() {
-        return phase().stable() && !policy.quorum().witnesses().contains(policy.self());
+        return phase().stable()
+                && !policy.quorum().witnesses().contains(policy.self())
+                && electorate.selfFence().unarmed().isEmpty();
     }
 
     private void want() {
@@ -503,13 +483,15 @@ public final class RuleBook implements Takeover {
             candidacies.values().stream()
                     .filter(each -> !leaving() && !policy.pair() && configured(each))
                     .forEach(each -> each.renamed(now));
-            resources.wantEach(group -> of(group).orElseThrow().wish(group, mayStart.test(group)));
+            boolean free = electorate.relay().unreachableHolder(now).isEmpty();
+            resources.wantEach(
+                    group -> of(group).orElseThrow().wish(group, free && mayStart.test(group)));
         }
     }
 
     /** Nothing of the group is wanted here any more. */
     private boolean ends(Candidacy candidacy) {
-        return leaving() || !configured(candidacy);
+        return leaving() || !configured(candidacy) || electorate.selfFence().unarmed().isPresent();
     }
 
     private boolean configured(Candidacy candidacy) {
@@ -560,6 +542,7 @@ public final class RuleBook implements Takeover {
     public Moment wakeAt() {
         Moment wake = Moment.earlier(resources.wakeAt(), electorate.wakeAt(now));
         wake = Moment.earlier(wake, voter.wakeAt(now));
+        wake = Moment.earlier(wake, electorate.selfFence().wakeAt());
         wake = Moment.earlier(wake, fences.wakeAt());
         wake = Moment.earlier(wake, tiebreak.wakeAt(now, holdsAnything()));
         for (Candidacy candidacy : candidacies.values()) {
@@ -576,6 +559,13 @@ public final class RuleBook implements Takeover {
         return Durations.shorter(
                 Durations.times(GATHERING, peers * (peers - 1)),
                 Durations.part(policy.timing().keepalive(), 2));
+    }
+
+    @Override
+    public Moment extraBeatAt(Moment lastBeat) {
+        return Moment.later(
+                electorate.renewal().dueAt(now, lastBeat, transmitter.lastBeat()),
+                lastBeat.plus(gathers()));
     }
 
     @Override

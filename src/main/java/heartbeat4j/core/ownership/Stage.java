@@ -67,7 +67,7 @@ public final class Stage {
 
     /** It stops on request, or has begun to. */
     public boolean leavesOpenly() {
-        return phase instanceof Phase.Left || (phase instanceof Phase.Leaving && !phase.silent());
+        return phase instanceof Phase.Left || (phase instanceof Phase.Leaving && !phase.rejoins());
     }
 
     /**

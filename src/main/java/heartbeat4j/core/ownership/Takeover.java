@@ -118,6 +118,9 @@ public interface Takeover {
         return Duration.ZERO;
     }
 
+    /** When a heartbeat is due ahead of schedule, to renew votes; usually never. */
+    Moment extraBeatAt(Moment lastBeat);
+
     /** The heartbeat that tells what this node holds now. */
     Body.Status heartbeat(String state, Duration deadtime);
 
@@ -166,7 +169,7 @@ public interface Takeover {
     }
 
     default boolean silent() {
-        return phase().silent();
+        return phase().rejoins();
     }
 
     default boolean active() {

@@ -30,6 +30,7 @@ final class Tiebreak {
     private final Outbox outbox;
     private final Moment began;
     private Policy policy;
+    private Moment listensUntil = Moment.LONG_AGO;
     private boolean said;
     private boolean warned;
 
@@ -78,7 +79,11 @@ final class Tiebreak {
         return inForce() && now.reached(isolatedFrom());
     }
 
-    private Moment isolatedFrom() {
+    /** When that happens unless the peer or a tie-breaker answers; never without a tie-breaker. */
+    Moment isolatedFrom() {
+        if (!inForce()) {
+            return Moment.NEVER;
+        }
         Moment touch = Moment.later(other.orElseThrow().inTouchAt(), watch.newest());
         return Moment.later(touch, began).plus(hold());
     }
@@ -103,7 +108,8 @@ final class Tiebreak {
 
     /** The silent node's groups must not be taken yet, nor must it be reset. */
     boolean undecided(Moment now) {
-        return other.filter(this::concerns).isPresent() && reached(now) < needed();
+        return other.filter(this::concerns).isPresent()
+                && (!won(now) || !now.reached(listensUntil));
     }
 
     /** The silent node's groups must not be taken yet. */
@@ -128,6 +134,11 @@ final class Tiebreak {
                                         what,
                                         "if %s is only cut off, it has stopped them"
                                                 .formatted(it.name())));
+    }
+
+    /** Enough tie-breakers answer, or none is configured. */
+    boolean won(Moment now) {
+        return !inForce() || reached(now) >= needed();
     }
 
     private int needed() {
@@ -162,6 +173,10 @@ final class Tiebreak {
     /** Says once why nothing is taken. */
     void settle(Moment now) {
         boolean missed = other.filter(this::concerns).isPresent();
+        if (missed && !won(now)) {
+            // When the network returns, a ping reply may overtake the heartbeat of the new owner.
+            listensUntil = now.plus(policy.timing().keepalives(Peer.DEAF_BEATS));
+        }
         if (missed && undecided(now) != said) {
             outbox.decide(
                     said ? INFO : WARN,

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 
 /**
  * The one vote of this node for each group. It stays with a node until that node has said that it
- * runs nothing of the group and does not ask for it, or has been silent for its {@code patience}.
- * So no two nodes have a majority at the same time.
+ * runs nothing of the group and does not ask for it, or is {@link PeerVoice#gone}. So no two nodes
+ * have a majority at the same time.
  */
 final class Voter {
     private final Electorate electorate;
@@ -74,7 +74,7 @@ final class Voter {
         Optional<PeerVoice> member = electorate.member(node);
         return member.isEmpty()
                 || member.get().gone(now)
-                || (member.get().informed() && !member.get().stance(now, group).inTheRace());
+                || (member.get().believed() && !member.get().stance(now, group).inTheRace());
     }
 
     /**
@@ -86,7 +86,12 @@ final class Voter {
                 electorate.members().stream().allMatch(each -> each.informed() || each.gone(now));
         // What a former life promised to a node that may still run it is kept until that is off.
         boolean over = now.reached(born.plus(electorate.longestPatience()));
-        return told || (over && !electorate.awaitsFence());
+        return told || (over && !electorate.any(each -> unaccounted(now, each)));
+    }
+
+    private static boolean unaccounted(Moment now, PeerVoice member) {
+        return member.awaitsFence()
+                || (member.fenceable() && !member.believed() && !member.gone(now));
     }
 
     /** When that becomes true by itself. */

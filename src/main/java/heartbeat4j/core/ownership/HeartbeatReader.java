@@ -1,0 +1,66 @@
+package heartbeat4j.core.ownership;
+
+import static heartbeat4j.core.Notice.Level.ERROR;
+
+import heartbeat4j.core.Body;
+import heartbeat4j.core.Connectivity;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.Voice;
+import heartbeat4j.core.membership.Peer;
+
+import java.util.Collection;
+
+/** Applies the ownership part of a peer's heartbeat, and marks the groups to be evaluated again. */
+record HeartbeatReader(
+        Electorate electorate, Sides sides, Moves moves, Review review, RuleContext context) {
+
+    void read(Policy policy, Bundles bundles, PeerVoice member, long sequence, Body.Status status) {
+        if (status.voice().isEmpty()) {
+            if (status.state().equals(Peer.ACTIVE) && policy.nodes().size() > 2) {
+                reportIncompatible(member);
+            }
+            return;
+        }
+        Voice voice = status.voice().get();
+        // The peer may not know yet that the groups, or the way they move, have changed.
+        boolean readable =
+                voice.runs().isEmpty()
+                        && (electorate.onlyPeer().isEmpty()
+                                || voice.words().stream()
+                                        .allMatch(word -> Bundle.called(policy, word.group())));
+        if (readable) {
+            Collection<GroupName> news =
+                    member.told(
+                            sequence,
+                            bundles.summarize(voice),
+                            policy.self(),
+                            context.transmitter());
+            review.of(news);
+            if (!news.isEmpty()) {
+                bundles.leftBehind(voice, policy.self()).forEach(moves::takeAlong);
+            }
+        }
+        if (sequence == member.peer().lastStatusSequence()) {
+            status.claim().ifPresent(sides::claimed);
+            member.toldFiles(status.files(), readable);
+            review.of(electorate.relay().receive(member));
+            if (voice.connectivity().filter(Connectivity::renewing).isPresent()) {
+                electorate.renewal().answerWith(electorate.nextBeat());
+            }
+        }
+    }
+
+    private void reportIncompatible(PeerVoice member) {
+        if (!member.plain()) {
+            context.outbox()
+                    .announce(
+                            ERROR,
+                            "%s runs Heartbeat 3, or its ha.cf names two nodes only: among more"
+                                            .formatted(member.name())
+                                    + " than two nodes all must run heartbeat4j with the same"
+                                    + " nodes");
+            member.heardPlain();
+        }
+    }
+}

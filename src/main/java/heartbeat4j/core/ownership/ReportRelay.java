@@ -1,0 +1,101 @@
+package heartbeat4j.core.ownership;
+
+import heartbeat4j.core.Connectivity;
+import heartbeat4j.core.Connectivity.Holder;
+import heartbeat4j.core.Connectivity.Report;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.groups.Accord;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Passes on what a peer may run to the nodes that do not receive its heartbeats. Any two majorities
+ * share a node, so two nodes that both have quorum always have a peer in common.
+ *
+ * <p>With fencing, silence frees nothing, and a node that somebody still receives is not fenced:
+ * only its relayed report can say that it has stopped a group. And while haresources differs, a
+ * vote for a group name does not protect the resources that another node runs under another name.
+ */
+final class ReportRelay {
+    private final Electorate electorate;
+    private final Accord accord;
+
+    ReportRelay(Electorate electorate, Accord accord) {
+        this.electorate = electorate;
+        this.accord = accord;
+    }
+
+    /** Applies the reports in a peer's newest heartbeat; returns the groups that they change. */
+    List<GroupName> receive(PeerVoice sender) {
+        List<GroupName> changed = new ArrayList<>();
+        if (sender.informed()) {
+            for (Report report :
+                    sender.connectivity().map(Connectivity::relayed).orElse(List.of())) {
+                electorate
+                        .member(report.node())
+                        .ifPresent(
+                                it ->
+                                        changed.addAll(
+                                                it.relayed(sender.peer().lastStatus(), report)));
+            }
+        }
+        return changed;
+    }
+
+    /** The reports that some peer lacks. */
+    List<Report> reports() {
+        List<Report> reports = new ArrayList<>();
+        for (PeerVoice member : electorate.members()) {
+            if (member.fenceable()
+                    && electorate.any(each -> each != member && each.misses(member.name()))
+                    && (member.present() || electorate.heardElsewhere(member))) {
+                member.report().ifPresent(reports::add);
+            }
+        }
+        return reports;
+    }
+
+    /** The peers that may run resources by another haresources than some other peer has. */
+    List<Holder> holders(Moment now) {
+        List<Holder> holders = new ArrayList<>();
+        for (PeerVoice member : electorate.members()) {
+            if (electorate.any(
+                            each ->
+                                    each != member
+                                            && each.informed()
+                                            && member.holdsByOtherFile(each.haresources()))
+                    && !member.gone(now)) {
+                holders.add(new Holder(member.name(), member.haresources()));
+            }
+        }
+        return holders;
+    }
+
+    /**
+     * A node that may run any resource under another group name and cannot be asked; nothing starts
+     * here meanwhile. With a peer that can be asked, {@link Accord} compares each resource.
+     */
+    Optional<NodeName> unreachableHolder(Moment now) {
+        for (PeerVoice member : electorate.members()) {
+            if (!member.informed()
+                    && ((member.holdsByOtherFile(accord.haresources()) && !member.gone(now))
+                            || electorate.any(each -> listsAsHolder(each, member.name())))) {
+                return Optional.of(member.name());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean listsAsHolder(PeerVoice sender, NodeName node) {
+        return sender.informed()
+                && sender.connectivity().map(Connectivity::holders).orElse(List.of()).stream()
+                        .anyMatch(
+                                it ->
+                                        it.node().equals(node)
+                                                && !it.haresources().equals(accord.haresources()));
+    }
+}

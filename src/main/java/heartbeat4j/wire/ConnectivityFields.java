@@ -1,0 +1,159 @@
+package heartbeat4j.wire;
+
+import static heartbeat4j.wire.VoiceFields.append;
+import static heartbeat4j.wire.VoiceFields.hex;
+import static heartbeat4j.wire.VoiceFields.isHex;
+
+import heartbeat4j.core.Connectivity;
+import heartbeat4j.core.Connectivity.Holder;
+import heartbeat4j.core.Connectivity.Report;
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Voice;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The heartbeat fields of {@link Connectivity}. Lists are separated by spaces and omitted when
+ * empty; numbers are hexadecimal.
+ *
+ * <pre>
+ * h4j_renew    0 or 1; its presence shows that the sender supports these fields
+ * h4j_dead     NODE ...
+ * h4j_holders  NODE CHECKSUM ...
+ * h4j_relay    NODE GENERATION BEAT CHECKSUM COUNT, then COUNT times GROUP STANCE, ...
+ * </pre>
+ */
+final class ConnectivityFields {
+    private static final String RENEW = "h4j_renew";
+    private static final String DEAD = "h4j_dead";
+    private static final String HOLDERS = "h4j_holders";
+    private static final String RELAY = "h4j_relay";
+    private static final int REPORT_HEADER = 5;
+
+    private ConnectivityFields() {}
+
+    static void write(Connectivity connectivity, List<Field> fields) {
+        fields.add(Field.text(RENEW, connectivity.renewing() ? "1" : "0"));
+        StringBuilder dead = new StringBuilder();
+        connectivity.declaredDead().forEach(node -> append(dead, node.text()));
+        add(fields, DEAD, dead);
+        StringBuilder holders = new StringBuilder();
+        for (Holder holder : connectivity.holders()) {
+            append(holders, holder.node().text());
+            append(holders, holder.haresources());
+        }
+        add(fields, HOLDERS, holders);
+        StringBuilder reports = new StringBuilder();
+        connectivity.relayed().forEach(report -> write(report, reports));
+        add(fields, RELAY, reports);
+    }
+
+    private static void write(Report report, StringBuilder text) {
+        append(text, report.node().text());
+        append(text, Long.toHexString(report.generation().number()));
+        append(text, Long.toHexString(report.beat()));
+        append(text, report.haresources());
+        append(text, Integer.toHexString(report.claims().size()));
+        for (Voice.Word claim : report.claims()) {
+            append(text, claim.group().text());
+            append(text, VoiceFields.word(claim.stance()));
+        }
+    }
+
+    private static void add(List<Field> fields, String name, StringBuilder value) {
+        if (!value.isEmpty()) {
+            fields.add(Field.text(name, value.toString()));
+        }
+    }
+
+    /** Empty when the sender is an earlier release, or a field is malformed. */
+    static Optional<Connectivity> read(FieldMap map) {
+        if (!map.has(RENEW)) {
+            return Optional.empty();
+        }
+        List<String> dead = tokens(map, DEAD);
+        Optional<List<Holder>> holders = holders(tokens(map, HOLDERS));
+        Optional<List<Report>> reports = reports(tokens(map, RELAY));
+        if (!dead.stream().allMatch(NodeName::isValid) || holders.isEmpty() || reports.isEmpty()) {
+            map.fail("%s, %s or %s is malformed".formatted(DEAD, HOLDERS, RELAY));
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Connectivity(
+                        map.flag(RENEW).orElse(false),
+                        dead.stream().map(NodeName::of).toList(),
+                        holders.get(),
+                        reports.get()));
+    }
+
+    private static List<String> tokens(FieldMap map, String name) {
+        return map.has(name)
+                ? Arrays.stream(map.required(name).split(" ")).filter(it -> !it.isEmpty()).toList()
+                : List.of();
+    }
+
+    private static Optional<List<Holder>> holders(List<String> tokens) {
+        List<Holder> holders = new ArrayList<>();
+        for (int i = 0; i < tokens.size(); i += 2) {
+            if (i + 1 == tokens.size() || !NodeName.isValid(tokens.get(i))) {
+                return Optional.empty();
+            }
+            holders.add(new Holder(NodeName.of(tokens.get(i)), tokens.get(i + 1)));
+        }
+        return Optional.of(holders);
+    }
+
+    private static Optional<List<Report>> reports(List<String> tokens) {
+        List<Report> reports = new ArrayList<>();
+        int next = 0;
+        while (next < tokens.size()) {
+            Optional<Report> report = report(tokens.subList(next, tokens.size()));
+            if (report.isEmpty()) {
+                return Optional.empty();
+            }
+            reports.add(report.get());
+            next += REPORT_HEADER + 2 * report.get().claims().size();
+        }
+        return Optional.of(reports);
+    }
+
+    /** Reads the report at the start of the tokens. */
+    private static Optional<Report> report(List<String> tokens) {
+        boolean valid =
+                tokens.size() >= REPORT_HEADER
+                        && NodeName.isValid(tokens.get(0))
+                        && isHex(tokens.get(1))
+                        && isHex(tokens.get(2))
+                        && isHex(tokens.get(4))
+                        && hex(tokens.get(4))
+                                <= Math.min(Voice.WORDS_MAX, (tokens.size() - REPORT_HEADER) / 2);
+        if (!valid) {
+            return Optional.empty();
+        }
+        List<Voice.Word> claims = new ArrayList<>();
+        for (int i = REPORT_HEADER; claims.size() < hex(tokens.get(4)); i += 2) {
+            Optional<Voice.Stance> stance = VoiceFields.stance(tokens.get(i + 1));
+            if (stance.isEmpty()) {
+                return Optional.empty();
+            }
+            claims.add(
+                    new Voice.Word(
+                            new GroupName(tokens.get(i)),
+                            stance.get(),
+                            Optional.empty(),
+                            Optional.empty()));
+        }
+        return Optional.of(
+                new Report(
+                        NodeName.of(tokens.get(0)),
+                        new Generation(hex(tokens.get(1))),
+                        hex(tokens.get(2)),
+                        tokens.get(3),
+                        claims));
+    }
+}
