@@ -48,7 +48,6 @@ class StatusTextTest {
         String output = "Active: inactive (dead)\nDec 01 host shop[17]: Starting shop: [  OK  ]";
 
         assertFalse(StatusText.running(new ScriptResult(exitCode, false, output, "")));
-        assertFalse(new ScriptResult(exitCode, false, output, "").mayStillRun());
     }
 
     @ParameterizedTest

@@ -134,7 +134,7 @@ class ScriptRunnerTest {
 
         ScriptResult result = run("exit 0");
 
-        assertEquals(1, result.exitCode());
+        assertEquals(ScriptResult.NOT_EXECUTED, result.exitCode());
         assertTrue(result.complaint().contains("cannot write"), result.complaint());
     }
 

@@ -1,5 +1,6 @@
 package heartbeat4j.cli;
 
+import heartbeat4j.core.ResourceStatus;
 import heartbeat4j.control.StatusDocument;
 import heartbeat4j.control.StatusDocument.GroupView;
 import heartbeat4j.control.StatusDocument.Helper;
@@ -285,6 +286,11 @@ record StatusView(StatusDocument document, boolean coloured) {
             problems.add("group " + group.name() + " runs on " + String.join(" and ", owners));
         } else if (owners.isEmpty() && document.settled()) {
             problems.add("group " + group.name() + " runs nowhere: " + group.reason());
+        }
+        if (group.state().equals("running")) {
+            group.resources().stream()
+                    .filter(it -> it.lastRun().startsWith(ResourceStatus.UNKNOWN.text()))
+                    .forEach(it -> problems.add("resource " + it.text() + ": " + it.lastRun()));
         }
     }
 

@@ -11,6 +11,9 @@ import static heartbeat4j.core.Invariants.check;
  * @param complaint the last line of its standard error or why it could not be run; may be empty
  */
 public record ScriptResult(int exitCode, boolean timedOut, String output, String complaint) {
+    /** The shell's exit code for a command that could not be executed. */
+    public static final int NOT_EXECUTED = 126;
+
     /** The shell's exit code for a command that does not exist. */
     public static final int NOT_FOUND = 127;
 
@@ -22,9 +25,12 @@ public record ScriptResult(int exitCode, boolean timedOut, String output, String
         return !timedOut && exitCode == 0;
     }
 
-    /** A status that had to be killed proves nothing, so the worse is assumed. */
-    public boolean mayStillRun() {
-        return timedOut || StatusText.running(this);
+    /** In LSB and OCF: invalid arguments, not installed, not configured; or no script at all. */
+    public boolean setupError() {
+        return switch (exitCode) {
+            case 2, 5, 6, NOT_EXECUTED, NOT_FOUND -> !timedOut;
+            default -> false;
+        };
     }
 
     /** Why that failed, in words. */

@@ -17,10 +17,15 @@ public final class StatusText {
 
     private static final Pattern STOPPED = Pattern.compile("\\b[Ss]topped\\b");
 
+    /** Other ways to say so; they count only as the whole output. */
+    private static final Pattern DOWN =
+            Pattern.compile(
+                    "(?i)(\\S+ is |\\S+: )?(stopped|down|dead|inactive|unmounted|not mounted)\\.?");
+
     private StatusText() {}
 
     /**
-     * Whether it runs already, asked before a start or after a stop. An exit code that says no is
+     * Whether the script says explicitly that it runs, so that no start is needed. An exit code that says no is
      * believed whatever the text is, for that may quote an old log; otherwise the text decides, as
      * in Heartbeat 3.
      */
@@ -38,10 +43,14 @@ public final class StatusText {
      * silence is no bad sign; but scripts that were written for Heartbeat may say that it is
      * stopped and exit with 0.
      */
-    public static boolean alive(ScriptResult result) {
-        return result.succeeded()
-                && (result.output().lines().anyMatch(StatusText::running)
-                        || result.output().lines().noneMatch(StatusText::denies));
+    static boolean alive(ScriptResult result) {
+        return result.succeeded() && !saysStopped(result.output());
+    }
+
+    static boolean saysStopped(String output) {
+        return output.lines().noneMatch(StatusText::running)
+                && (output.lines().anyMatch(StatusText::denies)
+                        || DOWN.matcher(output.strip()).matches());
     }
 
     private static boolean denies(String line) {

@@ -387,7 +387,8 @@ final class DirectorDesk implements AutoCloseable {
                                     .orElseGet(() -> completedFuture(false))
                                     .thenApply(DirectorDesk::status);
                 };
-        var _ = within(ANSWER_MAX, answer, e -> done(why(e))).thenAccept(then);
+        // A status without an answer counts as timed out; plain exit code 1 would mean stopped.
+        var _ = within(ANSWER_MAX, answer, e -> new ScriptResult(1, verb == Verb.STATUS, "", why(e))).thenAccept(then);
     }
 
     private static ScriptResult status(boolean here) {

@@ -119,13 +119,25 @@ final class ScriptRun {
     }
 
     boolean isStop() {
+        return is(Verb.STOP);
+    }
+
+    /** The command, or for a resource script the resource, whatever the verb. */
+    private String subject() {
+        List<String> arguments = job.arguments();
+        return job.user().isPresent() || arguments.isEmpty()
+                ? job.command()
+                : job.command() + arguments.subList(0, arguments.size() - 1);
+    }
+
+    private boolean is(Verb verb) {
         return !job.arguments().isEmpty()
-                && job.arguments().getLast().equals(Verb.STOP.word())
+                && job.arguments().getLast().equals(verb.word())
                 && job.user().isEmpty();
     }
 
     static ScriptResult neverStarted(String reason) {
-        return new ScriptResult(1, false, "", reason);
+        return new ScriptResult(ScriptResult.NOT_EXECUTED, false, "", reason);
     }
 
     /**
@@ -134,7 +146,7 @@ final class ScriptRun {
      * @param goesOn called when it has been at work for a while
      */
     ScriptResult perform(Runnable goesOn) throws InterruptedException {
-        Optional<String> hindrance = place.undying().against(job.command());
+        Optional<String> hindrance = place.undying().against(subject());
         if (hindrance.isPresent()) {
             return neverStarted(hindrance.get());
         }
@@ -241,19 +253,21 @@ final class ScriptRun {
         if (leader.isEmpty()) {
             return true;
         }
-        if (aborted.get()) {
-            // timeout(1), su and sudo leave the process group, and would finish the start later.
-            return ProcessGroup.endWithChildren(leader.get(), ABORT_GRACE);
-        }
-        if (job.user().isEmpty()) {
-            // Of a resource's script a service may remain that has made a session of its own.
-            return ProcessGroup.end(leader.get(), place.killGrace());
-        }
-        boolean gone = ProcessGroup.endWithChildren(leader.get(), place.killGrace());
-        if (!gone) {
-            place.undying().remember(job.command(), leader.get().pid());
+        boolean gone = end(leader.get());
+        // A start that survives KILL, such as a mount in disk wait, may still take effect. Until
+        // it is gone, no stop or status may report the resource as stopped.
+        if (!gone && (job.user().isPresent() || is(Verb.START))) {
+            place.undying().remember(subject(), leader.get().pid());
         }
         return gone;
+    }
+
+    private boolean end(Process leader) throws InterruptedException {
+        Duration grace = aborted.get() ? ABORT_GRACE : place.killGrace();
+        // timeout(1), su and sudo leave the process group, and would finish a start after its stop.
+        return job.user().isPresent() || is(Verb.START)
+                ? ProcessGroup.endWithChildren(leader, grace)
+                : ProcessGroup.end(leader, grace);
     }
 
     private Optional<Process> leader() throws InterruptedException {

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * the same would hang too, and nothing could end them.
  */
 final class Undying {
-    // One entry for each command of ha.cf at most.
+    // One entry for each resource and each command of ha.cf at most.
     private final Map<String, Long> groups = new ConcurrentHashMap<>();
 
     void remember(String command, long group) {

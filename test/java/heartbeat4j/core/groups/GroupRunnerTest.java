@@ -8,6 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.Collections;
+import java.util.TreeMap;
+import java.util.Map;
 import heartbeat4j.core.Action;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.GroupName;
@@ -30,6 +35,7 @@ class GroupRunnerTest {
     private final List<Action> seen = new ArrayList<>();
     private final TreeSet<String> running = new TreeSet<>();
     private final TreeSet<String> failing = new TreeSet<>();
+    private final Map<String, Integer> exitCodes = new TreeMap<>();
     private long jobs;
     private Moment now = START;
     private GroupRunner runner = runner(false);
@@ -62,8 +68,11 @@ class GroupRunnerTest {
     private ScriptResult result(Action.RunScript run) {
         String name = run.resource().text();
         String call = run.verb().word() + " " + name;
+        if (exitCodes.containsKey(call)) {
+            return new ScriptResult(exitCodes.get(call), false, "", "");
+        }
         if (run.verb() == Verb.STATUS) {
-            return new ScriptResult(0, false, running.contains(name) ? "running" : "", "");
+            return new ScriptResult(0, false, running.contains(name) ? "running" : "stopped", "");
         }
         calls.add(call);
         if (failing.contains(call)) {
@@ -320,6 +329,86 @@ class GroupRunnerTest {
         now = now.plus(GroupRunner.RETRY);
         work(Wish.UNWANTED);
         assertEquals(GroupState.STOPPED, runner.state());
+    }
+
+    private void workThroughStopRetries(Wish wish) {
+        for (int i = 0; i <= Fixture.LIMITS.stopRetries(); i++) {
+            work(wish);
+            now = now.plus(seconds(1));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,BLOCKED", "1,STOPPED", "2,STOPPED", "3,STOPPED", "4,BLOCKED", "127,BLOCKED", "255,BLOCKED"})
+    void afterAFailedStopOnlyStoppedReleases(int status, GroupState expected) {
+        work(Wish.WANTED);
+        exitCodes.putAll(Map.of("stop web", 127, "status web", status));
+        workThroughStopRetries(Wish.UNWANTED);
+        assertEquals(expected, runner.state());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,1,true", "127,1,true", "5,5,false", "127,127,false"})
+    void aFailedStartBlocksUnlessTheScriptIsUnusable(int start, int stop, boolean held) {
+        exitCodes.putAll(Map.of("start web", start, "stop web", stop, "status web", 4));
+        workThroughStopRetries(Wish.WANTED);
+        assertEquals(held, runner.mayRun());
+    }
+
+    @Test
+    void aResourceThatWasNeverStartedDoesNotBlock() {
+        exitCodes.putAll(Map.of("start ip", 1, "stop web", 1, "status web", 4));
+        workThroughStopRetries(Wish.WANTED);
+        assertEquals(GroupState.FAILED, runner.state());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4,false", "127,false", "255,true"})
+    void withoutAMarkOnlyAFailedProbeCountsAsActive(int status, boolean active) {
+        exitCodes.put("status ip", status);
+        work(Wish.UNDECIDED);
+        assertEquals(active, runner.mayRun());
+    }
+
+    @Test
+    void anAdoptedResourceIsLeftAloneUntilItsStatusIsKnown() {
+        runner = runner(true);
+        running.add("web");
+        exitCodes.put("status ip", 4);
+        work(Wish.WANTED);
+        assertEquals(List.of(), calls);
+        assertEquals(1, Collections.frequency(Fixture.lines(seen), "Status of ip is unknown"));
+        assertEquals(now.plus(GroupRunner.RECHECK), runner.wakeAt());
+
+        exitCodes.clear();
+        now = runner.wakeAt();
+        work(Wish.WANTED);
+        assertEquals(List.of("start ip"), calls);
+        assertEquals(Moment.NEVER, runner.wakeAt());
+    }
+
+    @Test
+    void nothingIsStartedOnTopOfAResourceThatMayNeverHaveStarted() {
+        runner = runner(true);
+        exitCodes.put("status ip", 4);
+        work(Wish.WANTED);
+        assertEquals(List.of("start ip", "start web"), calls);
+    }
+
+    @Test
+    void aGroupThatReturnsIsMarkedAgain() {
+        work(Wish.WANTED);
+        work(Wish.UNWANTED);
+        seen.clear();
+        work(Wish.WANTED);
+        assertTrue(seen.contains(new Action.GroupHeld(runner.group())));
+    }
+
+    @Test
+    void aGroupFoundRunningIsMarked() {
+        running.add("ip");
+        work(Wish.UNDECIDED);
+        assertTrue(seen.contains(new Action.GroupHeld(runner.group())));
     }
 
     @Test

@@ -39,6 +39,7 @@ class ServiceWatchTest {
     private final TreeSet<String> running = new TreeSet<>();
     private final TreeSet<String> dying = new TreeSet<>();
     private boolean hangs;
+    private boolean unknown;
     private long jobs;
     private Moment now = START;
     private final GroupRunner runner =
@@ -92,6 +93,9 @@ class ServiceWatchTest {
             case STATUS -> {}
         }
         running.removeAll(dying);
+        if (monitored && unknown) {
+            return new ScriptResult(4, false, "", "HTTP 500");
+        }
         boolean runs = running.contains(name);
         if (run.verb() == Verb.STATUS) {
             String text = runs ? "running" : name + " is stopped";
@@ -114,6 +118,20 @@ class ServiceWatchTest {
 
         pass(Wish.UNDECIDED, seconds(20));
         assertEquals(2, calls.size());
+    }
+
+    @Test
+    void anUnknownStatusIsReportedAndStopsNothing() {
+        monitor(1, 1, 0);
+        start();
+        unknown = true;
+        pass(Wish.WANTED, seconds(15));
+
+        assertEquals(List.of("status web", "status web", "status web"), calls);
+        assertEquals(Optional.empty(), runner.services().unfit());
+        assertEquals(
+                "status: unknown, Return code 4 (HTTP 500)",
+                runner.view().resources().get(1).lastRun());
     }
 
     @Test

@@ -89,6 +89,7 @@ final class GroupChange {
     /** That resource runs here, and belongs to this line now. */
     void receive(Resource resource, GroupChange from) {
         boolean alone = !standing.mayRun();
+        scripts.states().assumeActive(resource);
         line.receive(resource, from.line.here().order(), alone);
         standing.complete(from.standing.complete() && (standing.complete() || alone));
         if (alone) {

@@ -5,6 +5,9 @@ import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
+import heartbeat4j.core.ResourceStatus;
+import heartbeat4j.core.Action;
+import heartbeat4j.core.StatusText;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.JobId;
 import heartbeat4j.core.Moment;
@@ -45,6 +48,9 @@ public final class GroupRunner {
     /** Between two tries to start a failed group, or to stop a blocked one. */
     public static final Duration RETRY = Duration.ofSeconds(60);
 
+    /** Between status calls for an unmonitored resource whose status is unknown. */
+    static final Duration RECHECK = Duration.ofSeconds(10);
+
     private static final String CHANGED = "its line in haresources has changed";
 
     private static final String CUT_OFF = "its interface leads nowhere, and no other node is heard";
@@ -62,6 +68,7 @@ public final class GroupRunner {
     private Wish wish = Wish.UNDECIDED;
     private boolean lost;
     private boolean unaddressed;
+    private Moment recheckAt = Moment.LONG_AGO;
 
     GroupRunner(
             Group group,
@@ -80,6 +87,9 @@ public final class GroupRunner {
         this.stops = new GroupStops(scripts, outbox, group, limits);
         this.services = new ServiceWatch(group.name(), outbox);
         this.change = new GroupChange(leftRunning, line, standing, scripts, services, outbox);
+        if (leftRunning) {
+            group.resources().forEach(scripts.states()::assumeActive);
+        }
     }
 
     Group group() {
@@ -230,6 +240,19 @@ public final class GroupRunner {
             services.due(now)
                     .ifPresent(it -> scripts.run(group(), Work.MONITOR, it.index(), it.timeout()));
         }
+        if (!busy() && now.reached(recheckAt)) {
+            toRecheck().ifPresent(at -> scripts.run(group(), Work.RECHECK, at, limits.status()));
+        }
+    }
+
+    private Optional<Integer> toRecheck() {
+        for (Resource resource : scripts.states().unknown()) {
+            int at = group().resources().indexOf(resource);
+            if (at >= 0 && !services.monitors(at)) {
+                return Optional.of(at);
+            }
+        }
+        return Optional.empty();
     }
 
     /** What stands to the left, such as the address, stays as it is. */
@@ -298,12 +321,34 @@ public final class GroupRunner {
             return;
         }
         switch (done) {
-            case PROBE -> standing.probed(leftRunning, only().getValue().mayStillRun());
+            case PROBE -> probed();
+            case RECHECK -> rechecked(now);
             case CHECK -> checked();
             case START -> started(now);
             case STOP -> stopped(now, stops.stopped(now));
             case CHECK_STOPPED -> stopped(now, stops.checked());
             case MONITOR -> services.answered(now, only().getKey(), only().getValue());
+        }
+    }
+
+    /** Where the status is unknown, the previous daemon's mark decides. */
+    private void probed() {
+        ScriptResult result = only().getValue();
+        boolean running = StatusText.running(result);
+        boolean failed = scripts.status(0) == ResourceStatus.FAILED && !result.setupError();
+        if (running) {
+            group().resources().forEach(scripts.states()::assumeActive);
+            outbox.add(new Action.GroupHeld(group()));
+        }
+        standing.probed(leftRunning, running || failed);
+    }
+
+    /** A start that was skipped while the status was unknown is made up for. */
+    private void rechecked(Moment now) {
+        recheckAt = now.plus(RECHECK);
+        switch (scripts.status(only().getKey())) {
+            case STOPPED, FAILED -> standing.complete(false);
+            case RUNNING, UNKNOWN -> {}
         }
     }
 
@@ -408,6 +453,9 @@ public final class GroupRunner {
         }
         boolean wanted = standing.is(GroupState.RUNNING) && wish == Wish.WANTED;
         Moment change = wanted ? line.wakeAt() : Moment.NEVER;
+        if (wanted && toRecheck().isPresent()) {
+            change = Moment.earlier(change, recheckAt);
+        }
         // Nothing is tried again while it is open whether it should run here.
         Moment again =
                 wish == Wish.WANTED || wish == Wish.UNWANTED ? standing.retryAt() : Moment.NEVER;

@@ -1,5 +1,6 @@
 package heartbeat4j.core.groups;
 
+import heartbeat4j.core.StatusText;
 import heartbeat4j.core.Action;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.JobId;
@@ -8,7 +9,7 @@ import heartbeat4j.core.Outbox;
 import heartbeat4j.core.Resource;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Status;
-import heartbeat4j.core.StatusText;
+import heartbeat4j.core.ResourceStatus;
 import heartbeat4j.core.Verb;
 
 import java.time.Duration;
@@ -34,6 +35,8 @@ final class GroupScripts {
         START(Verb.START),
         STOP(Verb.STOP),
         CHECK_STOPPED(Verb.STATUS),
+        /** Repeats a status call whose result was unknown. */
+        RECHECK(Verb.STATUS),
         MONITOR(Verb.STATUS);
 
         private final Verb verb;
@@ -51,6 +54,7 @@ final class GroupScripts {
     private final Supplier<JobId> jobIds;
     private final Predicate<Resource> builtIn;
     private final Map<Resource, String> said = new LinkedHashMap<>();
+    private final ResourceStates states;
     private Optional<Work> work = Optional.empty();
     private List<Resource> resources = List.of();
     private boolean aborted;
@@ -65,6 +69,16 @@ final class GroupScripts {
         this.outbox = outbox;
         this.jobIds = jobIds;
         this.builtIn = builtIn;
+        this.states = new ResourceStates(outbox);
+    }
+
+    ResourceStates states() {
+        return states;
+    }
+
+    /** The result of the status call that has just ended for the resource at that index. */
+    ResourceStatus status(int at) {
+        return ResourceStatus.of(resources.get(at), results.get(at));
     }
 
     boolean busy() {
@@ -135,7 +149,11 @@ final class GroupScripts {
         int at = open.remove(job);
         results.put(at, result);
         Optional<Work> done = work;
-        done.ifPresent(it -> said.put(resources.get(at), words(it, result)));
+        Verb verb = done.orElseThrow().verb();
+        said.put(resources.get(at), summary(verb, at));
+        if (!aborted || verb != Verb.STATUS) {
+            states.record(resources.get(at), verb, result);
+        }
         if (!open.isEmpty()) {
             return Optional.empty();
         }
@@ -143,22 +161,24 @@ final class GroupScripts {
         return done;
     }
 
-    private String words(Work done, ScriptResult result) {
+    private String summary(Verb verb, int at) {
+        ScriptResult result = results.get(at);
         if (aborted) {
-            return done.verb().word() + ": aborted";
+            return verb.word() + ": aborted";
         }
-        return switch (done) {
-            case PROBE, CHECK, CHECK_STOPPED -> status(StatusText.running(result));
-            case MONITOR -> status(StatusText.alive(result));
-            case START, STOP ->
-                    result.succeeded()
-                            ? done.verb().word() + ": ok"
-                            : result.explained(done.verb());
+        if (verb != Verb.STATUS) {
+            return result.succeeded() ? verb.word() + ": ok" : result.explained(verb);
+        }
+        ResourceStatus status = status(at);
+        return switch (status) {
+            // Exit code 0 alone is not taken as proof for a resource that nobody started.
+            case RUNNING ->
+                    StatusText.running(result) || states.possiblyActive(resources.get(at))
+                            ? status.text()
+                            : ResourceStatus.STOPPED.text();
+            case STOPPED -> status.text();
+            case FAILED, UNKNOWN -> status.text() + ", " + result.explained(verb);
         };
-    }
-
-    private static String status(boolean running) {
-        return running ? "status: running" : "status: not running";
     }
 
     /** The verb and the verdict of that resource's last script; empty before the first. */
@@ -169,6 +189,7 @@ final class GroupScripts {
     /** What has left the line is forgotten. */
     void keep(List<Resource> resources) {
         said.keySet().retainAll(resources);
+        states.retain(resources);
     }
 
     List<Status.ResourceView> views(Group group) {

@@ -1,5 +1,7 @@
 package heartbeat4j.core.groups;
 
+import heartbeat4j.core.ResourceStatus;
+import heartbeat4j.core.Resource;
 import heartbeat4j.core.Action;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.Outbox;
@@ -9,7 +11,7 @@ import heartbeat4j.core.groups.GroupScripts.Work;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Optional;
 
 /**
@@ -33,6 +35,11 @@ final class GroupStarts {
     private Optional<Group> marked = Optional.empty();
     private boolean again;
 
+    /** The first resource that was skipped as unknown without proof that it was ever started. */
+    private OptionalInt unproven = OptionalInt.empty();
+
+    private boolean skipUnproven;
+
     GroupStarts(GroupScripts scripts, Outbox outbox, GroupLine line, ScriptLimits limits) {
         this.scripts = scripts;
         this.outbox = outbox;
@@ -42,6 +49,9 @@ final class GroupStarts {
 
     void begin(ScriptLimits rules) {
         limits = rules;
+        marked = Optional.empty();
+        unproven = OptionalInt.empty();
+        skipUnproven = true;
         again = false;
         check(line.next(0));
     }
@@ -56,12 +66,18 @@ final class GroupStarts {
     }
 
     private void run(Work next, List<Integer> places) {
+        if (next == Work.START) {
+            mark();
+        }
+        scripts.run(line.here(), next, places, limits.of(next.verb()));
+    }
+
+    private void mark() {
         Group here = line.here();
-        if (next == Work.START && !marked.equals(Optional.of(here))) {
+        if (!marked.equals(Optional.of(here))) {
             marked = Optional.of(here);
             outbox.add(new Action.GroupHeld(here));
         }
-        scripts.run(here, next, places, limits.of(next.verb()));
     }
 
     /** What was started already may be gone: all are asked once more. */
@@ -70,19 +86,41 @@ final class GroupStarts {
     }
 
     Progress checked(boolean mayStart) {
-        List<Integer> missing =
-                scripts.results().entrySet().stream()
-                        .filter(asked -> !StatusText.running(asked.getValue()))
-                        .map(Map.Entry::getKey)
-                        .toList();
+        List<Integer> missing = new ArrayList<>();
+        for (int at : scripts.results().keySet()) {
+            if (!StatusText.running(scripts.results().get(at)) && !skipAsUnknown(at)) {
+                missing.add(at);
+            }
+        }
         if (missing.isEmpty() || again) {
             return next();
         }
         if (!mayStart && missing.getFirst() == line.next(0)) {
             return Progress.HELD_BACK;
         }
-        run(Work.START, missing);
+        if (skipUnproven
+                && unproven.isPresent()
+                && scripts.status(missing.getFirst()) != ResourceStatus.RUNNING) {
+            // Nothing is started on top of a resource that may never have been started.
+            skipUnproven = false;
+            check(Math.min(unproven.getAsInt(), missing.getFirst()));
+        } else {
+            run(Work.START, missing);
+        }
         return Progress.GOING_ON;
+    }
+
+    /** What makes the status unknown would fail the start too, and so stop a working group. */
+    private boolean skipAsUnknown(int at) {
+        Resource resource = line.here().resources().get(at);
+        if (!scripts.states().unknown().contains(resource)) {
+            return false;
+        }
+        if (scripts.states().started(resource)) {
+            return true;
+        }
+        unproven = OptionalInt.of(unproven.orElse(at));
+        return skipUnproven;
     }
 
     /** Those that were started run, or they were asked and did. */
@@ -97,6 +135,7 @@ final class GroupStarts {
             return Progress.GOING_ON;
         }
         line.whole();
+        mark();
         return Progress.DONE;
     }
 }

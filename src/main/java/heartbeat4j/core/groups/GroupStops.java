@@ -4,6 +4,7 @@ import static heartbeat4j.core.Notice.Level.CRIT;
 import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.WARN;
 
+import heartbeat4j.core.ResourceStatus;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Outbox;
@@ -175,7 +176,8 @@ final class GroupStops {
     /** They could not be stopped, and were asked whether they still run. */
     Progress checked() {
         for (int at : List.copyOf(left.subList(0, turn))) {
-            if (!scripts.results().get(at).mayStillRun()) {
+            if (inactive(at)) {
+                scripts.states().stopped(member(at));
                 outbox.announce(
                         ERROR,
                         "Resource script for %s probably not LSB-compliant. It MUST succeed on a"
@@ -186,13 +188,23 @@ final class GroupStops {
             }
             outbox.decide(
                     CRIT,
-                    "Resource STOP failure: %s still runs; group %s is kept from starting elsewhere"
-                            .formatted(member(at), line.name()),
+                    "Resource STOP failure: %s %s; group %s is kept from starting elsewhere"
+                            .formatted(member(at), scripts.status(at) == ResourceStatus.RUNNING ? "still runs" : "may still run", line.name()),
                     scripts.said(member(at)));
             if (kind == Kind.PART) {
                 end(at, stuck);
             }
         }
         return turn == 0 ? next() : Progress.BLOCKED;
+    }
+
+    /**
+     * A resource that was never started needs no proof: its script may fail only because it is not
+     * installed here, or because the disk to its left is not mounted.
+     */
+    private boolean inactive(int at) {
+        return scripts.status(at) == ResourceStatus.STOPPED
+                || !(scripts.states().possiblyActive(member(at))
+                        || scripts.results().get(at).timedOut());
     }
 }

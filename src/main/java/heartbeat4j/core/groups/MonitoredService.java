@@ -8,7 +8,7 @@ import heartbeat4j.core.Monitor;
 import heartbeat4j.core.Resource;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Status;
-import heartbeat4j.core.StatusText;
+import heartbeat4j.core.ResourceStatus;
 import heartbeat4j.core.Words;
 
 import java.time.Duration;
@@ -85,11 +85,17 @@ final class MonitoredService {
     }
 
     void answered(Moment now, ScriptResult result) {
-        boolean runs = StatusText.alive(result);
+        ResourceStatus status = ResourceStatus.of(resource, result);
         due = now.plus(monitor.interval());
         turnedAt = Moment.earlier(turnedAt, now);
         answeredAt = Optional.of(now);
         words = words(result);
+        if (status == ResourceStatus.UNKNOWN) {
+            // Counts towards neither fall nor rise, and triggers no restart.
+            down = false;
+            return;
+        }
+        boolean runs = status == ResourceStatus.RUNNING;
         down = !runs;
         row = runs == well ? 0 : row + 1;
         if (row >= (well ? monitor.fall() : monitor.rise())) {

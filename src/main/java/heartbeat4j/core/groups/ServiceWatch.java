@@ -59,6 +59,10 @@ final class ServiceWatch {
                 .min(Comparator.comparing(service -> service.due(now)));
     }
 
+    boolean monitors(int index) {
+        return services.stream().anyMatch(service -> service.index() == index);
+    }
+
     void answered(Moment now, int index, ScriptResult result) {
         // A reload may have ended the watch meanwhile.
         services.stream().filter(s -> s.index() == index).forEach(s -> s.answered(now, result));

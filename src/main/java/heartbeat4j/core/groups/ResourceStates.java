@@ -1,0 +1,119 @@
+package heartbeat4j.core.groups;
+
+import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Resource;
+import heartbeat4j.core.ResourceStatus;
+import heartbeat4j.core.ScriptResult;
+import heartbeat4j.core.StatusText;
+import heartbeat4j.core.Verb;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The last known state of each resource of a group, for when its status is inconclusive. */
+final class ResourceStates {
+    private sealed interface State {
+        /** Its start succeeded, or its status said that it runs. */
+        record Started() implements State {}
+
+        /** A start or stop did not succeed, or a previous daemon may have started it. */
+        record PossiblyActive() implements State {}
+
+        /** Its start was rejected. If its stop is too, the script does not work on this node. */
+        record SetupError(int exitCode) implements State {}
+    }
+
+    private final Outbox outbox;
+
+    /** Resources without an entry were never started here, or have been stopped. */
+    private final Map<Resource, State> states = new LinkedHashMap<>();
+
+    private final Set<Resource> unknown = new LinkedHashSet<>();
+
+    ResourceStates(Outbox outbox) {
+        this.outbox = outbox;
+    }
+
+    void assumeActive(Resource resource) {
+        states.putIfAbsent(resource, new State.PossiblyActive());
+    }
+
+    void stopped(Resource resource) {
+        states.remove(resource);
+        unknown.remove(resource);
+    }
+
+    void record(Resource resource, Verb verb, ScriptResult result) {
+        switch (verb) {
+            case START -> recordStart(resource, result);
+            case STOP -> recordStop(resource, result);
+            case STATUS -> recordStatus(resource, result);
+        }
+    }
+
+    private void recordStart(Resource resource, ScriptResult result) {
+        unknown.remove(resource);
+        if (result.succeeded()) {
+            states.put(resource, new State.Started());
+        } else if (result.setupError() && !possiblyActive(resource)) {
+            states.put(resource, new State.SetupError(result.exitCode()));
+        } else {
+            states.put(resource, new State.PossiblyActive());
+        }
+    }
+
+    private void recordStop(Resource resource, ScriptResult result) {
+        if (result.succeeded()
+                || new State.SetupError(result.exitCode()).equals(states.get(resource))) {
+            stopped(resource);
+        } else {
+            states.replace(resource, new State.PossiblyActive());
+        }
+    }
+
+    private void recordStatus(Resource resource, ScriptResult result) {
+        ResourceStatus status = ResourceStatus.of(resource, result);
+        boolean wasUnknown = unknown.remove(resource);
+        if (status == ResourceStatus.UNKNOWN) {
+            unknown.add(resource);
+            if (!wasUnknown) {
+                outbox.decide(
+                        WARN,
+                        "Status of %s is unknown".formatted(resource),
+                        result.explained(Verb.STATUS));
+            }
+        } else if (wasUnknown) {
+            outbox.decide(INFO, "Status of %s is known again".formatted(resource), status.text());
+        }
+        if (StatusText.running(result)) {
+            states.put(resource, new State.Started());
+        }
+    }
+
+    boolean possiblyActive(Resource resource) {
+        return states.containsKey(resource);
+    }
+
+    boolean started(Resource resource) {
+        return states.get(resource) instanceof State.Started;
+    }
+
+    /** Possibly active resources whose status is unknown, least recently queried first. */
+    List<Resource> unknown() {
+        return unknown.isEmpty()
+                ? List.of()
+                : unknown.stream().filter(this::possiblyActive).toList();
+    }
+
+    /** Forgets all other resources. */
+    void retain(List<Resource> resources) {
+        states.keySet().retainAll(resources);
+        unknown.retainAll(resources);
+    }
+}
