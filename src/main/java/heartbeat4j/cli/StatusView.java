@@ -1,6 +1,5 @@
 package heartbeat4j.cli;
 
-import heartbeat4j.core.ResourceStatus;
 import heartbeat4j.control.StatusDocument;
 import heartbeat4j.control.StatusDocument.GroupView;
 import heartbeat4j.control.StatusDocument.Helper;
@@ -289,7 +288,7 @@ record StatusView(StatusDocument document, boolean coloured) {
         }
         if (group.state().equals("running")) {
             group.resources().stream()
-                    .filter(it -> it.lastRun().startsWith(ResourceStatus.UNKNOWN.text()))
+                    .filter(StatusDocument.ResourceView::unknown)
                     .forEach(it -> problems.add("resource " + it.text() + ": " + it.lastRun()));
         }
     }

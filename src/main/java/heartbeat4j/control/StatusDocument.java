@@ -4,6 +4,7 @@ import heartbeat4j.core.CheckName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.ResourceStatus;
 import heartbeat4j.core.Status;
 import heartbeat4j.core.observer.Observation;
 
@@ -142,7 +143,12 @@ public record StatusDocument(
     public record Quorum(boolean present, String words) {}
 
     /** One resource and what its script last said. */
-    public record ResourceView(String text, String lastRun) {}
+    public record ResourceView(String text, String lastRun) {
+        /** Its last status call could not determine its state. */
+        public boolean unknown() {
+            return lastRun.startsWith(ResourceStatus.UNKNOWN.text());
+        }
+    }
 
     /** What was decided how long ago, and why. */
     public record Decision(long agoMillis, String what, String because) {}

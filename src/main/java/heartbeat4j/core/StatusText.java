@@ -25,9 +25,9 @@ public final class StatusText {
     private StatusText() {}
 
     /**
-     * Whether the script says explicitly that it runs, so that no start is needed. An exit code that says no is
-     * believed whatever the text is, for that may quote an old log; otherwise the text decides, as
-     * in Heartbeat 3.
+     * Whether the script says explicitly that it runs, so that no start is needed. An exit code
+     * that says no is believed whatever the text is, for that may quote an old log; otherwise the
+     * text decides, as in Heartbeat 3.
      */
     public static boolean running(ScriptResult result) {
         return (result.timedOut() || !STOPPED_CODES.contains(result.exitCode()))

@@ -388,7 +388,12 @@ final class DirectorDesk implements AutoCloseable {
                                     .thenApply(DirectorDesk::status);
                 };
         // A status without an answer counts as timed out; plain exit code 1 would mean stopped.
-        var _ = within(ANSWER_MAX, answer, e -> new ScriptResult(1, verb == Verb.STATUS, "", why(e))).thenAccept(then);
+        var _ =
+                within(
+                                ANSWER_MAX,
+                                answer,
+                                e -> new ScriptResult(1, verb == Verb.STATUS, "", why(e)))
+                        .thenAccept(then);
     }
 
     private static ScriptResult status(boolean here) {

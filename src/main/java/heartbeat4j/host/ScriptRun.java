@@ -265,7 +265,7 @@ final class ScriptRun {
     private boolean end(Process leader) throws InterruptedException {
         Duration grace = aborted.get() ? ABORT_GRACE : place.killGrace();
         // timeout(1), su and sudo leave the process group, and would finish a start after its stop.
-        return job.user().isPresent() || is(Verb.START)
+        return (job.user().isPresent() || is(Verb.START))
                 ? ProcessGroup.endWithChildren(leader, grace)
                 : ProcessGroup.end(leader, grace);
     }

@@ -8,11 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Collections;
-import java.util.TreeMap;
-import java.util.Map;
 import heartbeat4j.core.Action;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.GroupName;
@@ -24,9 +19,14 @@ import heartbeat4j.core.Status.GroupState;
 import heartbeat4j.core.Verb;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 class GroupRunnerTest {
@@ -339,7 +339,15 @@ class GroupRunnerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0,BLOCKED", "1,STOPPED", "2,STOPPED", "3,STOPPED", "4,BLOCKED", "127,BLOCKED", "255,BLOCKED"})
+    @CsvSource({
+        "0,BLOCKED",
+        "1,STOPPED",
+        "2,STOPPED",
+        "3,STOPPED",
+        "4,BLOCKED",
+        "127,BLOCKED",
+        "255,BLOCKED"
+    })
     void afterAFailedStopOnlyStoppedReleases(int status, GroupState expected) {
         work(Wish.WANTED);
         exitCodes.putAll(Map.of("stop web", 127, "status web", status));
@@ -393,6 +401,27 @@ class GroupRunnerTest {
         exitCodes.put("status ip", 4);
         work(Wish.WANTED);
         assertEquals(List.of("start ip", "start web"), calls);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"nothing", "start route"})
+    void whatStoppedWithAChangedAddressIsStartedAgain(String failingCall) {
+        runner.redefine(
+                Fixture.group(ALICE, "ip", "192.0.2.10/24", "route", "web"),
+                Fixture.LIMITS,
+                List.of());
+        work(Wish.WANTED);
+        calls.clear();
+        running.remove("route");
+        failing.add(failingCall);
+
+        runner.redefine(
+                Fixture.group(ALICE, "ip", "192.0.2.10/25", "route", "web"),
+                Fixture.LIMITS,
+                List.of());
+        work(Wish.WANTED);
+
+        assertEquals(List.of("stop 192.0.2.10/24", "start 192.0.2.10/25", "start route"), calls);
     }
 
     @Test

@@ -24,6 +24,10 @@ final class GroupLine {
     private Group wanted;
     private List<Resource> added = List.of();
     private boolean changed;
+
+    /** Running resources may have lost an address, and with it their routes. */
+    private boolean addressRemoved;
+
     private Moment stopFrom = Moment.LONG_AGO;
     private Moment startFrom = Moment.LONG_AGO;
 
@@ -111,9 +115,7 @@ final class GroupLine {
 
     /** Places of its addresses, right to left. */
     List<Integer> addresses() {
-        return downTo(0).stream()
-                .filter(i -> AddressArgument.of(here.resources().get(i)).isPresent())
-                .toList();
+        return downTo(0).stream().filter(i -> isAddress(here.resources().get(i))).toList();
     }
 
     /** Places of what runs here and is not wanted any more, right to left. */
@@ -149,18 +151,33 @@ final class GroupLine {
 
     /** All of it is looked at, or has been started. */
     void whole() {
+        addressRemoved = false;
         added = List.of();
     }
 
     /** The next place from there on that is to be looked at; the size when there is none. */
     int next(int from) {
         int at = from;
-        while (growing()
-                && at < here.resources().size()
-                && !added.contains(here.resources().get(at))) {
+        while (at < here.resources().size() && unchanged(at) && !followsReplacedAddress(at)) {
             at++;
         }
         return at;
+    }
+
+    /** Resources are being added to the running group, and this is not one of them. */
+    boolean unchanged(int at) {
+        return growing() && !added.contains(here.resources().get(at));
+    }
+
+    private boolean followsReplacedAddress(int at) {
+        return addressRemoved
+                && !isAddress(here.resources().get(at))
+                && here.resources().subList(0, at).stream()
+                        .anyMatch(it -> added.contains(it) && isAddress(it));
+    }
+
+    private static boolean isAddress(Resource resource) {
+        return AddressArgument.of(resource).isPresent();
     }
 
     /** Places of what was added, from there to the left. */
@@ -181,6 +198,7 @@ final class GroupLine {
     boolean drop(List<Resource> gone, List<Resource> stuck) {
         List<Resource> rest = new ArrayList<>(here.resources());
         rest.removeAll(gone);
+        addressRemoved |= gone.stream().anyMatch(GroupLine::isAddress);
         rest.removeIf(resource -> added.contains(resource) && !stuck.contains(resource));
         added = List.of();
         here = rest.isEmpty() ? wanted : new Group(here.name(), here.order(), rest);
@@ -192,6 +210,8 @@ final class GroupLine {
     void receive(Resource resource, List<NodeName> order, boolean alone) {
         List<Resource> all = new ArrayList<>(alone ? List.of() : here.resources());
         all.add(resource);
+        // A changed address in first position renames the group, and stops with the old one.
+        addressRemoved = true;
         here = new Group(here.name(), alone ? order : here.order(), all);
         compare();
     }

@@ -5,19 +5,19 @@ import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.ResourceStatus;
 import heartbeat4j.core.Action;
-import heartbeat4j.core.StatusText;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.JobId;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Monitor;
 import heartbeat4j.core.Outbox;
 import heartbeat4j.core.Resource;
+import heartbeat4j.core.ResourceStatus;
 import heartbeat4j.core.ScriptLimits;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Status;
 import heartbeat4j.core.Status.GroupState;
+import heartbeat4j.core.StatusText;
 import heartbeat4j.core.Verb;
 import heartbeat4j.core.groups.GroupScripts.Work;
 
@@ -389,9 +389,15 @@ public final class GroupRunner {
             Resource resource = group().resources().get(failed.get().getKey());
             String why = failed.get().getValue().explained(Verb.START);
             outbox.announce(ERROR, why + " from " + resource.script() + " start");
-            outbox.decide(CRIT, "Giving up resources due to failure of " + resource.text(), why);
-            giveUp(now, "start of %s: %s".formatted(resource, why));
-        } else if (wish == Wish.UNWANTED) {
+            // A dependent resource that cannot be restored does not cost the group its new address.
+            if (!line.unchanged(failed.get().getKey())) {
+                outbox.decide(
+                        CRIT, "Giving up resources due to failure of " + resource.text(), why);
+                giveUp(now, "start of %s: %s".formatted(resource, why));
+                return;
+            }
+        }
+        if (wish == Wish.UNWANTED) {
             beginStopping(GroupState.STOPPED, "it is not wanted here any more");
         } else {
             standing.started();

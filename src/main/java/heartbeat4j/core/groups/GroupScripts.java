@@ -1,15 +1,15 @@
 package heartbeat4j.core.groups;
 
-import heartbeat4j.core.StatusText;
 import heartbeat4j.core.Action;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.JobId;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.Outbox;
 import heartbeat4j.core.Resource;
+import heartbeat4j.core.ResourceStatus;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Status;
-import heartbeat4j.core.ResourceStatus;
+import heartbeat4j.core.StatusText;
 import heartbeat4j.core.Verb;
 
 import java.time.Duration;

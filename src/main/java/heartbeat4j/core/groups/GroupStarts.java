@@ -1,18 +1,18 @@
 package heartbeat4j.core.groups;
 
-import heartbeat4j.core.ResourceStatus;
-import heartbeat4j.core.Resource;
 import heartbeat4j.core.Action;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Resource;
+import heartbeat4j.core.ResourceStatus;
 import heartbeat4j.core.ScriptLimits;
 import heartbeat4j.core.StatusText;
 import heartbeat4j.core.groups.GroupScripts.Work;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Starts members of one group, one after the other from left to right: each is asked first, and
@@ -88,7 +88,10 @@ final class GroupStarts {
     Progress checked(boolean mayStart) {
         List<Integer> missing = new ArrayList<>();
         for (int at : scripts.results().keySet()) {
-            if (!StatusText.running(scripts.results().get(at)) && !skipAsUnknown(at)) {
+            boolean running =
+                    StatusText.running(scripts.results().get(at))
+                            || (line.unchanged(at) && scripts.status(at) == ResourceStatus.RUNNING);
+            if (!running && !skipAsUnknown(at)) {
                 missing.add(at);
             }
         }

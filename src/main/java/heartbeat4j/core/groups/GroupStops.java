@@ -4,11 +4,11 @@ import static heartbeat4j.core.Notice.Level.CRIT;
 import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.ResourceStatus;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Outbox;
 import heartbeat4j.core.Resource;
+import heartbeat4j.core.ResourceStatus;
 import heartbeat4j.core.ScriptLimits;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Status.GroupState;
@@ -189,7 +189,12 @@ final class GroupStops {
             outbox.decide(
                     CRIT,
                     "Resource STOP failure: %s %s; group %s is kept from starting elsewhere"
-                            .formatted(member(at), scripts.status(at) == ResourceStatus.RUNNING ? "still runs" : "may still run", line.name()),
+                            .formatted(
+                                    member(at),
+                                    scripts.status(at) == ResourceStatus.RUNNING
+                                            ? "still runs"
+                                            : "may still run",
+                                    line.name()),
                     scripts.said(member(at)));
             if (kind == Kind.PART) {
                 end(at, stuck);

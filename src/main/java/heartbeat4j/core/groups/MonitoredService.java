@@ -6,9 +6,9 @@ import heartbeat4j.core.Fitness;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Monitor;
 import heartbeat4j.core.Resource;
+import heartbeat4j.core.ResourceStatus;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Status;
-import heartbeat4j.core.ResourceStatus;
 import heartbeat4j.core.Words;
 
 import java.time.Duration;
