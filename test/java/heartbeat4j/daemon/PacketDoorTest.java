@@ -1,11 +1,15 @@
 package heartbeat4j.daemon;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.auth.Key;
 import heartbeat4j.auth.Keyring;
 import heartbeat4j.auth.Method;
+import heartbeat4j.core.Message;
+import heartbeat4j.wire.Encoded;
 import heartbeat4j.wire.Sending;
 
 import org.junit.jupiter.api.Test;
@@ -14,6 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
 
 /** What is let in and what is kept out, with the reason by which it is counted. */
 class PacketDoorTest {
@@ -52,6 +58,30 @@ class PacketDoorTest {
         assertEquals(
                 DropReason.BAD_SIGNATURE,
                 reason(door.open(packet.getBytes(StandardCharsets.ISO_8859_1))));
+    }
+
+    /** The larger one exceeds the largest UDP packet unless it is compressed. */
+    @ParameterizedTest
+    @ValueSource(ints = {100, 2000})
+    void largeHeartbeatSurvivesALostSegmentAndGoesWholeOnlyForOlderPeers(int groups) {
+        Message small = ((PacketDoor.Opening.Let) openSigned(HEAD + TAIL)).message();
+        String text =
+                new Random(1)
+                        .longs(groups)
+                        .mapToObj("IPaddr2::%x owning alice - - "::formatted)
+                        .collect(Collectors.joining());
+        Message large =
+                new Message(
+                        small.header(), small.body(), List.of(new Message.Text("groups", text)));
+        byte[] body = assertInstanceOf(Encoded.Body.class, door.encode(large)).bytes();
+        var expected = new PacketDoor.Opening.Let(large);
+
+        List<byte[]> segments = door.datagrams(large.header(), body, true, true);
+
+        assertTrue(segments.stream().allMatch(payload -> 40 + 8 + payload.length <= 1200));
+        assertTrue(segments.stream().skip(1).map(door::open).anyMatch(expected::equals));
+        assertArrayEquals(
+                door.seal(body), door.datagrams(large.header(), body, false, true).getFirst());
     }
 
     /** Each of them ends the master process of Heartbeat 3.0.6. */
