@@ -1,17 +1,26 @@
 #!/bin/bash
-# Builds the first release from the history, for the tests that change between it and this build.
-# Result: target/release/target/heartbeat. A copy without that commit has none, and those tests are skipped.
+# Builds every release from the history into target/releases/COMMIT, for ReleaseIT.
+# Without the commit, that release's tests are skipped; with CI=true that is an error.
 set -eu -o pipefail
 cd "$(dirname "$0")/../.."
-commit=18442bc
-folder=target/release
 
-[ ! -x $folder/target/heartbeat/bin/heartbeat ] || exit 0
-if ! git cat-file -e "$commit^{commit}" 2>/dev/null; then
-    echo "${0##*/}: commit $commit is not here; a whole clone has it" >&2
-    exit 0
-fi
-mkdir -p $folder
-git archive $commit | tar -x -C $folder
-cd $folder
-mvn -q -DskipTests -Dmaven.test.skip package
+for commit in 18442bc 8a47d4b; do
+    result=target/releases/$commit
+    source=$result.source
+    [ ! -x $result/bin/heartbeat ] || continue
+    if [ "${CI:-}" = true ] && [ "$(git rev-parse --is-shallow-repository)" = true ]; then
+        git fetch --quiet --unshallow
+    fi
+    if ! git cat-file -e "$commit^{commit}" 2>/dev/null; then
+        echo "${0##*/}: commit $commit is missing; use a full clone (git fetch --unshallow)" >&2
+        [ "${CI:-}" != true ] || exit 1
+        continue
+    fi
+    rm -rf $source $result
+    mkdir -p $source
+    git archive $commit | tar -x -C $source
+    (cd $source && mvn -q -DskipTests -Dmaven.test.skip package)
+    # Moved last, so that an interrupted build is repeated.
+    mv $source/target/heartbeat $result
+    rm -rf $source
+done

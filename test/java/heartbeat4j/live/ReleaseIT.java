@@ -3,13 +3,15 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,16 +21,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What worked with the first release goes on working: its files, its peers, what it stored. */
+/** What worked with a release goes on working: its files, its peers, what it stored. */
 @LabTest
 class ReleaseIT {
-    private static final Path RELEASE = Path.of("target/release/target/heartbeat").toAbsolutePath();
     private static final Path TODAY = Program.HOME.toAbsolutePath();
 
     /** A busy machine may take long to start a daemon. */
     private static final String PATIENT = "initdead 120\ndeadtime 10";
 
-    /** Those of primary move alone between two of today's nodes. */
     private static final String GROUPS =
             """
             primary 198.51.100.100/24/eth0 Svc::p
@@ -38,14 +38,28 @@ class ReleaseIT {
 
     private final Map<String, Path> installed = new TreeMap<>();
 
-    @BeforeEach
-    void releaseIsBuilt() {
-        assumeTrue(Files.isDirectory(RELEASE), "test/lab/release.sh builds the first release");
+    /** The commits that test/lab/release.sh builds. */
+    enum Release {
+        FIRST("18442bc"),
+        SECOND("8a47d4b");
+
+        private final String commit;
+
+        Release(String commit) {
+            this.commit = commit;
+        }
+
+        Path home() {
+            Path home = Path.of("target/releases", commit).toAbsolutePath();
+            assumeTrue(Files.isDirectory(home), home + " is missing; run test/lab/release.sh");
+            return home;
+        }
     }
 
-    @Test
-    void aPairChangesNodeByNodeThereAndBackAndOnlyOrdersMoveAnything() {
-        try (Cluster cluster = released()) {
+    @ParameterizedTest
+    @EnumSource
+    void aPairChangesNodeByNodeThereAndBackAndOnlyOrdersMoveAnything(Release release) {
+        try (Cluster cluster = released(release.home())) {
             LabHost primary = cluster.primary;
             LabHost secondary = cluster.secondary;
             byte[] uuid = primary.bytes("lib/hb_uuid");
@@ -53,7 +67,7 @@ class ReleaseIT {
             Set<String> keys = statusKeys(primary);
             List<String> started = SvcLog.of(cluster.lab).done();
 
-            for (Path program : List.of(TODAY, RELEASE)) {
+            for (Path program : List.of(TODAY, release.home())) {
                 for (LabHost host : cluster.lab.hosts()) {
                     change(host, program);
                     cluster.awaitHoldings("local", "local");
@@ -71,15 +85,16 @@ class ReleaseIT {
         }
     }
 
-    @Test
-    void aMixedPairHandsOverAndTakesOverAndAnOrderOutlivesTheChange() {
-        try (Cluster cluster = released()) {
+    @ParameterizedTest
+    @EnumSource
+    void aMixedPairHandsOverAndTakesOverAndAnOrderOutlivesTheChange(Release release) {
+        try (Cluster cluster = released(release.home())) {
             change(cluster.secondary, TODAY);
             cluster.awaitHoldings("local", "local");
             command(cluster.primary, "hb_standby", "all");
             cluster.awaitHoldings("none", "all");
 
-            for (Path program : List.of(TODAY, RELEASE)) {
+            for (Path program : List.of(TODAY, release.home())) {
                 change(cluster.primary, program);
                 cluster.awaitHoldings("none", "all");
             }
@@ -94,11 +109,106 @@ class ReleaseIT {
         }
     }
 
-    private Cluster released() {
+    @ParameterizedTest
+    @EnumSource
+    void threeNodesAreUpgradedOneByOneAndFailOverWhileMixed(Release release) {
+        Path old = release.home();
+        try (Lab lab =
+                ThreeNodesIT.build(
+                        "node alpha beta gamma\ndeadtime 10", "on", ThreeNodesIT.RESOURCES)) {
+            LabHost alpha = lab.host("alpha");
+            LabHost gamma = lab.host("gamma");
+            lab.hosts().forEach(host -> install(host, old));
+            lab.hosts().forEach(LabHost::startDaemon);
+            ThreeNodesIT.awaitHome(lab);
+
+            upgradeWithoutAMove(lab, gamma);
+            // The upgraded node needs the vote of an old one, and hands back to an old one.
+            alpha.cut("eth0", "both");
+            ThreeNodesIT.awaitOwner(lab, "a", "gamma");
+            alpha.heal("eth0");
+            ThreeNodesIT.awaitHome(lab);
+            upgradeWithoutAMove(lab, alpha);
+            upgradeWithoutAMove(lab, lab.host("beta"));
+
+            SvcLog.of(lab).assertNeverOnTwoHosts();
+        }
+    }
+
+    private void upgradeWithoutAMove(Lab lab, LabHost host) {
+        awaitAllLocal(lab);
+        List<String> done = SvcLog.of(lab).done();
+        byte[] uuid = host.bytes("lib/hb_uuid");
+        long generation = generation(host);
+
+        change(host, TODAY);
+        awaitAllLocal(lab);
+
+        assertEquals(done, SvcLog.of(lab).done(), lab::diagnostics);
+        assertArrayEquals(uuid, host.bytes("lib/hb_uuid"));
+        assertEquals(generation + 1, generation(host));
+    }
+
+    private static void awaitAllLocal(Lab lab) {
+        lab.await(
+                "each node holds its own group",
+                () -> lab.hosts().stream().allMatch(host -> host.holdings().equals("local")));
+    }
+
+    /** After a reboot and without a peer, the overrides can only come from /var/lib/heartbeat. */
+    @Test
+    void theLoadBalancersStoredOverridesSurviveTheUpgrade() {
+        Path old = Release.SECOND.home();
+        try (Cluster cluster = Cluster.build(Pair.JJ, "off", 1, "initdead 6")) {
+            LabHost host = cluster.primary;
+            host.write(
+                    "ha.d/haresources",
+                    "rw-r--r--",
+                    "primary 198.51.100.100/24/eth0 director::ldirectord.cf\n");
+            host.write(
+                    "ha.d/ldirectord.cf",
+                    "rw-r--r--",
+                    """
+                    virtual = 198.51.100.100:80
+                        real = 198.51.100.21:80 masq
+                        real = 198.51.100.22:80 masq
+                        real = 198.51.100.23:80 masq 3
+                        checktype = on
+                        scheduler = wrr
+                    """);
+            startDirector(cluster, old);
+            command(host, "ha", "director", "drain", "198.51.100.23");
+            command(host, "ha", "director", "ready", "198.51.100.23");
+            command(host, "ha", "director", "drain", "198.51.100.21", "--for", "1h");
+            command(host, "ha", "director", "weight", "198.51.100.22", "7");
+            String file = "lib/director.orders";
+            cluster.lab.await(
+                    "the overrides are stored",
+                    () -> host.has(file) && host.read(file).lines().count() == 3);
+
+            host.powerCut();
+            host.powerOn();
+            startDirector(cluster, TODAY);
+
+            String view = command(host, "ha", "director");
+            for (String server :
+                    List.of("21:80 .*drained", "22:80 .*weight 7", "23:80 .*weight 3")) {
+                assertTrue(view.lines().anyMatch(line -> line.matches(".*" + server + ".*")), view);
+            }
+        }
+    }
+
+    private void startDirector(Cluster cluster, Path program) {
+        install(cluster.primary, program);
+        cluster.primary.startDaemon();
+        cluster.awaitAll(cluster.primary);
+    }
+
+    private Cluster released(Path release) {
         Cluster cluster = Cluster.build(Pair.JJ, "on", 1, PATIENT);
         for (LabHost host : cluster.lab.hosts()) {
             host.write("ha.d/haresources", "rw-r--r--", GROUPS);
-            install(host, RELEASE);
+            install(host, release);
         }
         return cluster.started();
     }
