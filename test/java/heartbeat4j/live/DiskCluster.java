@@ -117,8 +117,12 @@ final class DiskCluster implements AutoCloseable {
     /** Waits until another host has written enough records for an overlap to show. */
     void awaitTakeoverFrom(LabHost owner) {
         await("the disk leaves " + owner.name(), () -> writer() != owner);
-        long records = log().records();
-        await("the new owner keeps writing", () -> log().records() > records + 10);
+        awaitRecords(10);
+    }
+
+    void awaitRecords(int more) {
+        long end = log().records() + more;
+        await(more + " more records are written", () -> log().records() >= end);
     }
 
     static void setMode(LabHost host, Mode mode) {
