@@ -3,6 +3,7 @@ package heartbeat4j.live;
 import heartbeat4j.live.DiskCluster.Mode;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -13,6 +14,7 @@ final class BlackBox implements AutoCloseable {
     private static final String DIRECTIVES =
             """
             monitor Svc::web interval=1s timeout=20s fall=1 restart=0
+            monitor Writer::disk interval=1s timeout=20s fall=1
             flap_damping off
             env STOPRETRYMAX=2
             """;
@@ -22,37 +24,66 @@ final class BlackBox implements AutoCloseable {
 
     /** The configurations that guarantee a single writer. */
     enum Setup {
-        FENCED_PAIR(2, FENCED),
-        FENCED_THREE(3, FENCED),
-        FENCED_FIVE(5, FENCED);
+        FENCED_PAIR(2, FENCED, 0),
+        FENCED_THREE(3, FENCED, 0),
+        FENCED_FIVE(5, FENCED, 0),
+        WATCHDOG_THREE(3, MockWatchdog.LINES, 3);
 
         final int nodes;
         private final String directives;
 
-        Setup(int nodes, String directives) {
+        /** Added to the length of each fault where a takeover takes longer. */
+        private final int extraSeconds;
+
+        Setup(int nodes, String directives, int extraSeconds) {
             this.nodes = nodes;
             this.directives = directives;
+            this.extraSeconds = extraSeconds;
         }
     }
 
     final DiskCluster cluster;
     private final Lab lab;
     private final Consumer<String> journal;
+    private final Setup setup;
+    private final List<MockWatchdog> watchdogs = new ArrayList<>();
     private int revision;
 
     BlackBox(Setup setup, Consumer<String> journal) {
         this.journal = journal;
         cluster = new DiskCluster(setup.nodes, DIRECTIVES + setup.directives, haresources());
         lab = cluster.lab;
+        this.setup = setup;
+        if (setup.directives.contains(MockWatchdog.DEVICE)) {
+            lab.hosts()
+                    .forEach(host -> watchdogs.add(MockWatchdog.install(lab, host, this::reset)));
+        }
+    }
+
+    /** Ends the host's process 1 directly: a watchdog does not wait for a script to start. */
+    private void reset(LabHost host) {
+        new HostNamespaces(lab.folder().resolve(host.name()))
+                .process()
+                .flatMap(ProcessHandle::of)
+                .ifPresent(ProcessHandle::destroyForcibly);
+        journal.accept("    the watchdog resets " + host.name());
     }
 
     /** The second line has no address, whose conflict detection would protect the disk. */
     private String haresources() {
         return """
-        alice 198.51.100.%d/24/eth0 Writer::disk Svc::db
-        alice Svc::front%d Writer::disk Svc::web
+        alice %s Writer::disk Svc::db
+        alice %s Writer::disk Svc::web
         """
-                .formatted(100 + revision % 2, revision % 2);
+                .formatted(dbGroup(), webGroup());
+    }
+
+    private String dbGroup() {
+        return "198.51.100." + (100 + revision % 2) + "/24/eth0";
+    }
+
+    private String webGroup() {
+        return "Svc::front" + revision % 2;
     }
 
     /** Returns when the cluster has recovered from the fault. */
@@ -61,6 +92,7 @@ final class BlackBox implements AutoCloseable {
         LabHost writer = cluster.writer();
         LabHost target = hosts.get((hosts.indexOf(writer) + fault.target()) % hosts.size());
         LabHost peer = cluster.others(target).get(fault.peer());
+        Duration length = fault.length().plusSeconds(setup.extraSeconds);
         journal.accept(
                 "%tT %s of %s, scripts %s, peer %s, writer %s, up to %d ms"
                         .formatted(
@@ -70,11 +102,11 @@ final class BlackBox implements AutoCloseable {
                                 fault.mode(),
                                 peer.name(),
                                 writer.name(),
-                                fault.length().toMillis()));
+                                length.toMillis()));
 
         hosts.forEach(host -> DiskCluster.setMode(host, fault.mode()));
         Runnable repair = inject(fault.kind(), target, peer);
-        hold(fault.length(), () -> cluster.writer() != writer);
+        hold(length, () -> cluster.writer() != writer);
         hold(AFTER_TAKEOVER, () -> false);
 
         hosts.forEach(host -> DiskCluster.setMode(host, Mode.NORMAL));
@@ -82,8 +114,8 @@ final class BlackBox implements AutoCloseable {
         // As an operator does after a repair; a node that is down has nothing to clear.
         for (LabHost host : hosts) {
             if (host.daemonRuns()) {
-                host.command("ha", "clear", "Svc::db");
-                host.command("ha", "clear", "Svc::web");
+                host.command("ha", "clear", dbGroup());
+                host.command("ha", "clear", webGroup());
             }
         }
         cluster.start();
@@ -128,7 +160,7 @@ final class BlackBox implements AutoCloseable {
                 yield () -> target.write("ha.d/haresources", "rw-r--r--", haresources());
             }
             case MOVE -> {
-                note(target.command("ha", "move", "Svc::web", peer.name()));
+                note(target.command("ha", "move", webGroup(), peer.name()));
                 yield () -> {};
             }
         };
@@ -168,6 +200,11 @@ final class BlackBox implements AutoCloseable {
 
     @Override
     public void close() {
-        cluster.close();
+        // The watchdogs guard until the last record is checked.
+        try {
+            cluster.close();
+        } finally {
+            watchdogs.forEach(MockWatchdog::close);
+        }
     }
 }
