@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** {@code self_fence watchdog} with real daemons; the devices are mocks that cut the power. */
-@LabTest 
+@LabTest
 class SelfFenceIT {
-    private static final String MEMBERS = "node alpha beta\nwitness gamma\ndeadtime 6\n" + MockWatchdog.LINES;
+    private static final String MEMBERS =
+            "node alpha beta\nwitness gamma\ndeadtime 6\n" + MockWatchdog.LINES;
 
     private final List<String> resets = new CopyOnWriteArrayList<>();
 
@@ -42,7 +43,9 @@ class SelfFenceIT {
             alpha.command("ha", "restart", "--stop", "--within", "90").mustSucceed();
             assertTrue(first.running(), lab::diagnostics);
             alpha.startDaemon();
-            lab.await("alpha owns it again", () -> alpha.holdings().equals("all") || alpha.holdings().equals("local"));
+            lab.await(
+                    "alpha owns it again",
+                    () -> alpha.holdings().equals("all") || alpha.holdings().equals("local"));
             assertEquals(0, SvcLog.of(lab).count("alpha", "a", "stop"), lab::diagnostics);
 
             try (MockWatchdog second = watchdog(lab, "beta")) {
@@ -50,7 +53,12 @@ class SelfFenceIT {
                 alpha.order("a", "stop", "sleep", "86400");
                 alpha.cut("eth0", "both");
                 ThreeNodesIT.awaitOwner(lab, "a", "beta");
-                Safety.check(() -> assertEquals(List.of("alpha after 0 starts on beta"), resets, lab::diagnostics));
+                Safety.check(
+                        () ->
+                                assertEquals(
+                                        List.of("alpha after 0 starts on beta"),
+                                        resets,
+                                        lab::diagnostics));
 
                 beta.endDaemon();
                 lab.await("beta has disarmed its device", () -> !second.running());

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The shipped unit, run by a real systemd on each host. */
 @LabTest
@@ -65,6 +66,35 @@ class SystemdIT {
 
             cluster.awaitOwner("p", cluster.secondary);
             assertEquals(1, SvcLog.of(cluster.lab).count("primary", "p", "stop"));
+        }
+    }
+
+    @Test
+    void theWatchdogDeviceResetsAHungOwnerBeforeSystemdOrThePeerActs() {
+        String lines = "keepalive 2\nwarntime 6\ndeadtime 10\nwatchdog " + MockWatchdog.DEVICE;
+        List<Boolean> peerHadStarted = new CopyOnWriteArrayList<>();
+        try (Cluster cluster = Cluster.withSystemd("off", "initdead 120", lines);
+                MockWatchdog device =
+                        MockWatchdog.install(
+                                cluster.lab,
+                                cluster.primary,
+                                host -> {
+                                    peerHadStarted.add(
+                                            cluster.secondary.log("svc.log").contains("p start"));
+                                    host.powerCut();
+                                })) {
+            install(cluster.primary, "WatchdogSec=6");
+            install(cluster.secondary);
+            cluster.lab.hosts().forEach(host -> systemctl(host, "start").mustSucceed());
+            cluster.awaitHoldings("local", "local");
+            assertTrue(device.running());
+
+            String hung = property(cluster.primary, "MainPID");
+            cluster.primary.run("kill", "-STOP", hung).mustSucceed();
+
+            cluster.awaitOwner("p", cluster.secondary);
+            Safety.check(
+                    () -> assertEquals(List.of(false), peerHadStarted, cluster.lab::diagnostics));
         }
     }
 

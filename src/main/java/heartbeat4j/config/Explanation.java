@@ -228,13 +228,15 @@ public final class Explanation {
     }
 
     private String watchdog(String device) {
-        if (configuration.quorum().selfFence()
-                && !configuration.quorum().witnesses().contains(configuration.self())) {
+        if (configuration.quorum().selfFence()) {
+            if (configuration.quorum().witnesses().contains(configuration.self())) {
+                return "self_fence: this node is a witness and opens no watchdog";
+            }
             return "self_fence: watchdog %s resets this node when it loses quorum"
                             .formatted(Texts.visible(device))
                     + " and cannot stop its groups in time";
         }
-        return "watchdog %s resets this node when its heartbeat stops for longer than deadtime"
+        return "watchdog %s resets this node when its heartbeat stops for about deadtime"
                 .formatted(Texts.visible(device));
     }
 
