@@ -73,7 +73,15 @@ class TidyTest {
 
     /** The packages of the core: each may import those before it. */
     private static final List<String> ROOMS =
-            List.of("core", "membership", "groups", "ownership", "heartbeat3", "observer", "node");
+            List.of(
+                    "core",
+                    "membership",
+                    "address",
+                    "groups",
+                    "ownership",
+                    "heartbeat3",
+                    "observer",
+                    "node");
 
     /** Package to what it may import from outside; java.util, java.time and java.lang go unsaid. */
     private static final Map<String, String> OUTSIDE =

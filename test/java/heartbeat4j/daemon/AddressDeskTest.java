@@ -29,7 +29,7 @@ class AddressDeskTest {
 
     private final BlockingQueue<AddressActions.Answer> answers = new LinkedBlockingQueue<>();
     private final AtomicInteger opened = new AtomicInteger();
-    private final AddressDesk desk = new AddressDesk(this::open, () -> {}, _ -> {});
+    private final AddressDesk desk = new AddressDesk(this::open, () -> {});
 
     /** The first two times it goes wrong, in both ways that there are. */
     private Netlink open() throws IOException {
@@ -48,14 +48,7 @@ class AddressDeskTest {
 
     private AddressActions.Answer ask() throws InterruptedException {
         AddressActions.Task task = new AddressActions.Task(Verb.STATUS, ADDRESS, Optional::empty);
-        desk.order(
-                List.of(
-                        new AddressDesk.Order(
-                                task,
-                                answer -> {
-                                    answers.add(answer);
-                                    return _ -> {};
-                                })));
+        desk.order(new AddressDesk.Order(List.of(task), answers::addAll));
         return answers.poll(SECONDS_MAX, TimeUnit.SECONDS);
     }
 

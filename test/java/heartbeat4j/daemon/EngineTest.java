@@ -33,6 +33,8 @@ import heartbeat4j.core.RequestId;
 import heartbeat4j.core.ScriptLimits;
 import heartbeat4j.core.Tiebreaker;
 import heartbeat4j.core.Timing;
+import heartbeat4j.core.address.AddressPolicy;
+import heartbeat4j.core.address.FakeHost;
 import heartbeat4j.wire.Encoded;
 import heartbeat4j.wire.Sending;
 
@@ -92,7 +94,12 @@ class EngineTest {
                         HealthRules.NONE,
                         false,
                         GroupMoves.TOGETHER);
-        return new Setup(policy, KEYRING, Sending.DEFAULT, new NodeUuid(1, 1));
+        return new Setup(
+                policy,
+                new AddressPolicy(Optional.empty(), false, false),
+                KEYRING,
+                Sending.DEFAULT,
+                new NodeUuid(1, 1));
     }
 
     private void says(String type, String value) {
@@ -171,7 +178,7 @@ class EngineTest {
         PacketDoor door = new PacketDoor(KEYRING, Sending.DEFAULT);
         if (door.encode(new Message(header, body, List.of()))
                 instanceof Encoded.Body(byte[] text)) {
-            engine.packetArrived(START, door.seal(text), LINK);
+            engine.packetArrived(START, door.seal(text), LINK, "192.0.2.2");
         }
     }
 
@@ -212,7 +219,9 @@ class EngineTest {
         public void heartbeatSent(OptionalInt lease) {}
 
         @Override
-        public void dropAddresses() {}
+        public AddressEffects addresses() {
+            return new FakeHost();
+        }
 
         @Override
         public void leaveRunning(Moment until) {}

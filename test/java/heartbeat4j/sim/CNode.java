@@ -79,7 +79,7 @@ final class CNode implements Program {
     // ---- what comes in waits until the daemon looks ----
 
     @Override
-    public void packetArrived(Moment now, byte[] packet, LinkName link) {
+    public void packetArrived(Moment now, byte[] packet, LinkName link, String sender) {
         look(() -> voice.open(packet).ifPresent(this::arrived));
     }
 

@@ -181,8 +181,6 @@ final class Machine {
             scripts.killLeftovers();
             if (world.kind(index) == Program.Kind.C) {
                 tidy();
-            } else {
-                leases.adopt(marks.values());
             }
             daemon = Optional.of(new SimulatedProcess(world, this, beginLife()));
             world.verifier().daemonStarted(this);
@@ -339,7 +337,12 @@ final class Machine {
                                                 world.verifier().heard(this, from, heartbeat);
                                             }
                                             LinkName name = world.linkName(link);
-                                            d.program().packetArrived(moment(), packet, name);
+                                            d.program()
+                                                    .packetArrived(
+                                                            moment(),
+                                                            packet,
+                                                            name,
+                                                            SimulatedAddresses.source(from));
                                         }));
     }
 
@@ -433,14 +436,12 @@ final class Machine {
     /** Its daemon has ended in order to start again, until then. */
     void left(Moment until) {
         watchdog.disarm();
-        leases.leave(until);
         gone();
         whenLeft.accept(until);
     }
 
     void gone() {
         watchdog.close();
-        leases.daemonGone();
         daemon = Optional.empty();
         openRequests.clear();
         look();

@@ -14,8 +14,8 @@ import java.util.Optional;
 /** The real engine as the program of a simulated machine. */
 record OurProgram(Engine engine) implements Program {
     @Override
-    public void packetArrived(Moment now, byte[] packet, LinkName link) {
-        engine.packetArrived(now, packet, link);
+    public void packetArrived(Moment now, byte[] packet, LinkName link, String sender) {
+        engine.packetArrived(now, packet, link, sender);
     }
 
     @Override

@@ -27,7 +27,7 @@ interface Program {
      */
     record View(boolean settled, Optional<Holdings> holdings, String words) {}
 
-    void packetArrived(Moment now, byte[] packet, LinkName link);
+    void packetArrived(Moment now, byte[] packet, LinkName link, String sender);
 
     void timePassed(Moment now);
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 /** A daemon that does nothing by itself, for tests of the simulator: the test does it. */
 record Puppet() implements Program {
     @Override
-    public void packetArrived(Moment now, byte[] packet, LinkName link) {}
+    public void packetArrived(Moment now, byte[] packet, LinkName link, String sender) {}
 
     @Override
     public void timePassed(Moment now) {}

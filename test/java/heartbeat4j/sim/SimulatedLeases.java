@@ -4,8 +4,8 @@ import heartbeat4j.core.AddressLease;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.address.AddressEvent;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -15,9 +15,8 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * The kernel of one machine, as far as it takes addresses away by itself, and what the daemon does
- * to keep them: a refresh after each heartbeat. Its time stands still while the machine is
- * suspended.
+ * The kernel of one machine, as far as it expires addresses and reports their removal. Its time
+ * stands still while the machine is suspended.
  */
 final class SimulatedLeases {
     /** A script may add an address so long after the last heartbeat of a lease of one second. */
@@ -27,7 +26,6 @@ final class SimulatedLeases {
     private final Machine machine;
     private final Random random;
     private final Map<Place, Long> endsAt = new TreeMap<>();
-    private final TreeSet<Place> kept = new TreeSet<>();
     private final TreeSet<Place> looked = new TreeSet<>();
     private final TreeSet<Place> taken = new TreeSet<>();
 
@@ -61,13 +59,7 @@ final class SimulatedLeases {
         return machine.scripts().runs(address);
     }
 
-    /** The daemon that knew them is no more; what it has promised holds on. */
-    void daemonGone() {
-        kept.clear();
-    }
-
     void powerCut() {
-        kept.clear();
         endsAt.clear();
     }
 
@@ -96,36 +88,30 @@ final class SimulatedLeases {
 
     // ---- from daemon to daemon ----
 
-    /** What is kept here lives until then. */
-    void leave(Moment until) {
+    /** They live until then. */
+    void extend(List<Place> addresses, Moment until) {
         int seconds = (int) ((machine.worldTime(until) - world.now()) / Time.SECOND);
-        if (ordered() instanceof AddressLease.Off || seconds < 1) {
+        if (seconds < 1) {
             return;
         }
-        for (Place address : kept) {
-            endsIn(address, seconds * Time.SECOND);
-        }
+        addresses.stream().filter(this::runs).forEach(it -> endsIn(it, seconds * Time.SECOND));
         inForce = OptionalInt.of(seconds + 1);
     }
 
-    /** A daemon starts where a former one has left these groups; it lengthens nothing. */
-    void adopt(Collection<Group> left) {
-        if (world.sabotage() == Sabotage.RESTART_FORGETS_WHAT_IT_PROMISED) {
-            return;
-        }
-        OptionalInt lease = ordered().seconds(world.timing());
-        for (Group group : left) {
-            for (Place address : addresses(group)) {
-                if (runs(address)) {
-                    keep(address);
-                    long latest =
-                            machine.runningTime() + lease.orElse(Integer.MAX_VALUE) * Time.SECOND;
-                    if (endsAt.getOrDefault(address, 0L) > latest) {
-                        endsIn(address, lease.orElseThrow() * Time.SECOND);
-                    }
-                }
+    /** A daemon starts and finds what a former one has left of this group. */
+    AddressEvent adopt(Group left) {
+        boolean forgets = world.sabotage() == Sabotage.RESTART_FORGETS_WHAT_IT_PROMISED;
+        List<Place> found = addresses(left).stream().filter(it -> runs(it) && !forgets).toList();
+        long lease = ordered().seconds(world.timing()).orElse(Integer.MAX_VALUE) * Time.SECOND;
+        for (Place address : found) {
+            if (endsAt.getOrDefault(address, 0L) > machine.runningTime() + lease) {
+                endsIn(address, lease);
             }
         }
+        return new AddressEvent.Adopted(
+                left.name(),
+                found.stream().map(it -> SimulatedAddresses.vipOf(it.resource())).toList(),
+                found.stream().anyMatch(endsAt::containsKey));
     }
 
     private AddressLease ordered() {
@@ -137,21 +123,25 @@ final class SimulatedLeases {
     void heartbeatSent(OptionalInt announced) {
         lastBeat = world.now();
         lastBeatRunningTime = machine.runningTime();
-        inForce = world.sabotage() == Sabotage.LEASE_IS_NOT_AWAITED ? world.longLease() : announced;
-        for (Place address : List.copyOf(kept)) {
-            if (!runs(address)) {
-                lost(address);
-            } else if (inForce.isPresent()) {
-                endsIn(address, inForce.getAsInt() * Time.SECOND);
-            } else {
-                endsAt.remove(address);
-            }
-        }
+        inForce = applied(announced);
     }
 
-    /** Its script has added it, or was found to have. */
-    void keep(Place address) {
-        kept.add(address);
+    private OptionalInt applied(OptionalInt seconds) {
+        return world.sabotage() == Sabotage.LEASE_IS_NOT_AWAITED ? world.longLease() : seconds;
+    }
+
+    /** Returns false if the address is not configured. */
+    boolean renew(Place address, OptionalInt seconds) {
+        if (runs(address)) {
+            applied(seconds)
+                    .ifPresentOrElse(
+                            it -> endsIn(address, it * Time.SECOND), () -> endsAt.remove(address));
+        }
+        return runs(address);
+    }
+
+    /** It is configured again. */
+    void added(Place address) {
         taken.remove(address);
         dropped.remove(address);
     }
@@ -161,19 +151,10 @@ final class SimulatedLeases {
         endsAt.remove(address);
     }
 
-    /** Its script is about to remove it. */
-    void leave(Place address) {
-        kept.remove(address);
-    }
-
-    /** Others have taken over. */
-    void drop() {
-        for (Place address : List.copyOf(kept)) {
-            kept.remove(address);
-            dropped.add(address);
-            endsAt.remove(address);
-            machine.scripts().takeAway(address);
-        }
+    /** The daemon removes it without a script. */
+    void drop(Place address) {
+        dropped.add(address);
+        machine.scripts().takeAway(address);
     }
 
     // ---- what the kernel does ----
@@ -253,20 +234,10 @@ final class SimulatedLeases {
     }
 
     private void lost(Place address) {
-        if (kept.remove(address)) {
-            GroupName group =
-                    machine.marks().values().stream()
-                            .filter(
-                                    line ->
-                                            line.resources().stream()
-                                                    .anyMatch(address.resource()::same))
-                            .map(Group::name)
-                            .findFirst()
-                            .orElse(address.group());
-            machine.input(
-                    engine ->
-                            engine.addressLost(machine.moment(), group, text(address), "it went"));
-        }
+        AddressEvent event =
+                new AddressEvent.Removed(
+                        List.of(SimulatedAddresses.vipOf(address.resource())), "eth0");
+        machine.input(engine -> engine.addressEvent(machine.moment(), event));
     }
 
     private String text(Place address) {

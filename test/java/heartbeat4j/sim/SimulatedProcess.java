@@ -8,6 +8,7 @@ import heartbeat4j.core.FenceResult;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
@@ -16,6 +17,8 @@ import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Status;
 import heartbeat4j.core.Timing;
 import heartbeat4j.core.Verb;
+import heartbeat4j.core.membership.PeerEndpoints;
+import heartbeat4j.daemon.AddressEffects;
 import heartbeat4j.daemon.Engine;
 
 import java.time.Duration;
@@ -50,6 +53,7 @@ final class SimulatedProcess extends Told implements CHost {
     private final Deque<Runnable> backlog = new ArrayDeque<>();
     private final Map<Integer, Long> heartbeats = new HashMap<>();
     private final SegmentedHeartbeats segments = new SegmentedHeartbeats();
+    private final SimulatedAddresses addresses;
     private final Program program;
     private boolean paused;
     private long pausedAt;
@@ -65,6 +69,7 @@ final class SimulatedProcess extends Told implements CHost {
         this.world = world;
         this.machine = machine;
         this.life = world.nextLife();
+        this.addresses = new SimulatedAddresses(world, machine, this);
         this.program =
                 switch (world.kind(machine.index())) {
                     case OURS -> new OurProgram(engine(generation));
@@ -116,6 +121,9 @@ final class SimulatedProcess extends Told implements CHost {
     // ---- what befalls it ----
 
     void begin() {
+        for (Group left : machine.marks().values()) {
+            engine().ifPresent(it -> it.addressEvent(now(), machine.leases().adopt(left)));
+        }
         program.timePassed(machine.moment());
         engine().ifPresent(it -> it.addressesBuiltIn(machine.moment(), BUILT_IN));
         planWake();
@@ -347,8 +355,13 @@ final class SimulatedProcess extends Told implements CHost {
     }
 
     @Override
-    public void dropAddresses() {
-        machine.leases().drop();
+    public AddressEffects addresses() {
+        return addresses;
+    }
+
+    @Override
+    public List<Message.Text> heartbeatTexts() {
+        return PeerEndpoints.advertise(List.of(SimulatedAddresses.mac(machine)));
     }
 
     @Override

@@ -5,6 +5,7 @@ import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Verb;
+import heartbeat4j.core.address.AddressMachine;
 
 import java.util.List;
 import java.util.Map;
@@ -28,12 +29,6 @@ final class SimulatedScripts {
     /** The address is there long before its script ends. */
     private static final long ADDS_WITHIN = 100 * Time.MILLISECOND;
 
-    /** The next question for an address that is in use. */
-    private static final long ASKS_AGAIN = 100 * Time.MILLISECOND;
-
-    /** The next look whether an address is still in use that was left to its owner. */
-    private static final long LOOKS_AGAIN = Time.SECOND;
-
     /** What dies after each start does so a moment later. */
     private static final long LIVES_FOR = 300 * Time.MILLISECOND;
 
@@ -46,12 +41,10 @@ final class SimulatedScripts {
     private final TreeMap<GroupName, Turn> busy = new TreeMap<>();
 
     private final Map<String, Misfortune> misfortunes = new TreeMap<>();
-    private final Map<GroupName, Long> obstacles = new TreeMap<>();
     private final TreeSet<Place> died = new TreeSet<>();
     private final TreeSet<Place> dying = new TreeSet<>();
     private Faults faults;
     private long power;
-    private long questions;
 
     SimulatedScripts(World world, Machine machine, Faults faults, Random random) {
         this.world = world;
@@ -176,64 +169,6 @@ final class SimulatedScripts {
     }
 
     void run(Action.RunScript job, Consumer<ScriptResult> whenDone) {
-        boolean address = placeOf(job).address() && job.verb() == Verb.START;
-        if (address && world.asks(machine)) {
-            obstacles.remove(job.group());
-            ask(job, whenDone, world.now(), machine.life());
-        } else {
-            launch(job, whenDone);
-        }
-    }
-
-    /** As the daemon does: whoever still answers for the address is waited for. */
-    private void ask(Action.RunScript job, Consumer<ScriptResult> whenDone, long since, long life) {
-        if (machine.life() != life) {
-            return;
-        }
-        if (!machine.attentive()) {
-            machine.in(ASKS_AGAIN, () -> ask(job, whenDone, since, life));
-            return;
-        }
-        if (world.now() > since && givenUp(job.group())) {
-            whenDone.accept(new ScriptResult(1, false, "", "its group was given up meanwhile"));
-            return;
-        }
-        switch (world.verifier().ask(machine, placeOf(job), since)) {
-            case FREE -> launch(job, whenDone);
-            case USED -> machine.in(ASKS_AGAIN, () -> ask(job, whenDone, since, life));
-            case KEPT -> {
-                long question = ++questions;
-                obstacles.put(job.group(), question);
-                world.trace(machine.name(), "the address of " + job.group() + " is still used");
-                whenDone.accept(new ScriptResult(1, false, "", "its address is still used"));
-                machine.in(ASKS_AGAIN, () -> look(job, question, life));
-            }
-        }
-    }
-
-    private boolean givenUp(GroupName group) {
-        return machine.status().stream()
-                .flatMap(status -> status.groups().stream())
-                .anyMatch(view -> view.name().equals(group) && !view.claimed());
-    }
-
-    /** As the daemon does: a start that waits for nothing else is tried when nobody answers. */
-    private void look(Action.RunScript job, long question, long life) {
-        GroupName group = job.group();
-        if (machine.life() != life || !Long.valueOf(question).equals(obstacles.get(group))) {
-            return;
-        }
-        if (machine.attentive()
-                && world.verifier().ask(machine, placeOf(job), 0) == Verifier.Finding.FREE) {
-            machine.input(
-                    engine ->
-                            engine.obstacleGone(
-                                    machine.moment(), group, "nobody answers for its address"));
-        }
-        machine.in(LOOKS_AGAIN, () -> look(job, question, life));
-    }
-
-    private void launch(Action.RunScript job, Consumer<ScriptResult> whenDone) {
         Place place = placeOf(job);
         world.verifier().launched(machine, job.group(), place, job.verb(), hasTurn(job, place));
         long length = (long) (faults.scriptLength() * (0.2 + random.nextDouble()));
@@ -244,9 +179,6 @@ final class SimulatedScripts {
         boolean killed = hangs || length > job.limit().toNanos();
         long bornWith = power;
         boolean address = place.address();
-        if (address && job.verb() == Verb.STOP) {
-            machine.leases().leave(place);
-        }
         boolean leased = address && job.verb() == Verb.START && machine.leases().inForce();
         boolean adds = leased && !killed && misfortune.isEmpty();
         if (adds) {
@@ -284,7 +216,6 @@ final class SimulatedScripts {
 
         if (bornWith == power && !runs(place) && machine.leases().add(place)) {
             flip(place, true);
-            machine.leases().keep(place);
         }
     }
 
@@ -317,10 +248,6 @@ final class SimulatedScripts {
         if (job.verb() != Verb.STATUS && changes) {
             flip(place, job.verb() == Verb.START);
         }
-        boolean address = place.address();
-        if (address && job.verb() != Verb.STOP && runs(place)) {
-            machine.leases().keep(place);
-        }
         String text =
                 job.verb() != Verb.STATUS || killed || world.lies(job.group())
                         ? ""
@@ -336,7 +263,8 @@ final class SimulatedScripts {
         }
         boolean stopped = text.equals("stopped");
         int code = job.verb() == Verb.STATUS ? (stopped ? 3 : 0) : fails ? 1 : 0;
-        return new ScriptResult(code, killed, text, "");
+        return new ScriptResult(
+                late && !misfortune ? AddressMachine.TOO_LATE : code, killed, text, "");
     }
 
     private void flip(Place place, boolean on) {
@@ -348,6 +276,9 @@ final class SimulatedScripts {
                 machine.leases().removed(place);
             }
             world.verifier().flipped(machine, place, on);
+            if (on) {
+                machine.leases().added(place);
+            }
         }
     }
 }

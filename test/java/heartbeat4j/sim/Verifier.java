@@ -19,9 +19,6 @@ import java.util.stream.IntStream;
  * nothing before it has begun a new life. Liveness: see {@link Liveness}.
  */
 final class Verifier {
-    /** So long at least. */
-    private static final long WAIT = 2 * Time.SECOND;
-
     private static final long NEVER = Long.MIN_VALUE / 4;
 
     /** A heartbeat that arrives later than this was overtaken by others, and sent once more. */
@@ -214,39 +211,6 @@ final class Verifier {
                 safety.overlaps(machine, other, group, index);
             }
         }
-    }
-
-    /** What a daemon that asks for the address of a group learns from who answers. */
-    enum Finding {
-        /** It may be taken. */
-        FREE,
-        /** It is waited for: for a moment, and until the lease of a missed node is over. */
-        USED,
-        /** A daemon must have refreshed it since: that node lives, and keeps it. */
-        KEPT
-    }
-
-    /**
-     * As the daemon does it.
-     *
-     * @param since the first question for this start
-     */
-    Finding ask(Machine asker, Place place, long since) {
-        GroupName group = place.group();
-        for (Machine other : world.machines()) {
-            if (other != asker && answers(other, place) && reach(asker, other, group)) {
-                long silent = silence(asker, other);
-                boolean missed = silent > world.timing().deadtime().toNanos();
-                boolean leased = missed && other.leases().inForce();
-                if (world.now() - since < WAIT || (leased && silent < other.leases().gone())) {
-                    return Finding.USED;
-                }
-                if (leased) {
-                    return Finding.KEPT;
-                }
-            }
-        }
-        return Finding.FREE;
     }
 
     /** Both have a carrier where that address is. */

@@ -20,6 +20,7 @@ import heartbeat4j.core.Resource;
 import heartbeat4j.core.ScriptLimits;
 import heartbeat4j.core.Tiebreaker;
 import heartbeat4j.core.Timing;
+import heartbeat4j.core.address.AddressPolicy;
 import heartbeat4j.daemon.Setup;
 import heartbeat4j.wire.Sending;
 
@@ -157,7 +158,7 @@ final class World {
                         sabotage == Sabotage.POINTS_ARE_IGNORED ? HealthRules.NONE : checks.rules(),
                         asks,
                         moves[index]);
-        return new Setup(policy, keyring, SENDING, new NodeUuid(index + 1, 7));
+        return new Setup(policy, addressPolicy(), keyring, SENDING, new NodeUuid(index + 1, 7));
     }
 
     private Quorum quorum(int index) {
@@ -209,11 +210,11 @@ final class World {
         asks = ordered && !sabotage.hiddenByQuestions();
     }
 
-    /** Its daemon asks for an address before its script adds it. */
-    boolean asks(Machine machine) {
-        return asks
-                && sabotage != Sabotage.ADDRESSES_ARE_TAKEN_UNASKED
-                && kind(machine.index()) == Program.Kind.OURS;
+    /** The defaults of ha.cf. */
+    private AddressPolicy addressPolicy() {
+        boolean probes = asks && sabotage != Sabotage.ADDRESSES_ARE_TAKEN_UNASKED;
+        Duration probe = Duration.ofMillis(Math.min(200, timing.deadtime().toMillis() * 2 / 5));
+        return new AddressPolicy(Optional.of(probe).filter(_ -> probes), false, false);
     }
 
     /** Its daemon adds, finds and removes that resource without a script. */

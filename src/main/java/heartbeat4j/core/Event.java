@@ -4,6 +4,7 @@ import static heartbeat4j.core.Invariants.check;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** What can happen to a node; everything the rules react to comes in as one of these. */
 public sealed interface Event {
@@ -12,8 +13,17 @@ public sealed interface Event {
      */
     record TimePassed() implements Event {}
 
-    /** A correctly signed message was received. */
-    record MessageArrived(Message message, LinkName link) implements Event {}
+    /**
+     * A correctly signed message was received.
+     *
+     * @param sender the packet's source IP address, if known
+     */
+    record MessageArrived(Message message, LinkName link, Optional<String> sender)
+            implements Event {
+        public MessageArrived(Message message, LinkName link) {
+            this(message, link, Optional.empty());
+        }
+    }
 
     /**
      * A ping node or a tie-breaker answered.

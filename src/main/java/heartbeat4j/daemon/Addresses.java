@@ -1,18 +1,18 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.config.AddressRules;
 import heartbeat4j.config.Configuration;
 import heartbeat4j.config.Medium;
 import heartbeat4j.control.StatusDocument;
-import heartbeat4j.core.Action;
 import heartbeat4j.core.BuiltIn;
 import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Resource;
-import heartbeat4j.core.ScriptResult;
-import heartbeat4j.core.Status;
+import heartbeat4j.core.address.AddressAction;
+import heartbeat4j.core.address.AddressStatus;
+import heartbeat4j.core.address.Vip;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.PeerEndpoints;
 import heartbeat4j.host.AddressResource;
 import heartbeat4j.host.AddressScripts;
 import heartbeat4j.host.Announcer;
@@ -38,11 +38,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
- * What the daemon does around the scripts of addresses: asks for a rival before the start, tells
- * the neighbours after it, falls silent before the stop. Called on the event loop's thread.
+ * The network side of virtual IPs: sends the probes and announcements that the address state
+ * machine asks for. Called on the event loop's thread.
  */
 final class Addresses implements AutoCloseable {
     /** This process may not open the sockets for it. */
@@ -56,10 +55,7 @@ final class Addresses implements AutoCloseable {
     static final Duration ADDED = Duration.ofMillis(200);
 
     private final Site site;
-    private final Leases leases;
-    private final Members members;
-    private final Rivals rivals;
-    private final DualStack families;
+    private final AddressProber prober;
     private final Announcements announcements;
     private final boolean announces;
     private final AtomicBoolean looksForMacs = new AtomicBoolean();
@@ -68,17 +64,15 @@ final class Addresses implements AutoCloseable {
     private Moment nextLook = Moment.LONG_AGO;
     private BuiltIn builtIn = BuiltIn.NONE;
     private volatile Moment lastBeat = Moment.NEVER;
-    private volatile Set<String> macs = Set.of();
+    private volatile List<Message.Text> macs = List.of();
+    private volatile List<String> livePeers = List.of();
     private volatile List<AddressResource> configured = List.of();
     private volatile Configuration configuration;
 
-    Addresses(Site site, Leases leases, Members members, KnownInterfaces interfaces) {
+    Addresses(Site site) {
         this.site = site;
-        this.leases = leases;
-        this.members = members;
         this.configuration = site.configuration();
-        this.rivals = new Rivals(site, members, interfaces);
-        this.families = new DualStack(site);
+        this.prober = new AddressProber(site);
         this.announcements =
                 new Announcements(
                         new Announcements.Surroundings(
@@ -115,11 +109,11 @@ final class Addresses implements AutoCloseable {
     private void lookForMacs(Duration pause) {
         if (!configured.isEmpty() && looksForMacs.compareAndSet(false, true)) {
             CompletableFuture.delayedExecutor(
-                            pause.toNanos(), TimeUnit.NANOSECONDS, rivals.threads())
+                            pause.toNanos(), TimeUnit.NANOSECONDS, prober.threads())
                     .execute(
                             () -> {
                                 looksForMacs.set(false);
-                                macs = RivalSearch.macs(configured);
+                                macs = PeerEndpoints.advertise(RivalSearch.macs(configured));
                             });
         }
     }
@@ -164,7 +158,7 @@ final class Addresses implements AutoCloseable {
     }
 
     /** The addresses among the resources of a group. */
-    private List<AddressResource> of(Group group) {
+    List<AddressResource> of(Group group) {
         return group.resources().stream().flatMap(r -> of(r).stream()).toList();
     }
 
@@ -173,89 +167,38 @@ final class Addresses implements AutoCloseable {
         return read.computeIfAbsent(resource.text(), _ -> AddressResource.of(resource));
     }
 
-    private Optional<AddressResource> of(String resource) {
-        return read.computeIfAbsent(resource, text -> AddressResource.of(Resource.parse(text)));
+    AddressResource of(Vip vip) {
+        return of(vip.resource()).orElseThrow();
     }
 
-    // --- around the scripts ---------------------------------------------------------------------
+    List<AddressResource> of(List<Vip> vips) {
+        return vips.stream().map(this::of).toList();
+    }
 
-    /**
-     * Before the start of a resource, or of several addresses of one group.
-     *
-     * @param leased whether an address is gone, here as elsewhere, when no daemon refreshes it
-     * @param then gets, for each of them, why it is not started, or nothing
-     */
-    void starting(
-            List<Action.RunScript> jobs,
-            Predicate<Resource> leased,
-            Consumer<List<Optional<String>>> then) {
-        GroupName group = jobs.getFirst().group();
-        Optional<Resource> witness = witness(jobs.getFirst());
-        List<Permits.Asked> asked = new ArrayList<>();
-        for (Action.RunScript job : jobs) {
-            Resource next = asked.isEmpty() ? witness.orElse(job.resource()) : job.resource();
-            Optional<AddressResource> address = of(next);
-            asked.add(new Permits.Asked(address, address.isPresent() && leased.test(next)));
+    static Vip vip(AddressResource address) {
+        return Vip.of(address.resource(), address.toString());
+    }
+
+    /** The resources of haresources that name this IP address. */
+    List<AddressResource> configured(InetAddress address) {
+        return configured.stream().filter(it -> it.address().equals(address)).toList();
+    }
+
+    /** Reads source addresses of heartbeats; skips one whose scope has ceased to exist. */
+    static List<InetAddress> parse(List<String> sources) {
+        List<InetAddress> parsed = new ArrayList<>();
+        for (String source : sources) {
+            try {
+                parsed.add(InetAddress.ofLiteral(source));
+            } catch (IllegalArgumentException _) {
+                // Nothing can be sent there any more.
+            }
         }
-        if (asked.stream().allMatch(it -> it.address().isEmpty())) {
-            then.accept(jobs.stream().map(_ -> Optional.<String>empty()).toList());
-            return;
-        }
-        rivals.begin(group);
-        List<AddressResource> others = missing(of(group));
-        Permits.ask(group, asked, site::now, wishes -> rivals.ask(wishes, others), then);
-        if (!witness.orElse(jobs.getFirst().resource()).equals(jobs.getFirst().resource())) {
-            // When its own turn comes, a moment's look is enough.
-            awaitHandOver(List.of(group));
-        }
+        return parsed;
     }
 
-    /**
-     * Of a group that a silent node may still run, the address tells whether it does, before a disk
-     * to its left is mounted here too.
-     */
-    private Optional<Resource> witness(Action.RunScript job) {
-        boolean missed =
-                !members.silent(
-                                site.now(),
-                                configuration.others(),
-                                configuration.timing().deadtime())
-                        .isEmpty();
-        if (!missed || configuration.addressRules().families() == AddressRules.Families.ANY) {
-            return Optional.empty();
-        }
-        return site.configuration().groups().stream()
-                .filter(group -> group.name().equals(job.group()))
-                .filter(group -> group.resources().getFirst().equals(job.resource()))
-                .flatMap(group -> group.resources().stream())
-                .filter(it -> of(it).filter(a -> !leases.holds(a)).isPresent())
-                .findFirst();
-    }
-
-    private List<AddressResource> missing(List<AddressResource> addresses) {
-        return addresses.stream().filter(it -> !leases.holds(it)).toList();
-    }
-
-    /** A node that lives stops these groups, to give them to this one. */
-    void awaitHandOver(List<GroupName> groups) {
-        rivals.awaitHandOver(groups.stream().flatMap(g -> of(g).stream()).toList());
-    }
-
-    /** These groups may have to be started here at that moment. */
-    void foresee(List<GroupName> groups, Moment when) {
-        rivals.foresee(missing(groups.stream().flatMap(g -> of(g).stream()).toList()), when);
-    }
-
-    private List<AddressResource> of(GroupName name) {
-        return site.configuration().groups().stream()
-                .filter(group -> group.name().equals(name))
-                .flatMap(group -> of(group).stream())
-                .toList();
-    }
-
-    /** Whether the group of a start that has failed may run without that resource for now. */
-    boolean mayBeMissing(Action.RunScript job, ScriptResult result) {
-        return !result.succeeded() && families.excuses(job, result, of(job.group()));
+    void probe(AddressAction.Probe probe) {
+        prober.probe(probe, of(probe.vips()));
     }
 
     /** What the script of an address is told beside what all scripts are told. */
@@ -269,87 +212,45 @@ final class Addresses implements AutoCloseable {
     }
 
     /**
-     * The start script of a resource has ended.
+     * A script has added the address.
      *
-     * @param then gets what came of it: an address counts as started when the kernel uses it
+     * @param then gets why the kernel does not use it, or nothing
      */
-    void started(Resource resource, ScriptResult result, Consumer<ScriptResult> then) {
-        Optional<AddressResource> address = of(resource).filter(_ -> result.succeeded());
-        if (address.isEmpty()) {
-            then.accept(result);
-        } else if (address.get().address() instanceof Inet4Address) {
-            added(address.get());
-            started(address.get());
-            then.accept(result);
+    void addedByScript(AddressResource address, boolean force, Consumer<Optional<String>> then) {
+        Consumer<Optional<String>> announce =
+                refusal -> {
+                    if (refusal.isEmpty()) {
+                        added(List.of(address));
+                    }
+                    then.accept(refusal);
+                };
+        if (address.address() instanceof Inet4Address) {
+            announce.accept(Optional.empty());
         } else {
-            rivals.added(
-                    address.get(),
-                    refusal -> {
-                        if (refusal.isEmpty()) {
-                            added(address.get());
-                            started(address.get());
-                        }
-                        then.accept(
-                                refusal.map(why -> new ScriptResult(1, false, "", why))
-                                        .orElse(result));
-                    });
+            prober.awaitUsable(address, force, announce);
         }
-    }
-
-    /** A script has been asked whether its resource runs; returns what that means for its group. */
-    ScriptResult asked(Resource resource, ScriptResult result) {
-        return of(resource).map(address -> families.judged(address, result)).orElse(result);
-    }
-
-    /** It is in use, and its group may go on. */
-    void started(AddressResource address) {
-        families.started(address);
     }
 
     /** The neighbours are told at once. On any thread. */
-    void added(AddressResource address) {
-        if (announces) {
-            announcements.begin(address);
+    void added(List<AddressResource> some) {
+        if (announces && !some.isEmpty()) {
+            announcements.begin(some);
         }
-    }
-
-    /** Nothing of the group runs any more. */
-    void released(GroupName group) {
-        rivals.released(group);
-        families.released(group);
     }
 
     /** Before the stop of these. */
     void stopping(List<Resource> resources, Runnable then) {
         List<AddressResource> addresses = resources.stream().flatMap(r -> of(r).stream()).toList();
-        addresses.forEach(families::stopping);
         announcements.end(addresses, () -> site.loop().post(_ -> then.run()));
     }
 
-    /** Level-triggered: also what was found running when the daemon started is announced. */
-    void look(List<Status.GroupView> groups) {
-        if (!announces || configured.isEmpty()) {
-            return;
+    void announce(AddressAction.Announce command) {
+        if (announces) {
+            List<AddressResource> all = new ArrayList<>(of(command.active()));
+            added(List.copyOf(all));
+            all.addAll(of(command.unchanged()));
+            announcements.keep(all);
         }
-        List<AddressResource> wanted = new ArrayList<>();
-        for (Status.GroupView group : groups) {
-            List<AddressResource> addresses =
-                    group.resources().stream()
-                            .flatMap(r -> of(r.text()).stream())
-                            .filter(address -> !families.misses(address))
-                            .toList();
-            switch (group.state()) {
-                case RUNNING -> {
-                    wanted.addAll(addresses);
-                    if (group.claimed()) {
-                        addresses.forEach(announcements::begin);
-                    }
-                }
-                case STARTING -> wanted.addAll(addresses);
-                case UNKNOWN, STOPPED, STOPPING, FAILED, BLOCKED -> {}
-            }
-        }
-        announcements.keep(wanted);
     }
 
     // --- what others know ---------------------------------------------------------------------
@@ -361,8 +262,17 @@ final class Addresses implements AutoCloseable {
             nextLook = lastBeat.plus(LOOK);
             tellBuiltIn();
         }
-        rivals.lookForPlaces();
-        families.look(rivals);
+    }
+
+    /** Live peers are among the neighbours that confirm an announcement. */
+    void observePeers(List<Peer> peers) {
+        List<String> sources = new ArrayList<>();
+        for (Peer peer : peers) {
+            if (peer.alive() && !peer.departed()) {
+                sources.addAll(peer.endpoints().sources());
+            }
+        }
+        livePeers = sources;
     }
 
     /** What an operator has written or changed runs in the order of haresources. */
@@ -412,31 +322,32 @@ final class Addresses implements AutoCloseable {
                         Medium.PingGroup _ -> {}
             }
         }
-        all.addAll(members.sources(site.now(), now.others(), now.timing().deadtime()));
+        all.addAll(parse(livePeers));
         return all;
     }
 
     /** What our heartbeats say of us. */
     List<Message.Text> introduction() {
-        Set<String> told = macs;
-        return told.isEmpty()
-                ? List.of()
-                : List.of(new Message.Text(Members.FIELD, Members.written(told)));
+        return macs;
     }
 
     // --- what operators see -------------------------------------------------------------------
 
     /** What this host has or is about to add, in the order of haresources. */
-    List<StatusDocument.Address> view() {
+    List<StatusDocument.Address> view(Engine engine) {
         List<StatusDocument.Address> rows = new ArrayList<>();
         for (Group group : configuration.groups()) {
             for (AddressResource address : of(group)) {
+                Optional<AddressStatus> status = engine.addressStatus(vip(address));
                 Optional<Announced.View> told =
-                        families.view(address).or(() -> announcements.view(address));
-                Optional<StatusDocument.Lease> lease = leases.view(address);
+                        status.flatMap(AddressStatus::skipped)
+                                .map(Addresses::skipped)
+                                .or(() -> announcements.view(address));
+                Optional<StatusDocument.Lease> lease =
+                        status.filter(AddressStatus::managed).map(this::lease);
                 if (told.isPresent() || lease.isPresent()) {
                     Announced.View words = told.orElse(announces ? Announced.SOON : BY_SCRIPT);
-                    Optional<String> refused = leases.refused(address);
+                    Optional<String> refused = status.flatMap(AddressStatus::renewalError);
                     rows.add(
                             refused.map(words::unkept)
                                     .orElse(words)
@@ -447,9 +358,20 @@ final class Addresses implements AutoCloseable {
         return rows;
     }
 
+    private static Announced.View skipped(String why) {
+        return new Announced.View("", "missing", "its group runs without: " + why, true);
+    }
+
+    private StatusDocument.Lease lease(AddressStatus status) {
+        return new StatusDocument.Lease(
+                status.leaseSeconds(),
+                status.renewedAt().map(at -> site.now().since(at).toMillis()),
+                status.losses());
+    }
+
     @Override
     public void close() {
         announcements.close();
-        rivals.close();
+        prober.close();
     }
 }

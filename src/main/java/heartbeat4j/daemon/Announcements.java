@@ -114,12 +114,14 @@ final class Announcements implements AutoCloseable {
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** From now on it is announced, beginning at once. */
-    void begin(AddressResource address) {
+    /** From now on they are announced, beginning at once and in one round. */
+    void begin(List<AddressResource> addresses) {
         later(
                 () -> {
-                    if (all.putIfAbsent(key(address), new Announced(address)) == null) {
-                        dueNow(address);
+                    for (AddressResource address : addresses) {
+                        if (all.putIfAbsent(key(address), new Announced(address)) == null) {
+                            dueNow(address);
+                        }
                     }
                 });
     }
@@ -399,8 +401,7 @@ final class Announcements implements AutoCloseable {
         Moment now = surroundings.clock().get();
         Optional<AddressProbe.Answer> rival =
                 rivals
-                        ? Optional.of(
-                                RivalSearch.again(network.interfaces(), on, place.address(), RIVAL))
+                        ? Optional.of(RivalSearch.again(network, on, place.address(), RIVAL))
                         : Optional.empty();
         later(
                 () -> {

@@ -15,6 +15,7 @@ import heartbeat4j.control.Version;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.NodeUuid;
+import heartbeat4j.core.address.AddressEvent;
 import heartbeat4j.host.Libc;
 import heartbeat4j.host.Outcome;
 import heartbeat4j.host.PeerCredentials;
@@ -118,7 +119,7 @@ public final class Daemon {
         parts.health().changed();
         parts.director().changed();
         List<Group> leftRunning = parts.marks().all(configuration.groups());
-        parts.leases().adopt(leftRunning);
+        List<AddressEvent> adopted = parts.leases().adopt(leftRunning);
         process.ready();
         if (process.supervisor().ready() instanceof Outcome.Failed(String reason)) {
             process.say(WARN, reason);
@@ -131,6 +132,7 @@ public final class Daemon {
                         generation,
                         leftRunning,
                         effects);
+        adopted.forEach(event -> engine.addressEvent(site.now(), event));
         return loop(site, parts, engine, configuration);
     }
 

@@ -13,6 +13,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.RequestId;
+import heartbeat4j.core.membership.Peer;
 import heartbeat4j.wire.Field;
 
 import java.time.Duration;
@@ -85,8 +86,11 @@ public interface Effects {
      */
     void heartbeatSent(OptionalInt lease);
 
-    /** Others have them by now: takes all addresses away that scripts have added, at once. */
-    void dropAddresses();
+    /** Executes everything that concerns virtual IPs, including their jobs. */
+    AddressEffects addresses();
+
+    /** The membership table after each heartbeat; not to be kept or read on other threads. */
+    default void observePeers(List<Peer> peers) {}
 
     /** What this node's heartbeats say beside what the rules want said. */
     default List<Message.Text> heartbeatTexts() {

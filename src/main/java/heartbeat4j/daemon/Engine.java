@@ -23,6 +23,11 @@ import heartbeat4j.core.Notice;
 import heartbeat4j.core.RequestId;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Status;
+import heartbeat4j.core.address.AddressAction;
+import heartbeat4j.core.address.AddressEvent;
+import heartbeat4j.core.address.AddressMachine;
+import heartbeat4j.core.address.AddressStatus;
+import heartbeat4j.core.address.Vip;
 import heartbeat4j.core.membership.FormerLife;
 import heartbeat4j.core.node.Node;
 import heartbeat4j.wire.Encoded;
@@ -44,6 +49,7 @@ public final class Engine implements EventLoop.Driven {
 
     private final Effects effects;
     private final PacketDoor door;
+    private final AddressMachine addresses;
     private Setup setup;
     private SentPackets sent = new SentPackets();
     private Node node;
@@ -63,6 +69,8 @@ public final class Engine implements EventLoop.Driven {
         this.effects = effects;
         this.door = new PacketDoor(setup.keyring(), setup.sending());
         this.node = node;
+        this.addresses =
+                new AddressMachine(effects.addresses(), node, setup.policy(), setup.addresses());
     }
 
     /**
@@ -89,17 +97,21 @@ public final class Engine implements EventLoop.Driven {
         return new Engine(setup, effects, node);
     }
 
-    public void packetArrived(Moment now, byte[] packet, LinkName link) {
-        packetArrived(now, packet, link, _ -> {});
+    public void packetArrived(Moment now, byte[] packet, LinkName link, String sender) {
+        packetArrived(now, packet, link, sender, _ -> {});
     }
 
     /**
-     * The same for a caller who knows where the packet came from.
+     * The same for a caller that diagnoses rejected packets.
      *
      * @param opened hears what it is, before the rules do
      */
     void packetArrived(
-            Moment now, byte[] packet, LinkName link, Consumer<PacketDoor.Opening> opened) {
+            Moment now,
+            byte[] packet,
+            LinkName link,
+            String sender,
+            Consumer<PacketDoor.Opening> opened) {
         PacketDoor.Opening opening = door.open(packet);
         opened.accept(opening);
         switch (opening) {
@@ -110,7 +122,7 @@ public final class Engine implements EventLoop.Driven {
                 }
 
                 if (concernsUs(message)) {
-                    step(now, new Event.MessageArrived(message, link));
+                    step(now, new Event.MessageArrived(message, link, Optional.of(sender)));
                 }
             }
             case PacketDoor.Opening.Kept(DropReason reason, String text) ->
@@ -153,22 +165,22 @@ public final class Engine implements EventLoop.Driven {
     }
 
     public void scriptFinished(Moment now, JobId job, ScriptResult result) {
-        step(now, new Event.ScriptFinished(job, result));
+        scriptsFinished(now, List.of(new Event.ScriptFinished(job, result)));
     }
 
     /** At the same time. */
     void scriptsFinished(Moment now, List<Event.ScriptFinished> all) {
-        step(now, new Event.ScriptsFinished(all));
+        if (!ended) {
+            all.forEach(end -> addresses.jobEnded(now, end));
+            performAddressActions(now);
+        }
     }
 
-    /** Somebody else has taken it away, or nobody has refreshed it in time. */
-    public void addressLost(Moment now, GroupName group, String address, String how) {
-        step(now, new Event.AddressLost(group, address, how));
-    }
-
-    /** The last start of that group failed for a reason that is over. */
-    public void obstacleGone(Moment now, GroupName group, String because) {
-        step(now, new Event.ObstacleGone(group, because));
+    public void addressEvent(Moment now, AddressEvent event) {
+        if (!ended) {
+            addresses.handle(now, event);
+            performAddressActions(now);
+        }
     }
 
     /** A card of a heartbeat link has lost its carrier, or has it back. */
@@ -238,12 +250,13 @@ public final class Engine implements EventLoop.Driven {
     public void reload(Moment now, Setup changed) {
         setup = changed;
         door.change(changed.keyring(), changed.sending());
+        addresses.reconfigure(node, setup.policy(), setup.addresses());
         step(now, new Event.PolicyChanged(changed.policy()));
     }
 
     @Override
     public Moment wakeAt() {
-        return ended ? Moment.NEVER : node.wakeAt();
+        return ended ? Moment.NEVER : Moment.earlier(node.wakeAt(), addresses.wakeAt());
     }
 
     /** Unknown while that node has not been heard. */
@@ -268,19 +281,17 @@ public final class Engine implements EventLoop.Driven {
         return node.status(now);
     }
 
-    /** See {@link Node#wants}. */
-    boolean wants(GroupName group) {
-        return node.wants(group);
+    List<Vip> managedAddresses() {
+        return addresses.managed();
+    }
+
+    Optional<AddressStatus> addressStatus(Vip vip) {
+        return addresses.status(vip);
     }
 
     /** See {@link Node#unarmed}. */
     Optional<String> unarmed() {
         return node.unarmed();
-    }
-
-    /** See {@link Node#groups}. */
-    List<Status.GroupView> groups() {
-        return node.groups();
     }
 
     /** Whether that node would be reset by itself now, a sentence. */
@@ -315,22 +326,49 @@ public final class Engine implements EventLoop.Driven {
             watchdogChanged = false;
             watchdog.ifPresent(report -> step(now, report));
         }
+        if (!ended) {
+            addresses.settle(now);
+            performAddressActions(now);
+        }
+    }
+
+    private void performAddressActions(Moment now) {
+        for (AddressAction action : addresses.drain()) {
+            switch (action) {
+                case AddressAction.Run(Action.RunScript job) -> effects.run(job);
+                case AddressAction.Abort(JobId job) -> effects.abort(job);
+                case AddressAction.Command command -> effects.addresses().execute(command);
+                case AddressAction.Log(Notice notice) -> effects.announce(notice);
+                case AddressAction.Report(Event event) -> step(now, event);
+            }
+        }
     }
 
     private void perform(Moment now, Action action) {
         switch (action) {
-            case Action.Send(Message message) -> send(message);
+            case Action.Send(Message message) -> send(now, message);
             case Action.Ping(Message message) -> ping(message);
             case Action.Resend(long sequence) ->
                     sent.get(sequence).ifPresent(packet -> transmit(packet, false));
-            case Action.RunScript job -> effects.run(job);
-            case Action.AbortScript(JobId job) -> effects.abort(job);
-            case Action.GroupHeld(Group line) -> effects.held(line);
-            case Action.GroupReleased(GroupName group) -> effects.released(group);
-            case Action.Foresee(List<GroupName> groups, Moment from) ->
-                    effects.foresee(groups, from);
-            case Action.AwaitHandOver(List<GroupName> groups) -> effects.awaitHandOver(groups);
-            case Action.DropAddresses _ -> effects.dropAddresses();
+            case Action.RunScript job -> addresses.request(now, job);
+            case Action.AbortScript(JobId job) -> addresses.abort(job);
+            case Action.GroupHeld(Group line) -> {
+                effects.held(line);
+                addresses.groupHeld(line);
+            }
+            case Action.GroupReleased(GroupName group) -> {
+                effects.released(group);
+                addresses.groupReleased(group);
+            }
+            case Action.Foresee(List<GroupName> groups, Moment from) -> {
+                effects.foresee(groups, from);
+                addresses.expectTakeover(groups, from);
+            }
+            case Action.AwaitHandOver(List<GroupName> groups) -> {
+                effects.awaitHandOver(groups);
+                addresses.expectHandOver(now, groups);
+            }
+            case Action.DropAddresses _ -> addresses.dropAll();
             case Action.Fence attempt -> effects.fence(attempt);
             case Action.EndFence(FenceId attempt) -> effects.endFence(attempt);
             case Action.FeedWatchdog feed -> effects.feedWatchdog(feed).ifPresent(this::fed);
@@ -350,6 +388,8 @@ public final class Engine implements EventLoop.Driven {
             case Action.Rejoin(boolean joined, String why) -> rejoin(now, joined, why);
             case Action.LeaveRunning(Moment until) -> {
                 end();
+                addresses.leaveRunning(until);
+                performAddressActions(now);
                 effects.leaveRunning(until);
             }
             case Action.Exit(String why) -> exit(why);
@@ -396,15 +436,15 @@ public final class Engine implements EventLoop.Driven {
         effects.exit(why);
     }
 
-    private void send(Message message) {
+    private void send(Moment now, Message message) {
         Message stamped = stamped(message);
         switch (door.encode(stamped)) {
             case Encoded.Refused(String reason) -> {
                 effects.announce(new Notice(Notice.Level.ERROR, "message not sent: " + reason, ""));
-                sendInstead(stamped);
+                sendInstead(now, stamped);
             }
             case Encoded.Body(byte[] body) -> {
-                sent(stamped, body);
+                sent(now, stamped, body);
                 tellOwnClients(stamped);
             }
         }
@@ -431,15 +471,15 @@ public final class Engine implements EventLoop.Driven {
     }
 
     /** Its number is used up: without a packet, peers would ask for it again, C nodes for ever. */
-    private void sendInstead(Message refused) {
+    private void sendInstead(Moment now, Message refused) {
         if (refused.body().numbered()
                 && door.encode(new Message(refused.header(), UNSENT, List.of()))
                         instanceof Encoded.Body(byte[] body)) {
-            sent(refused, body);
+            sent(now, refused, body);
         }
     }
 
-    private void sent(Message message, byte[] body) {
+    private void sent(Moment now, Message message, byte[] body) {
         var packet =
                 new SentPackets.Sent(message.header(), message.body() instanceof Body.Status, body);
         if (message.body().numbered()) {
@@ -448,6 +488,8 @@ public final class Engine implements EventLoop.Driven {
         transmit(packet, true);
         if (message.body() instanceof Body.Status) {
             effects.heartbeatSent(node.lease());
+            addresses.heartbeatSent(now, node.lease());
+            effects.observePeers(node.peers());
         }
     }
 
@@ -515,6 +557,7 @@ public final class Engine implements EventLoop.Driven {
         watchdog = Optional.empty();
         FormerLife former = node.remember(joined);
         node = new Node(now, setup.policy(), setup.uuid(), generation.get(), active, former);
+        addresses.reconfigure(node, setup.policy(), setup.addresses());
         watchInterfaces(now, interfaces);
         addressesBuiltIn(now, builtIn);
         timePassed(now);

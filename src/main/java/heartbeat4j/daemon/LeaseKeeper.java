@@ -36,9 +36,6 @@ final class LeaseKeeper {
     /** At the bound an order is dropped: the next heartbeat brings another one. */
     private static final int ORDERS_MAX = 4;
 
-    /** Heartbeats may follow each other faster than a lease of whole seconds needs. */
-    private static final Duration PACE = Duration.ofMillis(100);
-
     /** What to do now. */
     sealed interface Order {
         List<AddressResource> addresses();
@@ -178,7 +175,7 @@ final class LeaseKeeper {
 
     private Kept refresh(Netlink netlink, Order.Refresh order) {
         Moment begin = BootClock.now();
-        if (lifetime(order, begin).isEmpty() || lastsLonger(order, begin) || fresh(order, begin)) {
+        if (lifetime(order, begin).isEmpty() || lastsLonger(order, begin)) {
             return new Kept(begin, Set.of(), Set.of(), Map.of(), overdue(order, begin));
         }
         boolean ends = !order.lifetime().forever();
@@ -222,15 +219,6 @@ final class LeaseKeeper {
         return late(order, now)
                 && places.keySet().containsAll(order.addresses())
                 && assured.filter(until -> until.reached(next)).isPresent();
-    }
-
-    /** They were refreshed a moment ago, for the same time. */
-    private boolean fresh(Order.Refresh order, Moment now) {
-        Moment next = now.plus(Duration.ofSeconds(order.lifetime().validSeconds()));
-        return !order.lifetime().forever()
-                && places.keySet().containsAll(order.addresses())
-                && assured.filter(until -> next.reached(until) && until.plus(PACE).reached(next))
-                        .isPresent();
     }
 
     /** The whole lease, or what is left of it when the heartbeat was a while ago. */
@@ -279,7 +267,7 @@ final class LeaseKeeper {
             boolean ends,
             Supplier<Optional<Lifetime>> lifetime) {
         List<String> complaints = new ArrayList<>();
-        places.keySet().retainAll(addresses);
+        places.keySet().retainAll(new HashSet<>(addresses));
         Optional<String> blind = look(netlink, addresses, ends);
         blind.ifPresent(complaints::add);
         Set<AddressResource> kept = new HashSet<>();

@@ -17,7 +17,7 @@ import java.util.Optional;
 final class NetworkWatch implements AutoCloseable {
     private final Site site;
     private final KnownInterfaces interfaces;
-    private final Leases leases;
+    private final KernelLeases leases;
     private final Addresses addresses;
     private final Health health;
     private Optional<NetlinkMonitor> monitor = Optional.empty();
@@ -25,7 +25,7 @@ final class NetworkWatch implements AutoCloseable {
     NetworkWatch(
             Site site,
             KnownInterfaces interfaces,
-            Leases leases,
+            KernelLeases leases,
             Addresses addresses,
             Health health) {
         this.site = site;
@@ -54,7 +54,7 @@ final class NetworkWatch implements AutoCloseable {
     private void happened(Engine engine, NetworkEvent event) {
         switch (event) {
             case NetworkEvent.AddressAdded(InterfaceAddress address) ->
-                    leases.added(address, known().name(address), known().all());
+                    leases.added(engine, address, known().name(address), known().all());
             case NetworkEvent.AddressRemoved(InterfaceAddress address) ->
                     leases.removed(engine, address, known().name(address), known().all());
             case NetworkEvent.InterfaceAdded(InterfaceState state) -> {
@@ -71,7 +71,7 @@ final class NetworkWatch implements AutoCloseable {
             case NetworkEvent.LookAgain(String _, var all, var addresses) -> {
                 known().are(all);
                 all.forEach(state -> carrier(engine, state, state.carrier()));
-                leases.look(engine, addresses, all);
+                leases.reconcile(engine, addresses, all);
             }
             case NetworkEvent.InterfaceUp(InterfaceState state) -> {
                 known().is(state);

@@ -44,9 +44,8 @@ final class Parts implements LinkListener {
     private final GenerationFile generations;
     private final Helpers helpers;
     private final Health health;
-    private final Leases leases;
+    private final KernelLeases leases;
     private final DirectorDesk director;
-    private final Members members = new Members();
     private final KnownInterfaces interfaces = new KnownInterfaces();
     private final SilentHosts silentHosts;
     private final Addresses addresses;
@@ -75,11 +74,11 @@ final class Parts implements LinkListener {
         helpers = new Helpers(site, supervisor, run, site.options().paths().state());
         health = new Health(site, interfaces, run, site.options().paths().state());
         director = new DirectorDesk(site, marks, run, site.options().paths().state());
-        leases = new Leases(site);
-        silentHosts = new SilentHosts(site, members);
+        silentHosts = new SilentHosts(site);
         links = linksOf(site.configuration());
         pings = pingsOf(site.configuration());
-        addresses = new Addresses(site, leases, members, interfaces);
+        addresses = new Addresses(site);
+        leases = new KernelLeases(site, addresses);
     }
 
     @Override
@@ -137,7 +136,7 @@ final class Parts implements LinkListener {
         return director;
     }
 
-    Leases leases() {
+    KernelLeases leases() {
         return leases;
     }
 
@@ -193,6 +192,7 @@ final class Parts implements LinkListener {
                                                 site.now(),
                                                 bytes,
                                                 link,
+                                                packet.sender().getHostAddress(),
                                                 opening -> came(opening, packet.sender())));
         if (!waits) {
             String from = packet.sender().getHostAddress();
@@ -203,10 +203,7 @@ final class Parts implements LinkListener {
     /** On the loop's thread. */
     private void came(PacketDoor.Opening opening, InetAddress sender) {
         switch (opening) {
-            case PacketDoor.Opening.Let(Message message) -> {
-                members.heard(site.now(), message, sender);
-                silentHosts.heard(message, sender);
-            }
+            case PacketDoor.Opening.Let(Message message) -> silentHosts.heard(message, sender);
             case PacketDoor.Opening.Kept(DropReason reason, _) -> {
                 if (reason == DropReason.BAD_SIGNATURE) {
                     silentHosts.refused(sender);
@@ -258,7 +255,7 @@ final class Parts implements LinkListener {
                         carried,
                         helpers().view(status, engine.unarmed()),
                         director().summary(),
-                        addresses.view(),
+                        addresses.view(engine),
                         health.watches()::nextMillis,
                         health.notified(),
                         counters.counted(),

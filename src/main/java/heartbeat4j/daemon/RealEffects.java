@@ -17,6 +17,7 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.RequestId;
 import heartbeat4j.core.ScriptResult;
+import heartbeat4j.core.membership.Peer;
 import heartbeat4j.host.GenerationFile;
 import heartbeat4j.host.Handlers;
 import heartbeat4j.host.LoadAverage;
@@ -45,14 +46,11 @@ final class RealEffects implements Effects {
     private static final List<String> ANSWERED_BY_US =
             List.of("hb_takeover", "ask_resources", "ip-request", "ip-request-resp");
 
-    /** How long rc.d/status may hold up the start of resources. */
-    private static final Duration DEATH_NOTICE_MAX = Duration.ofSeconds(30);
-
     private final Site site;
     private final Parts parts;
     private final ClientDoor clients;
     private final Map<RequestId, Consumer<ControlAnswer>> askers = new LinkedHashMap<>();
-    private final DeathNotice deathNotice;
+    private final RealAddressEffects addresses;
     private final ResourceCalls calls;
     private long lastRequest;
     private long lastGeneration;
@@ -66,15 +64,10 @@ final class RealEffects implements Effects {
         this.site = site;
         this.parts = parts;
         this.clients = new ClientDoor(site, parts::status);
-        this.deathNotice = new DeathNotice(DEATH_NOTICE_MAX, site::later, this::warn);
         this.calls =
                 new ResourceCalls(
-                        site,
-                        parts.runner(),
-                        parts.addresses(),
-                        parts.leases(),
-                        parts.director(),
-                        deathNotice);
+                        site, parts.runner(), parts.addresses(), parts.leases(), parts.director());
+        this.addresses = new RealAddressEffects(site, parts, calls);
     }
 
     ClientDoor clients() {
@@ -113,24 +106,20 @@ final class RealEffects implements Effects {
     @Override
     public void held(Group line) {
         parts.marks().set(line).ifPresent(this::warn);
-        parts.leases().belong(line);
     }
 
     @Override
     public void released(GroupName group) {
         parts.marks().remove(group);
-        parts.addresses().released(group);
     }
 
     @Override
     public void foresee(List<GroupName> groups, Moment from) {
-        parts.addresses().foresee(groups, from);
         parts.director().expect();
     }
 
     @Override
     public void awaitHandOver(List<GroupName> groups) {
-        parts.addresses().awaitHandOver(groups);
         parts.director().expect();
     }
 
@@ -189,13 +178,18 @@ final class RealEffects implements Effects {
     public void heartbeatSent(OptionalInt lease) {
         parts.leases().heartbeatSent(site.now(), lease);
         parts.addresses().beat();
-        parts.silentHosts().look();
         parts.helpers().guard().feed();
     }
 
     @Override
-    public void dropAddresses() {
-        parts.leases().drop();
+    public AddressEffects addresses() {
+        return addresses;
+    }
+
+    @Override
+    public void observePeers(List<Peer> peers) {
+        parts.addresses().observePeers(peers);
+        parts.silentHosts().look(peers);
     }
 
     @Override
@@ -224,7 +218,7 @@ final class RealEffects implements Effects {
         switch (parts.handlers().notify(type, site.environment().forMessage(texts, ours))) {
             case Handlers.Answer.Queued(Path _, CompletionStage<ScriptResult> ended) -> {
                 if (type.equals("status") && "dead".equals(texts.get("st"))) {
-                    deathNotice.begins(ended);
+                    addresses.trackStatusHook(ended);
                 }
             }
             case Handlers.Answer.NoHandler() -> {}
@@ -305,7 +299,6 @@ final class RealEffects implements Effects {
         parts.helpers().leave();
         parts.health().leave();
         parts.director().leave();
-        parts.leases().leave(until);
         announce(
                 new Notice(
                         Notice.Level.INFO,

@@ -2,12 +2,12 @@ package heartbeat4j.daemon;
 
 import heartbeat4j.core.Action;
 import heartbeat4j.core.Event;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.JobId;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.Resource;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Verb;
+import heartbeat4j.core.address.AddressAction;
 import heartbeat4j.host.AddressActions;
 import heartbeat4j.host.AddressResource;
 import heartbeat4j.host.Netlink;
@@ -16,32 +16,22 @@ import heartbeat4j.host.ScriptRunner;
 
 import java.net.Inet4Address;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Has a resource started, stopped or asked: by its script, or, where that is one of ours for an
  * address, by the daemon itself. Called on the event loop's thread.
  */
 final class ResourceCalls implements AutoCloseable {
-    /** Before what came too late is tried again; a heartbeat makes it possible. */
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final ScriptResult ABORTED = new ScriptResult(1, true, "", "aborted");
 
-    /**
-     * One call of a script.
-     *
-     * @param address where the script is one for addresses that heeds the daemon
-     * @param leased what it adds ends by itself when no heartbeats follow
-     */
-    private record Call(
-            Action.RunScript job, Path script, Optional<AddressResource> address, boolean leased) {
+    /** One call of a script; {@link AddressAction.Add} explains the flags. */
+    private record Call(Action.RunScript job, Path script, boolean leased, boolean force) {
         List<String> arguments() {
             List<String> arguments = new ArrayList<>(job.resource().arguments());
             arguments.add(job.verb().word());
@@ -49,316 +39,185 @@ final class ResourceCalls implements AutoCloseable {
         }
     }
 
-    /** A queued call. Compared by identity, because job ids are reused after a rejoin. */
-    private static final class Waiting {
-        private final Action.RunScript job;
-        private final Path script;
-
-        Waiting(Action.RunScript job, Path script) {
-            this.job = job;
-            this.script = script;
-        }
-
-        Action.RunScript job() {
-            return job;
-        }
-
-        Path script() {
-            return script;
-        }
-    }
-
     private final Site site;
     private final ScriptRunner runner;
     private final Addresses addresses;
-    private final Leases leases;
+    private final KernelLeases leases;
     private final DirectorDesk director;
-    private final DeathNotice deathNotice;
     private final AddressDesk desk;
-    private final List<AddressDesk.Order> forDesk = new ArrayList<>();
-    private final List<Waiting> starts = new ArrayList<>();
-    private final List<Waiting> stops = new ArrayList<>();
-
-    /** Starts that wait for a conflict probe, for rc.d/status or for a retry. */
-    private final Map<JobId, Waiting> queued = new TreeMap<>();
-
-    /** Calls whose result the engine has not received, and whether they were aborted. */
-    private final Map<JobId, Boolean> aborted = new TreeMap<>();
-
     private final FoundScripts scripts;
+
+    /** Built-in calls under way that were not aborted, and so may fall back to their script. */
+    private final Set<JobId> mayFallBack = new TreeSet<>();
+
     private boolean toldRefusal;
-    private boolean looks;
 
-    /** Gathers the ends of scripts while the answers of the desk are worked off. */
-    private Optional<List<Event.ScriptFinished>> endings = Optional.empty();
-
-    /**
-     * @param deathNotice holds starts back
-     */
     ResourceCalls(
             Site site,
             ScriptRunner runner,
             Addresses addresses,
-            Leases leases,
-            DirectorDesk director,
-            DeathNotice deathNotice) {
+            KernelLeases leases,
+            DirectorDesk director) {
         this.site = site;
         this.runner = runner;
         this.addresses = addresses;
         this.leases = leases;
         this.director = director;
-        this.deathNotice = deathNotice;
-        this.scripts = new FoundScripts(site.scripts()::locate, it -> later(_ -> it.run()));
-        this.desk = new AddressDesk(Netlink::open, site::beUrgent, this::answeredTogether);
+        this.scripts = new FoundScripts(site.scripts()::locate, site::later);
+        this.desk = new AddressDesk(Netlink::open, site::beUrgent);
     }
 
-    /** Its end comes back to the engine. */
+    /** For a resource that is not an address; its end comes back to the engine. */
     void run(Action.RunScript job) {
-        aborted.put(job.job(), false);
         if (director.takes(job.resource())) {
-            director.run(job, result -> endedLater(job, result));
-            return;
-        }
-        String name = job.resource().script();
-        switch (scripts.named(name).located()) {
-            case ScriptLocator.Located.Missing(String reason) -> {
-                String line = "Cannot locate resource script " + name;
-                site.journal().write(new Notice(Notice.Level.ERROR, line, reason));
-                endedLater(job, new ScriptResult(ScriptResult.NOT_FOUND, false, "", reason));
-            }
-            case ScriptLocator.Located.Found(Path script) -> {
-                switch (job.verb()) {
-                    case START -> gather(starts, queue(job, script), this::startAll);
-                    case STOP -> {
-                        if (addresses.of(job.resource()).isPresent()) {
-                            gather(stops, new Waiting(job, script), this::stopAll);
-                        } else {
-                            run(job, script);
-                        }
-                    }
-                    case STATUS -> run(job, script);
-                }
-            }
-        }
-    }
-
-    /** Drops a queued start, or kills a running script. Built-in calls are short and finish. */
-    void abort(JobId job) {
-        aborted.replace(job, true);
-        Waiting start = queued.remove(job);
-        if (start == null) {
-            runner.abort(job);
+            director.run(job, result -> ended(job, result));
         } else {
-            endedLater(start.job(), failed("aborted"));
+            run(List.of(job), false, false);
         }
     }
 
-    private boolean aborted(Action.RunScript job) {
-        return aborted.getOrDefault(job.job(), false);
+    void query(AddressAction.Query command) {
+        run(command.jobs(), false, false);
     }
 
-    private Waiting queue(Action.RunScript job, Path script) {
-        Waiting start = new Waiting(job, script);
-        queued.put(job.job(), start);
-        return start;
+    void add(AddressAction.Add command) {
+        run(command.jobs(), command.leased(), command.force());
+        command.jobs().forEach(job -> leases.expectAdded(address(job)));
     }
 
-    /** Returns false if the start was aborted while it waited. */
-    private boolean dequeue(Waiting start) {
-        return queued.remove(start.job().job(), start);
-    }
-
-    private void launch(Waiting start) {
-        if (dequeue(start)) {
-            run(start.job(), start.script());
-        }
-    }
-
-    /** Those that the core wants in one step come together, hundreds of addresses at times. */
-    private void gather(List<Waiting> some, Waiting next, Consumer<List<Waiting>> together) {
-        if (some.isEmpty()) {
-            later(
-                    _ -> {
-                        List<Waiting> all = List.copyOf(some);
-                        some.clear();
-                        together.accept(all);
-                    });
-        }
-        some.add(next);
-    }
-
-    private void stopAll(List<Waiting> all) {
+    void remove(AddressAction.Remove command) {
         addresses.stopping(
-                all.stream().map(it -> it.job().resource()).toList(),
-                () -> all.forEach(it -> run(it.job(), it.script())));
+                command.jobs().stream().map(Action.RunScript::resource).toList(),
+                () -> run(command.jobs(), false, false));
     }
 
-    private void startAll(List<Waiting> all) {
-        Map<GroupName, List<Waiting>> groups = new LinkedHashMap<>();
-        for (Waiting start : all) {
-            groups.computeIfAbsent(start.job().group(), _ -> new ArrayList<>()).add(start);
-        }
-        for (List<Waiting> turn : groups.values()) {
-            addresses.starting(
-                    turn.stream().map(Waiting::job).toList(),
-                    this::leased,
-                    refusals -> start(turn, refusals));
+    /** Kills a running script. Built-in calls are short and finish. */
+    void abort(JobId job) {
+        if (!mayFallBack.remove(job)) {
+            runner.abort(job);
         }
     }
 
-    /** Nothing is taken to the right of what is not, as if one came after the other. */
-    private void start(List<Waiting> turn, List<Optional<String>> refusals) {
-        Optional<String> barred = Optional.empty();
-        for (int i = 0; i < turn.size(); i++) {
-            Waiting start = turn.get(i);
-            Optional<String> refusal = refusals.get(i);
-            if (barred.isEmpty() && refusal.isEmpty()) {
-                deathNotice.onceOver(() -> launch(start));
-            } else if (!dequeue(start)) {
-                barred = Optional.of("aborted");
-            } else if (barred.isPresent()) {
-                endedLater(start.job(), failed(barred.get()));
-            } else if (!started(start.job(), start.script(), failed(refusal.get()))) {
-                barred = Optional.of("it waits for " + start.job().resource());
-            }
-        }
-    }
-
-    /** Its script is one of ours, with which an address needs a daemon. */
-    private boolean leased(Resource address) {
+    boolean supportsLease(Resource address) {
         return scripts.named(address.script()).heeds();
     }
 
-    private static ScriptResult failed(String why) {
-        return new ScriptResult(1, false, "", why);
+    private void run(List<Action.RunScript> jobs, boolean leased, boolean force) {
+        List<Call> builtIn = new ArrayList<>();
+        for (Action.RunScript job : jobs) {
+            String name = job.resource().script();
+            switch (scripts.named(name).located()) {
+                case ScriptLocator.Located.Missing(String reason) -> {
+                    String line = "Cannot locate resource script " + name;
+                    site.journal().write(new Notice(Notice.Level.ERROR, line, reason));
+                    ended(job, new ScriptResult(ScriptResult.NOT_FOUND, false, "", reason));
+                }
+                case ScriptLocator.Located.Found(Path script) -> {
+                    Call call = new Call(job, script, leased, force);
+                    if (isBuiltIn(job.resource())) {
+                        builtIn.add(call);
+                    } else {
+                        log(call);
+                        runScript(call);
+                    }
+                }
+            }
+        }
+        if (!builtIn.isEmpty()) {
+            runBuiltIn(builtIn);
+            builtIn.forEach(this::log);
+        }
     }
 
-    private void run(Action.RunScript job, Path script) {
-        FoundScripts.Script found = scripts.named(job.resource().script());
-        Optional<AddressResource> address = addresses.of(job.resource()).filter(_ -> found.heeds());
-        Call call = new Call(job, script, address, leases.begins(job, address));
-        if (job.verb() != Verb.STATUS) {
-            String words = String.join(" ", call.arguments());
-            site.say(Notice.Level.INFO, "Running " + script + " " + words);
-        }
-        // Where the daemon may not tell the neighbours, the script does.
-        boolean shipped = address.filter(it -> found.asShipped(!v4(it))).isPresent();
-        if (shipped && addresses.announces()) {
-            runByDesk(call, address.get());
-        } else {
-            runScript(call);
-        }
+    /** If the daemon may not send announcements, the script has to. */
+    private boolean isBuiltIn(Resource resource) {
+        return addresses.announces()
+                && addresses
+                        .of(resource)
+                        .filter(it -> scripts.named(resource.script()).asShipped(!v4(it)))
+                        .isPresent();
     }
 
-    // --- by its script ------------------------------------------------------------------------
+    private void log(Call call) {
+        if (call.job().verb() != Verb.STATUS) {
+            site.say(
+                    Notice.Level.INFO,
+                    "Running " + call.script() + " " + String.join(" ", call.arguments()));
+        }
+    }
 
     private void runScript(Call call) {
-        if (aborted(call.job())) {
-            ended(call, failed("aborted"));
-            return;
-        }
+        Action.RunScript job = call.job();
+        Optional<AddressResource> address = addresses.of(job.resource());
         Map<String, String> environment =
-                addresses.environment(call.address(), site.environment().forResources());
+                addresses.environment(
+                        address.filter(_ -> supportsLease(job.resource())),
+                        site.environment().forResources());
         runner.run(
-                call.job().job(),
+                job.job(),
                 call.script(),
                 call.arguments(),
                 () -> call.leased() ? leases.with(environment) : environment,
-                call.job().limit(),
-                result -> later(_ -> ended(call, result)));
+                job.limit(),
+                result -> {
+                    if (address.isPresent() && job.verb() == Verb.START && result.succeeded()) {
+                        addresses.addedByScript(
+                                address.get(),
+                                call.force(),
+                                why -> ended(job, why.map(ResourceCalls::failed).orElse(result)));
+                    } else {
+                        ended(job, result);
+                    }
+                });
     }
 
-    private void ended(Call call, ScriptResult result) {
-        Action.RunScript job = call.job();
-        if (leases.ended(job, call.address(), result)) {
-            tryAgain(call);
-            return;
+    private void runBuiltIn(List<Call> calls) {
+        List<AddressActions.Task> tasks = new ArrayList<>();
+        for (Call call : calls) {
+            mayFallBack.add(call.job().job());
+            tasks.add(
+                    new AddressActions.Task(
+                            call.job().verb(),
+                            address(call.job()),
+                            call.leased() ? leases::current : Optional::empty));
         }
-        switch (job.verb()) {
-            case START ->
-                    addresses.started(
-                            job.resource(), result, it -> started(job, call.script(), it));
-            case STATUS -> endedLater(job, addresses.asked(job.resource(), result));
-            case STOP -> endedLater(job, result);
-        }
+        desk.order(new AddressDesk.Order(tasks, answers -> answered(calls, answers)));
     }
 
-    private void tryAgain(Call call) {
-        if (aborted(call.job())) {
-            endedLater(call.job(), failed("aborted"));
-        } else {
-            Waiting start = queue(call.job(), call.script());
-            site.loop().later(PAUSE, _ -> launch(start));
-        }
-    }
-
-    /**
-     * What the script of an address has left that the group may miss is removed; returns whether
-     * the group goes on.
-     */
-    private boolean started(Action.RunScript job, Path script, ScriptResult result) {
-        boolean missing = !aborted(job) && addresses.mayBeMissing(job, result);
-        if (missing) {
-            run(
-                    new Action.RunScript(
-                            job.job(), job.group(), job.resource(), Verb.STOP, job.limit()),
-                    script);
-        } else {
-            endedLater(job, result);
-        }
-        return missing || result.succeeded();
-    }
-
-    // --- by ourselves -------------------------------------------------------------------------
-
-    private void runByDesk(Call call, AddressResource address) {
-        Supplier<Optional<AddressActions.Lease>> lease =
-                () -> call.leased() ? leases.promise() : Optional.empty();
-        if (forDesk.isEmpty()) {
-            // Behind all that waits now: a takeover brings them by the dozen.
-            later(
-                    _ -> {
-                        desk.order(List.copyOf(forDesk));
-                        forDesk.clear();
-                    });
-        }
-        forDesk.add(
-                new AddressDesk.Order(
-                        new AddressActions.Task(call.job().verb(), address, lease),
-                        answer -> answered(call, address, answer)));
-    }
-
-    /** On the desk's thread: the core decides once for all that have ended. */
-    private void answeredTogether(Consumer<Engine> answers) {
-        site.loop()
-                .post(
-                        engine -> {
-                            List<Event.ScriptFinished> all = new ArrayList<>();
-                            endings = Optional.of(all);
-                            answers.accept(engine);
-                            endings = Optional.empty();
-                            if (!all.isEmpty()) {
-                                engine.scriptsFinished(site.now(), all);
-                            }
-                        });
-    }
-
-    /** On the desk's thread. */
-    private Consumer<Engine> answered(
-            Call call, AddressResource address, AddressActions.Answer answer) {
-        return switch (answer) {
-            case AddressActions.Answer.Done(ScriptResult result) -> {
-                if (call.job().verb() == Verb.START && result.succeeded()) {
-                    addresses.added(address);
-                }
-                yield engine -> ended(engine, call, address, result);
+    /** On the desk's thread, so that the announcements do not wait for the event loop. */
+    private void answered(List<Call> calls, List<AddressActions.Answer> answers) {
+        List<AddressResource> added = new ArrayList<>();
+        for (int i = 0; i < calls.size(); i++) {
+            Action.RunScript job = calls.get(i).job();
+            if (job.verb() == Verb.START
+                    && answers.get(i) instanceof AddressActions.Answer.Done(ScriptResult result)
+                    && result.succeeded()) {
+                added.add(address(job));
             }
-            case AddressActions.Answer.ForScript(String refusal) ->
-                    _ -> {
-                        tellOnce(refusal);
-                        runScript(call);
-                    };
-        };
+        }
+        addresses.added(added);
+        site.loop().post(engine -> engine.scriptsFinished(site.now(), finish(calls, answers)));
+    }
+
+    /** Returns the calls that have ended, and hands the others to their scripts. */
+    private List<Event.ScriptFinished> finish(
+            List<Call> calls, List<AddressActions.Answer> answers) {
+        List<Event.ScriptFinished> ended = new ArrayList<>();
+        for (int i = 0; i < calls.size(); i++) {
+            JobId job = calls.get(i).job().job();
+            boolean aborted = !mayFallBack.remove(job);
+            switch (answers.get(i)) {
+                case AddressActions.Answer.Done(ScriptResult result) ->
+                        ended.add(new Event.ScriptFinished(job, result));
+                case AddressActions.Answer.ForScript _ when aborted ->
+                        ended.add(new Event.ScriptFinished(job, ABORTED));
+                case AddressActions.Answer.ForScript(String refusal) -> {
+                    tellOnce(refusal);
+                    runScript(calls.get(i));
+                }
+            }
+        }
+        return ended;
     }
 
     private void tellOnce(String refusal) {
@@ -369,47 +228,17 @@ final class ResourceCalls implements AutoCloseable {
         }
     }
 
-    private void ended(Engine engine, Call call, AddressResource address, ScriptResult result) {
-        Action.RunScript job = call.job();
-        if (leases.ended(job, call.address(), result)) {
-            tryAgain(call);
-        } else if (job.verb() == Verb.START && !result.succeeded()) {
-            started(job, call.script(), result);
-        } else {
-            if (job.verb() == Verb.START) {
-                addresses.started(address);
-            }
-            boolean asked = job.verb() == Verb.STATUS;
-            ended(engine, job, asked ? addresses.asked(job.resource(), result) : result);
-        }
+    /** On any thread. */
+    private void ended(Action.RunScript job, ScriptResult result) {
+        site.loop().later(engine -> engine.scriptFinished(site.now(), job.job(), result));
     }
 
-    // --- the end ------------------------------------------------------------------------------
-
-    private void endedLater(Action.RunScript job, ScriptResult result) {
-        later(engine -> ended(engine, job, result));
+    private AddressResource address(Action.RunScript job) {
+        return addresses.of(job.resource()).orElseThrow();
     }
 
-    private void ended(Engine engine, Action.RunScript job, ScriptResult result) {
-        aborted.remove(job.job());
-        endings.ifPresentOrElse(
-                all -> all.add(new Event.ScriptFinished(job.job(), result)),
-                () -> engine.scriptFinished(site.now(), job.job(), result));
-        if (!looks) {
-            // Once for all that end now: there may be hundreds.
-            looks = true;
-            later(this::look);
-        }
-    }
-
-    private void look(Engine engine) {
-        looks = false;
-        addresses.look(engine.groups());
-    }
-
-    /** As an event of its own. */
-    private void later(Consumer<Engine> work) {
-        site.loop().later(work);
+    private static ScriptResult failed(String why) {
+        return new ScriptResult(1, false, "", why);
     }
 
     private static boolean v4(AddressResource address) {

@@ -4,6 +4,7 @@ import heartbeat4j.core.HostSign;
 import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.membership.Peer;
 import heartbeat4j.link.Medium;
 
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -41,7 +43,6 @@ final class SilentHosts implements AutoCloseable {
     private static final int ANSWER_MILLIS = 1000;
 
     private final Site site;
-    private final Members members;
     private final Map<InetAddress, NodeName> hosts = new ConcurrentHashMap<>();
     private final ExecutorService thread =
             Executors.newSingleThreadExecutor(
@@ -54,9 +55,8 @@ final class SilentHosts implements AutoCloseable {
     private Moment nextRefusal = new Moment(0);
     private byte[] heartbeat = {};
 
-    SilentHosts(Site site, Members members) {
+    SilentHosts(Site site) {
         this.site = site;
-        this.members = members;
     }
 
     /** This was said last. */
@@ -65,18 +65,31 @@ final class SilentHosts implements AutoCloseable {
     }
 
     /** With each heartbeat. */
-    void look() {
+    void look(List<Peer> peers) {
         Moment now = site.now();
-        List<NodeName> others = site.configuration().others();
-        Duration patience = site.configuration().timing().keepalive().multipliedBy(BEATS);
-        List<NodeName> silent = members.silent(now, others, patience);
+        Duration patience = site.configuration().timing().keepalives(BEATS);
+        Map<NodeName, List<String>> silent = new TreeMap<>();
+        for (Peer peer : peers) {
+            if (peer.silentFor(now, patience)) {
+                silent.put(peer.name(), peer.endpoints().sources());
+            }
+        }
         if (silent.isEmpty() || !now.reached(nextLook)) {
             return;
         }
         nextLook = now.plus(PAUSE);
         byte[] last = heartbeat;
         List<Medium> media = Translation.media(site.configuration());
-        thread.execute(() -> silent.forEach(node -> look(node, others, media, last)));
+        List<NodeName> others = site.configuration().others();
+        thread.execute(
+                () ->
+                        silent.forEach(
+                                (node, sources) ->
+                                        look(
+                                                node,
+                                                hostsOf(node, sources, others, media),
+                                                media,
+                                                last)));
     }
 
     /** A packet was refused that no key of ours has signed. */
@@ -102,9 +115,10 @@ final class SilentHosts implements AutoCloseable {
 
     // ---- on the thread of its own ----
 
-    private void look(NodeName node, List<NodeName> others, List<Medium> media, byte[] packet) {
+    private void look(
+            NodeName node, Set<InetAddress> candidates, List<Medium> media, byte[] packet) {
         String port = media.isEmpty() ? "694" : String.valueOf(media.getFirst().port());
-        for (InetAddress host : hostsOf(node, others, media)) {
+        for (InetAddress host : candidates) {
             hosts.put(host, node);
             boolean unicast = media.stream().anyMatch(Medium.Ucast.class::isInstance);
             if (unicast && refuses(new InetSocketAddress(host, Integer.parseInt(port)), packet)) {
@@ -120,8 +134,9 @@ final class SilentHosts implements AutoCloseable {
     }
 
     /** From where it spoke before; otherwise where ha.cf sends to it, or what its name means. */
-    private Set<InetAddress> hostsOf(NodeName node, List<NodeName> others, List<Medium> media) {
-        Set<InetAddress> known = members.sources(node);
+    private Set<InetAddress> hostsOf(
+            NodeName node, List<String> sources, List<NodeName> others, List<Medium> media) {
+        Set<InetAddress> known = new LinkedHashSet<>(Addresses.parse(sources));
         if (!known.isEmpty()) {
             return known;
         }

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import heartbeat4j.auth.Key;
 import heartbeat4j.auth.Keyring;
 import heartbeat4j.auth.Method;
+import heartbeat4j.config.AddressRules;
 import heartbeat4j.config.AuthKeys;
 import heartbeat4j.config.Configuration;
 import heartbeat4j.config.Configuration.MessageFormat;
@@ -13,6 +14,7 @@ import heartbeat4j.core.GroupName;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.Policy;
+import heartbeat4j.core.address.AddressPolicy;
 import heartbeat4j.host.RespawnedPrograms;
 import heartbeat4j.link.Medium;
 import heartbeat4j.link.PingTarget;
@@ -38,7 +40,14 @@ final class Translation {
         if (!manageResources) {
             policy = policy.withoutGroups();
         }
-        return new Setup(policy, keyring(configuration.keys()), sending(configuration), uuid);
+        AddressRules rules = configuration.addressRules();
+        AddressPolicy addresses =
+                new AddressPolicy(
+                        rules.probe(),
+                        rules.conflict() == AddressRules.Conflict.TAKE,
+                        rules.families() == AddressRules.Families.ANY);
+        return new Setup(
+                policy, addresses, keyring(configuration.keys()), sending(configuration), uuid);
     }
 
     static List<RespawnedPrograms.Line> programs(Configuration configuration) {

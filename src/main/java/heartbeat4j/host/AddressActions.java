@@ -4,6 +4,7 @@ import heartbeat4j.core.AddressArgument;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Verb;
+import heartbeat4j.core.address.AddressMachine;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -21,9 +22,6 @@ import java.util.regex.Pattern;
  * words for what is wrong.
  */
 public final class AddressActions {
-    /** What the scripts exit with when they come too late to add an address. */
-    public static final int TOO_LATE = 75;
-
     /** Between the look at the clock and the kernel's answer; more means that we stood still. */
     private static final Duration STANDSTILL = Duration.ofMillis(100);
 
@@ -253,7 +251,7 @@ public final class AddressActions {
 
     private static Answer tooLate(InterfaceAddress address) {
         String why = "heartbeat has been silent for too long to add %s now".formatted(address);
-        return new Answer.Done(new ScriptResult(TOO_LATE, false, "", why));
+        return new Answer.Done(new ScriptResult(AddressMachine.TOO_LATE, false, "", why));
     }
 
     /** The network of the address has a route here that does not end with one of our leases. */

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,24 +38,37 @@ public final class RivalSearch {
      * @param placed false while this host has no interface for the address: no script can add it
      */
     public record Finding(
-            AddressProbe.Answer answer, String on, Optional<InetAddress> host, boolean placed) {
+            AddressProbe.Answer answer,
+            String on,
+            Optional<InetAddress> host,
+            boolean placed,
+            Origin origin) {
         public static Finding failed(String reason) {
-            return new Finding(new AddressProbe.Answer.Failed(reason), "", Optional.empty(), true);
+            return new Finding(
+                    new AddressProbe.Answer.Failed(reason),
+                    "",
+                    Optional.empty(),
+                    true,
+                    Origin.HOST);
         }
+    }
+
+    /** Who sent a reply. */
+    public enum Origin {
+        HOST,
+        /** A switch or router, and no host was found behind it. */
+        PROXY,
+        /** A switch or router, but the address also answers ping. */
+        PROXY_FOR_LIVE_HOST
     }
 
     /**
      * Blocks a platform thread for up to that time, less when somebody answers.
      *
-     * @param time for all questions about the address together, and for those about each host
+     * @param time for all questions about the address together, and for those about each host; zero
+     *     to send nothing and only check that there is an interface
      * @param hosts whom it may be, by the addresses from which they speak elsewhere
      */
-    public static Finding find(
-            AddressResource resource, Duration time, Collection<InetAddress> hosts) {
-        return find(List.of(resource), time, hosts).get(resource);
-    }
-
-    /** The same for many, which takes no longer than for one. */
     public static Map<AddressResource, Finding> find(
             Collection<AddressResource> resources, Duration time, Collection<InetAddress> hosts) {
         try (Netlink netlink = Netlink.open()) {
@@ -67,18 +81,11 @@ public final class RivalSearch {
 
     private static Finding placeless(AddressResource resource) {
         return new Finding(
-                new AddressProbe.Answer.Failed(resource.placeless()), "", Optional.empty(), false);
-    }
-
-    /** Whether there is an interface for it. */
-    public static boolean hasPlace(AddressResource resource) {
-        try (Netlink netlink = Netlink.open()) {
-            AddressView network = network(netlink, List.of(resource));
-            return resource.place(network.interfaces(), network.routes())
-                    instanceof AddressPlace.Found;
-        } catch (IOException _) {
-            return false;
-        }
+                new AddressProbe.Answer.Failed(resource.placeless()),
+                "",
+                Optional.empty(),
+                false,
+                Origin.HOST);
     }
 
     /** Routes only tell what the resource leaves open, and a router may have a great many. */
@@ -95,11 +102,10 @@ public final class RivalSearch {
 
     /** The same for an address that this host has: whether another one has it too. */
     public static AddressProbe.Answer again(
-            List<InterfaceState> interfaces,
-            InterfaceState on,
-            InetAddress address,
-            Duration time) {
-        return AddressProbe.ask(on, address, own(interfaces), AddressProbe.perQuestion(time));
+            AddressView network, InterfaceState on, InetAddress address, Duration time) {
+        Finding finding =
+                new RivalSearch(network, time, List.of()).probe(on, List.of(address)).get(address);
+        return finding.origin() == Origin.PROXY ? new AddressProbe.Answer.Free() : finding.answer();
     }
 
     /** All that are asked for on one socket. */
@@ -113,6 +119,10 @@ public final class RivalSearch {
                     .ifPresentOrElse(
                             w -> places.computeIfAbsent(w, _ -> new ArrayList<>()).add(resource),
                             () -> findings.put(resource, placeless(resource)));
+        }
+        if (places.size() == 1) {
+            places.forEach((where, there) -> findings.putAll(there(where, there)));
+            return findings;
         }
         List<Thread> threads = new ArrayList<>();
         places.forEach(
@@ -146,20 +156,48 @@ public final class RivalSearch {
     private Map<AddressResource, Finding> there(Where where, List<AddressResource> resources) {
         List<InetAddress> addresses =
                 resources.stream().map(AddressResource::address).distinct().toList();
-        Map<InetAddress, AddressProbe.Answer> answers =
-                AddressProbe.ask(
-                        where.on(),
-                        addresses,
-                        own(network.interfaces()),
-                        AddressProbe.perQuestion(time));
-        Map<MacAddress, Optional<InetAddress>> known = new LinkedHashMap<>();
+        Map<InetAddress, Finding> probed = time.isZero() ? Map.of() : probe(where.on(), addresses);
+        Finding placed =
+                new Finding(
+                        new AddressProbe.Answer.Free(),
+                        where.on().name(),
+                        Optional.empty(),
+                        true,
+                        Origin.HOST);
         Map<AddressResource, Finding> findings = new LinkedHashMap<>();
-        for (AddressResource resource : resources) {
-            AddressProbe.Answer answer = answers.get(resource.address());
+        resources.forEach(it -> findings.put(it, probed.getOrDefault(it.address(), placed)));
+        return findings;
+    }
+
+    private Map<InetAddress, Finding> probe(InterfaceState on, List<InetAddress> addresses) {
+        Duration wait = AddressProbe.perQuestion(time);
+        Set<MacAddress> ignored = new HashSet<>(own(network.interfaces()));
+        Map<InetAddress, AddressProbe.Answer> answers =
+                AddressProbe.ask(on, addresses, ignored, wait);
+        ProxyDetection detection = new ProxyDetection(network, on, wait);
+        Set<InetAddress> proxied = new HashSet<>(detection.proxied(answers));
+        if (!proxied.isEmpty()) {
+            // The proxy may only have been faster than an owner.
+            proxied.forEach(it -> mac(answers.get(it)).ifPresent(ignored::add));
+            Map<InetAddress, AddressProbe.Answer> others =
+                    AddressProbe.ask(on, List.copyOf(proxied), ignored, wait);
+            others.values().removeIf(it -> mac(it).filter(by -> !ignored.contains(by)).isEmpty());
+            others.keySet().removeAll(detection.proxied(others));
+            answers.putAll(others);
+            proxied.removeAll(others.keySet());
+        }
+        Set<InetAddress> live = proxied.isEmpty() ? Set.of() : detection.reachable(proxied);
+        Map<MacAddress, Optional<InetAddress>> known = new LinkedHashMap<>();
+        Map<InetAddress, Finding> findings = new LinkedHashMap<>();
+        for (InetAddress address : addresses) {
+            AddressProbe.Answer answer = answers.get(address);
+            Origin proxy = live.contains(address) ? Origin.PROXY_FOR_LIVE_HOST : Origin.PROXY;
+            Origin origin = proxied.contains(address) ? proxy : Origin.HOST;
             Optional<InetAddress> host =
                     mac(answer)
-                            .flatMap(mac -> known.computeIfAbsent(mac, m -> host(m, where.on())));
-            findings.put(resource, new Finding(answer, where.on().name(), host, true));
+                            .filter(_ -> origin == Origin.HOST)
+                            .flatMap(mac -> known.computeIfAbsent(mac, m -> host(m, on)));
+            findings.put(address, new Finding(answer, on.name(), host, true, origin));
         }
         return findings;
     }

@@ -25,7 +25,7 @@ public record FormerLife(boolean joined, SortedMap<NodeName, Told> peers, Durati
      *
      * @param deadtime the silence after which it wants to be judged dead
      */
-    public record Told(Duration deadtime, AddressWords addresses) {}
+    public record Told(Duration deadtime, AddressWords addresses, PeerEndpoints endpoints) {}
 
     public FormerLife {
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));

@@ -95,6 +95,7 @@ public final class Peer {
     private Duration deadtime;
     private long acknowledged;
     private AddressWords addresses = AddressWords.NONE;
+    private PeerEndpoints endpoints = PeerEndpoints.NONE;
     private FenceWords fence = FenceWords.NONE;
     private Fitness fitness = Fitness.WELL;
 
@@ -110,11 +111,12 @@ public final class Peer {
         remembered = true;
         deadtime = told.deadtime();
         addresses = told.addresses();
+        endpoints = told.endpoints();
     }
 
     /** What a next life of ours has to know of it. */
     FormerLife.Told told() {
-        return new FormerLife.Told(deadtime, addresses);
+        return new FormerLife.Told(deadtime, addresses, endpoints);
     }
 
     public NodeName name() {
@@ -169,7 +171,7 @@ public final class Peer {
     }
 
     /** It is silent because it has left in order. */
-    boolean departed() {
+    public boolean departed() {
         return departed || left;
     }
 
@@ -256,6 +258,25 @@ public final class Peer {
         return alive() && !now.reached(missedFrom());
     }
 
+    /** It was never heard, is dead, or has sent no heartbeat for that long. */
+    public boolean silentFor(Moment now, Duration limit) {
+        return !alive() || now.reached(lastStatus.plus(limit));
+    }
+
+    public PeerEndpoints endpoints() {
+        return endpoints;
+    }
+
+    /** Records the source address of its newest heartbeat, which arrives once on each link. */
+    public void receivedFrom(Message.Header header, String source) {
+        if (heard
+                && header.sequence() == lastStatusSequence
+                && header.source().equals(name)
+                && header.generation().equals(generation)) {
+            endpoints = endpoints.withSource(source);
+        }
+    }
+
     public long acknowledged() {
         return acknowledged;
     }
@@ -292,6 +313,7 @@ public final class Peer {
                 && header.sequence() > lastStatusSequence) {
             boolean returned = dead() && change == LifeChange.NONE;
             heartbeat(now, header.sequence(), status);
+            endpoints = endpoints.withMacsOf(message);
             return new Heard(Worth.HEARTBEAT, returned ? LifeChange.RETURNED : change, linkCameUp);
         }
         return new Heard(Worth.NEWS, change, linkCameUp);

@@ -28,6 +28,7 @@ import heartbeat4j.core.RequestId;
 import heartbeat4j.core.Status;
 import heartbeat4j.core.Wait;
 import heartbeat4j.core.Words;
+import heartbeat4j.core.address.ClusterView;
 import heartbeat4j.core.groups.Accord;
 import heartbeat4j.core.groups.Isolation;
 import heartbeat4j.core.groups.ResourceTable;
@@ -67,7 +68,7 @@ import java.util.stream.Stream;
  * the actions it returns, and come back at {@link #wakeAt()} with {@link Event.TimePassed} once all
  * waiting input has been given.
  */
-public final class Node {
+public final class Node implements ClusterView {
     /** So often what was heard is judged while news wait for each other. */
     private static final int LOOKS_PER_ANSWER = 3;
 
@@ -180,7 +181,7 @@ public final class Node {
         react(lateness);
         switch (event) {
             case Event.TimePassed _ -> timePassed(now);
-            case Event.MessageArrived it -> arrived(now, it.message(), it.link());
+            case Event.MessageArrived it -> arrived(now, it);
             case Event.PingAnswered(NodeName node, List<Message.Text> echo) -> {
                 pings.answered(now, node);
                 condition.tiebreaker().answered(node, PingWatch.askedAt(now, echo));
@@ -230,7 +231,7 @@ public final class Node {
      * would fall behind, lose its votes for that, and so give the others still more to read.
      */
     private boolean waitsForMore(Moment now, Event event) {
-        return event instanceof Event.MessageArrived(Message message, _)
+        return event instanceof Event.MessageArrived(Message message, _, _)
                 && message.body() instanceof Body.Status
                 && takeover.gathers().isPositive()
                 && !now.reached(wake);
@@ -311,6 +312,13 @@ public final class Node {
         foresight.look(now, policy, pulse, takeover);
         pings.judge(now, pulse);
         membership.askForMissing(now);
+    }
+
+    private void arrived(Moment now, Event.MessageArrived event) {
+        arrived(now, event.message(), event.link());
+        for (Peer peer : peers()) {
+            event.sender().ifPresent(it -> peer.receivedFrom(event.message().header(), it));
+        }
     }
 
     private void arrived(Moment now, Message asSent, LinkName link) {
@@ -581,12 +589,18 @@ public final class Node {
         return takeover.active() ? Peer.ACTIVE : Peer.UP;
     }
 
-    /** A start that has waited for another host goes on only while this holds. */
+    @Override
+    public List<Peer> peers() {
+        return membership.peers();
+    }
+
+    @Override
     public boolean wants(GroupName group) {
         return resources.wanted(group);
     }
 
     /** What the scripts have achieved here: far less work than a whole status. */
+    @Override
     public List<Status.GroupView> groups() {
         return resources.views();
     }

@@ -1,0 +1,105 @@
+package heartbeat4j.core.address;
+
+import heartbeat4j.core.Event;
+import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.Resource;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** What the parts of {@link AddressMachine} share: its inputs, its addresses and its output. */
+final class AddressContext {
+    final HostView host;
+    ClusterView cluster;
+    Policy policy;
+    AddressPolicy rules;
+
+    // Both grow only with the resources that haresources has named.
+    private final Map<String, Optional<Vip>> parsed = new LinkedHashMap<>();
+    private final Map<String, AddressEntry> entries = new LinkedHashMap<>();
+    private final List<AddressAction> actions = new ArrayList<>();
+    private final List<Event> reports = new ArrayList<>();
+
+    AddressContext(HostView host, ClusterView cluster, Policy policy, AddressPolicy rules) {
+        this.host = host;
+        this.cluster = cluster;
+        this.policy = policy;
+        this.rules = rules;
+    }
+
+    Optional<Vip> vip(Resource resource) {
+        return vip(resource.text());
+    }
+
+    /** Each resource is parsed once. */
+    Optional<Vip> vip(String resource) {
+        return parsed.computeIfAbsent(resource, text -> host.vip(Resource.parse(text)));
+    }
+
+    AddressEntry entry(Vip vip, GroupName group) {
+        return entries.computeIfAbsent(vip.id(), _ -> new AddressEntry(vip, group));
+    }
+
+    Optional<AddressEntry> find(Vip vip) {
+        return Optional.ofNullable(entries.get(vip.id()));
+    }
+
+    Collection<AddressEntry> entries() {
+        return entries.values();
+    }
+
+    /** Empty for a group that a reload has removed. */
+    List<Resource> resources(GroupName name) {
+        for (Group group : policy.groups()) {
+            if (group.name().equals(name)) {
+                return group.resources();
+            }
+        }
+        return List.of();
+    }
+
+    List<Vip> vips(GroupName group) {
+        List<Vip> vips = new ArrayList<>();
+        for (Resource resource : resources(group)) {
+            vip(resource).ifPresent(vips::add);
+        }
+        return vips;
+    }
+
+    /** The addresses that a start of the group may still have to add. */
+    List<Vip> toAdd(GroupName group) {
+        List<Vip> vips = vips(group);
+        vips.removeIf(vip -> find(vip).filter(AddressEntry::managed).isPresent());
+        return vips;
+    }
+
+    void emit(AddressAction action) {
+        actions.add(action);
+    }
+
+    void log(Notice.Level level, String line) {
+        emit(new AddressAction.Log(new Notice(level, line, "")));
+    }
+
+    void report(Event event) {
+        reports.add(event);
+    }
+
+    /** Reports come last, so that the node's reaction cannot overtake an earlier command. */
+    List<AddressAction> drain() {
+        for (Event event : reports) {
+            actions.add(new AddressAction.Report(event));
+        }
+        List<AddressAction> drained = List.copyOf(actions);
+        reports.clear();
+        actions.clear();
+        return drained;
+    }
+}

@@ -1,0 +1,61 @@
+package heartbeat4j.core.address;
+
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Moment;
+
+import java.util.Optional;
+
+/** The state of one virtual IP on this node; {@link AddressMachine} has the diagram. */
+final class AddressEntry {
+    enum State {
+        ABSENT,
+        PROBING,
+        WAITING,
+        ADDING,
+        HELD,
+        REMOVING
+    }
+
+    final Vip vip;
+    GroupName group;
+    boolean supportsLease;
+
+    /** The kernel has confirmed a renewal since the last request and the last change of state. */
+    boolean renewalConfirmed;
+
+    Optional<Moment> renewedAt = Optional.empty();
+    Optional<String> renewalError = Optional.empty();
+
+    /** It has expired because of {@link #renewalError}. */
+    boolean unrenewable;
+
+    long losses;
+    int lateAdds;
+    private State state = State.ABSENT;
+
+    AddressEntry(Vip vip, GroupName group) {
+        this.vip = vip;
+        this.group = group;
+    }
+
+    boolean is(State other) {
+        return state == other;
+    }
+
+    void enter(State next) {
+        renewalConfirmed &= next == state;
+        state = next;
+    }
+
+    /** A step of a start. An address that is already held stays so, and is renewed meanwhile. */
+    void advance(State next) {
+        if (state != State.HELD) {
+            enter(next);
+        }
+    }
+
+    /** The daemon renews it and notices its loss. */
+    boolean managed() {
+        return supportsLease && (state == State.ADDING || state == State.HELD);
+    }
+}

@@ -1,0 +1,543 @@
+package heartbeat4j.core.address;
+
+import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.Action.RunScript;
+import heartbeat4j.core.Event;
+import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.JobId;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.Resource;
+import heartbeat4j.core.ScriptResult;
+import heartbeat4j.core.Status;
+import heartbeat4j.core.Verb;
+import heartbeat4j.core.address.AddressEntry.State;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * The state machine of this node's virtual IPs. Every resource job passes through it, because a
+ * start may have to wait: for rc.d/status, for a conflict probe, or for a peer's lease to expire.
+ * Ownership and the age of the probe are checked in the step that releases the start.
+ *
+ * <pre>
+ * ABSENT --start--> PROBING --free--> ADDING --added--> HELD --stop--> REMOVING --> ABSENT
+ *                    |   ^              +--too long after the last heartbeat--> PROBING
+ *     a peer answers v   |
+ *                   WAITING
+ * PROBING, WAITING, ADDING --refused, failed or group given up--> ABSENT
+ * HELD --expired, deleted or dropped--> ABSENT --found configured--> HELD
+ * </pre>
+ *
+ * <p>Give it input, then perform what {@link #drain} returns. Call {@link #settle} after each step
+ * of the node, and have the node take a step at {@link #wakeAt}. It outlives the node's
+ * generations, as the addresses do.
+ */
+public final class AddressMachine {
+    /** The exit code of a start that came too long after the last heartbeat to get a lease. */
+    public static final int TOO_LATE = 75;
+
+    /** After so many late attempts the start has failed. */
+    private static final int LATE_ADDS_MAX = 5;
+
+    private static final Duration LATE_ADD_PAUSE = Duration.ofMillis(100);
+
+    /** Starts continue without an rc.d/status that takes longer. */
+    private static final Duration STATUS_HOOK_MAX = Duration.ofSeconds(30);
+
+    private static final ScriptResult RUNNING = new ScriptResult(0, false, "running", "");
+
+    /** The start jobs that a group issued together; while one must wait, all do. */
+    private static final class PendingStart {
+        private final List<RunScript> jobs = new ArrayList<>();
+        private Moment notBefore = Moment.LONG_AGO;
+        private boolean heldByHook;
+
+        /** The address that is probed on behalf of a resource to its left. */
+        private Optional<Vip> sentinel = Optional.empty();
+    }
+
+    private final AddressContext context;
+    private final ProbeCache probes;
+    private final ConflictRules conflicts;
+    private final LeaseRenewal leases;
+    private final UnavailableAddresses unavailable;
+    private final Map<GroupName, PendingStart> pending = new LinkedHashMap<>();
+
+    /** Address jobs that the shell is executing. */
+    private final Map<JobId, RunScript> executing = new TreeMap<>();
+
+    // The batches of the current step.
+    private final List<RunScript> queries = new ArrayList<>();
+    private final List<RunScript> leasedAdds = new ArrayList<>();
+    private final List<RunScript> permanentAdds = new ArrayList<>();
+    private final List<RunScript> removals = new ArrayList<>();
+    private final List<Event.ScriptFinished> finished = new ArrayList<>();
+
+    private Moment wake = Moment.NEVER;
+    private boolean groupsChanged;
+
+    public AddressMachine(HostView host, ClusterView cluster, Policy policy, AddressPolicy rules) {
+        this.context = new AddressContext(host, cluster, policy, rules);
+        this.probes = new ProbeCache(context);
+        this.conflicts = new ConflictRules(context);
+        this.leases = new LeaseRenewal(context);
+        this.unavailable = new UnavailableAddresses(context);
+    }
+
+    // ---- input from the node ----
+
+    /** After a reload, or when the node begins a new generation. */
+    public void reconfigure(ClusterView cluster, Policy policy, AddressPolicy rules) {
+        context.cluster = cluster;
+        context.policy = policy;
+        context.rules = rules;
+    }
+
+    /** Each job is answered by exactly one {@link Event.ScriptFinished}. */
+    public void request(Moment now, RunScript job) {
+        Optional<Vip> vip = context.vip(job.resource());
+        if (job.verb() == Verb.START) {
+            unavailable.unblock(job.group());
+            enqueue(job).sentinel = vip.isPresent() ? Optional.empty() : sentinel(now, job);
+        } else if (vip.isEmpty()) {
+            context.emit(new AddressAction.Run(job));
+        } else if (job.verb() == Verb.STOP) {
+            unavailable.stopping(vip.get());
+            remove(job, vip.get());
+        } else {
+            execute(queries, job);
+        }
+    }
+
+    private PendingStart enqueue(RunScript job) {
+        advance(job, State.PROBING);
+        PendingStart start = pending.computeIfAbsent(job.group(), _ -> new PendingStart());
+        start.jobs.add(job);
+        return start;
+    }
+
+    /** A silent peer may still run the group: its address shows that before a disk is mounted. */
+    private Optional<Vip> sentinel(Moment now, RunScript job) {
+        return !context.rules.anyFamily()
+                        && context.resources(job.group()).indexOf(job.resource()) == 0
+                        && conflicts.anyPeerSilent(now)
+                ? context.toAdd(job.group()).stream().findFirst()
+                : Optional.empty();
+    }
+
+    /** Fails a start that still waits; any other job is aborted by the shell. */
+    public void abort(JobId id) {
+        for (PendingStart start : pending.values()) {
+            Optional<RunScript> waiting =
+                    start.jobs.stream().filter(it -> it.job().equals(id)).findFirst();
+            if (waiting.isPresent()) {
+                start.jobs.remove(waiting.get());
+                giveUp(waiting.get());
+                return;
+            }
+        }
+        flushJobs();
+        context.emit(new AddressAction.Abort(id));
+    }
+
+    /** These groups may have to be started at that moment. */
+    public void expectTakeover(List<GroupName> groups, Moment at) {
+        groups.forEach(group -> probes.prefetch(group, at));
+    }
+
+    /** A live peer is stopping these groups for this node. */
+    public void expectHandOver(Moment now, List<GroupName> groups) {
+        groups.forEach(group -> probes.shorten(now, group));
+    }
+
+    /** A reload may have moved an address into this group. */
+    public void groupHeld(Group line) {
+        for (Resource resource : line.resources()) {
+            context.vip(resource).flatMap(context::find).ifPresent(it -> it.group = line.name());
+        }
+    }
+
+    public void groupReleased(GroupName group) {
+        conflicts.reset(group);
+        unavailable.released(group);
+    }
+
+    /** A heartbeat has gone out, after which addresses may live for so many seconds. */
+    public void heartbeatSent(Moment now, OptionalInt lease) {
+        leases.heartbeatSent(now, lease);
+        unavailable.poll(now);
+    }
+
+    /** Peers have taken over. */
+    public void dropAll() {
+        leases.drop();
+    }
+
+    /** The daemon ends for a planned restart. */
+    public void leaveRunning(Moment until) {
+        leases.extend(until);
+    }
+
+    // ---- input from the shell ----
+
+    /** Releases no start: after a stall, the node must first find out what it still owns. */
+    public void handle(Moment now, AddressEvent event) {
+        switch (event) {
+            case AddressEvent.Probed it when it.probe().purpose() == AddressAction.Purpose.RETRY ->
+                    unavailable.probed(it);
+            case AddressEvent.Probed it -> {
+                probes.probed(it);
+                wakeStarts(now);
+            }
+            case AddressEvent.StatusHookEnded _ -> wakeStarts(now);
+            case AddressEvent.Renewed it -> leases.renewed(now, it);
+            case AddressEvent.Removed it -> leases.removed(now, it.vips(), it.from());
+            case AddressEvent.Adopted it -> leases.adopted(it);
+        }
+    }
+
+    private void wakeStarts(Moment at) {
+        if (!pending.isEmpty()) {
+            wake = Moment.earlier(wake, at);
+        }
+    }
+
+    /** A job of any resource has ended. */
+    public void jobEnded(Moment now, Event.ScriptFinished end) {
+        RunScript job = executing.remove(end.job());
+        if (job == null) {
+            finished.add(end);
+            return;
+        }
+        AddressEntry entry = context.entry(context.vip(job.resource()).orElseThrow(), job.group());
+        switch (job.verb()) {
+            case START -> added(now, job, entry, end.result());
+            case STATUS -> queried(job, entry, end.result());
+            case STOP -> {
+                if (entry.is(State.REMOVING)) {
+                    entry.enter(State.ABSENT);
+                }
+                finished.add(end);
+            }
+        }
+    }
+
+    private void added(Moment now, RunScript job, AddressEntry entry, ScriptResult result) {
+        boolean late = entry.supportsLease && !result.timedOut() && result.exitCode() == TOO_LATE;
+        entry.lateAdds = late ? entry.lateAdds + 1 : 0;
+        if (late && entry.lateAdds < LATE_ADDS_MAX) {
+            enqueue(job).notBefore = now.plus(LATE_ADD_PAUSE);
+            wakeStarts(now.plus(LATE_ADD_PAUSE));
+        } else if (result.succeeded()) {
+            entry.enter(State.HELD);
+            unavailable.present(entry.vip);
+            finish(job, result);
+        } else {
+            entry.lateAdds = 0;
+            entry.enter(State.ABSENT);
+            if (!skip(now, job, result)) {
+                finish(job, result);
+            }
+        }
+    }
+
+    private void queried(RunScript job, AddressEntry entry, ScriptResult result) {
+        if (result.output().strip().equals(RUNNING.output())) {
+            if (!entry.managed()) {
+                entry.group = job.group();
+                entry.supportsLease = context.host.supportsLease(entry.vip);
+            }
+            entry.enter(State.HELD);
+            unavailable.present(entry.vip);
+        }
+        finish(job, unavailable.excused(entry.vip) ? RUNNING : result);
+    }
+
+    // ---- decisions ----
+
+    /** Releases, delays or refuses the pending starts. */
+    public void settle(Moment now) {
+        wake = Moment.NEVER;
+        if (!pending.isEmpty()) {
+            pending.entrySet().removeIf(it -> decide(now, it.getKey(), it.getValue()));
+        }
+        probes.flush(now);
+        wake = Moment.earlier(wake, probes.wakeAt());
+        flushJobs();
+        if (groupsChanged) {
+            groupsChanged = false;
+            updateAnnouncements();
+        }
+    }
+
+    /** Returns false while the start has to wait. */
+    private boolean decide(Moment now, GroupName group, PendingStart start) {
+        if (start.jobs.isEmpty() || !context.cluster.wants(group)) {
+            start.jobs.forEach(this::giveUp);
+            return true;
+        }
+        if (waitsForHook(now, group, start)) {
+            return false;
+        }
+        if (!now.reached(start.notBefore)) {
+            wakeStarts(start.notBefore);
+            return false;
+        }
+        List<Vip> vips = new ArrayList<>();
+        for (RunScript job : start.jobs) {
+            advance(job, State.PROBING);
+            probedFor(start, job).ifPresent(vips::add);
+        }
+        Optional<Map<String, Verdict>> verdicts = verdicts(now, group, vips);
+        if (verdicts.isEmpty() || waitsForLease(start, verdicts.get().values())) {
+            return false;
+        }
+        release(now, start, verdicts.get());
+        return true;
+    }
+
+    private void giveUp(RunScript job) {
+        String what =
+                context.vip(job.resource())
+                        .map("address %s is not taken"::formatted)
+                        .orElse(job.resource() + " is not started");
+        String reason = what + ": its group was given up meanwhile";
+        context.log(INFO, reason);
+        refuse(job, reason);
+    }
+
+    /** Operators use rc.d/status to power a dead node off, so nothing starts before it ends. */
+    private boolean waitsForHook(Moment now, GroupName group, PendingStart start) {
+        Optional<Moment> limit =
+                context.host.statusHookStarted().map(it -> it.plus(STATUS_HOOK_MAX));
+        boolean waits = limit.isPresent() && !now.reached(limit.get());
+        if (waits) {
+            wakeStarts(limit.get());
+            if (!start.heldByHook) {
+                probes.prefetch(group, now);
+            }
+        } else if (limit.isPresent() && start.heldByHook) {
+            context.log(
+                    WARN,
+                    "rc.d/status has not ended for %d s; starting resources without it"
+                            .formatted(STATUS_HOOK_MAX.toSeconds()));
+            pending.values().forEach(it -> it.heldByHook = false);
+        }
+        start.heldByHook = waits;
+        return waits;
+    }
+
+    private Optional<Vip> probedFor(PendingStart start, RunScript job) {
+        return start.sentinel.isPresent() ? start.sentinel : context.vip(job.resource());
+    }
+
+    /** By {@link Vip#id()}; empty while a probe is under way. */
+    private Optional<Map<String, Verdict>> verdicts(Moment now, GroupName group, List<Vip> vips) {
+        Map<String, Verdict> verdicts = new LinkedHashMap<>();
+        List<Vip> toProbe = new ArrayList<>();
+        for (Vip vip : vips) {
+            Optional<String> down = context.host.interfaceDown(vip);
+            if (down.isPresent()) {
+                verdicts.put(
+                        vip.id(), ConflictRules.noInterface(vip, down.get(), "that has changed"));
+            } else if (context.rules.probe().isEmpty()) {
+                verdicts.put(vip.id(), Verdict.FREE);
+            } else {
+                toProbe.add(vip);
+            }
+        }
+        if (toProbe.isEmpty()) {
+            return Optional.of(verdicts);
+        }
+        Optional<List<ProbeResult>> results =
+                probes.take(now, group, toProbe, context.rules.probe().orElseThrow());
+        if (results.isEmpty()) {
+            return Optional.empty();
+        }
+        for (int i = 0; i < toProbe.size(); i++) {
+            Vip vip = toProbe.get(i);
+            verdicts.put(vip.id(), conflicts.evaluate(now, group, vip, results.get().get(i)));
+        }
+        return Optional.of(verdicts);
+    }
+
+    private boolean waitsForLease(PendingStart start, Collection<Verdict> verdicts) {
+        boolean waits = false;
+        for (Verdict verdict : verdicts) {
+            if (verdict instanceof Verdict.Wait(Moment until)) {
+                waits = true;
+                start.notBefore = Moment.later(start.notBefore, until);
+            }
+        }
+        if (waits) {
+            start.jobs.forEach(job -> advance(job, State.WAITING));
+            wakeStarts(start.notBefore);
+        }
+        return waits;
+    }
+
+    /** Nothing to the right of a refused address starts, as if they were started one by one. */
+    private void release(Moment now, PendingStart start, Map<String, Verdict> verdicts) {
+        Optional<Resource> refused = Optional.empty();
+        for (RunScript job : start.jobs) {
+            Optional<Vip> vip = probedFor(start, job);
+            Verdict verdict = vip.isPresent() ? verdicts.get(vip.get().id()) : Verdict.FREE;
+            if (refused.isPresent()) {
+                refuse(job, "it waits for " + refused.get());
+            } else if (verdict instanceof Verdict.Take(Optional<Notice> notice)) {
+                notice.ifPresent(it -> context.emit(new AddressAction.Log(it)));
+                start.sentinel.ifPresent(_ -> probes.shorten(now, job.group()));
+                start(job);
+            } else if (verdict instanceof Verdict.Refuse it
+                    && !skip(now, job, failure(it.reason()))) {
+                unavailable.block(job.group(), vip.orElseThrow(), it.retry());
+                refuse(job, it.reason());
+                refused = Optional.of(job.resource());
+            }
+        }
+    }
+
+    private void start(RunScript job) {
+        Optional<Vip> vip = context.vip(job.resource());
+        if (vip.isEmpty()) {
+            context.emit(new AddressAction.Run(job));
+            return;
+        }
+        AddressEntry entry = context.entry(vip.get(), job.group());
+        entry.group = job.group();
+        entry.supportsLease = context.host.supportsLease(entry.vip);
+        entry.advance(State.ADDING);
+        execute(leases.grant(entry) ? leasedAdds : permanentAdds, job);
+    }
+
+    /** If the group continues without the address, a stop cleans up and answers for the start. */
+    private boolean skip(Moment now, RunScript job, ScriptResult result) {
+        Optional<Vip> vip = context.vip(job.resource());
+        if (vip.isEmpty() || !unavailable.skip(now, job.group(), vip.get(), result)) {
+            return false;
+        }
+        remove(
+                new RunScript(job.job(), job.group(), job.resource(), Verb.STOP, job.limit()),
+                vip.get());
+        return true;
+    }
+
+    private void remove(RunScript job, Vip vip) {
+        context.entry(vip, job.group()).enter(State.REMOVING);
+        execute(removals, job);
+    }
+
+    private void refuse(RunScript job, String reason) {
+        advance(job, State.ABSENT);
+        finish(job, failure(reason));
+    }
+
+    private static ScriptResult failure(String reason) {
+        return new ScriptResult(1, false, "", reason);
+    }
+
+    private void advance(RunScript job, State next) {
+        context.vip(job.resource()).ifPresent(it -> context.entry(it, job.group()).advance(next));
+    }
+
+    private void execute(List<RunScript> batch, RunScript job) {
+        executing.put(job.job(), job);
+        batch.add(job);
+    }
+
+    private void finish(RunScript job, ScriptResult result) {
+        finished.add(new Event.ScriptFinished(job.job(), result));
+    }
+
+    /** Level-triggered, so that addresses found at startup are announced too. */
+    private void updateAnnouncements() {
+        if (context.entries().isEmpty()) {
+            return;
+        }
+        List<Vip> active = new ArrayList<>();
+        List<Vip> unchanged = new ArrayList<>();
+        for (Status.GroupView group : context.cluster.groups()) {
+            boolean running = group.state() == Status.GroupState.RUNNING;
+            if (running) {
+                conflicts.reset(group.name());
+            } else if (group.state() != Status.GroupState.STARTING) {
+                continue;
+            }
+            List<Vip> list = running && group.claimed() ? active : unchanged;
+            for (Status.ResourceView resource : group.resources()) {
+                context.vip(resource.text())
+                        .filter(vip -> unavailable.skipReason(vip).isEmpty())
+                        .ifPresent(list::add);
+            }
+        }
+        context.emit(new AddressAction.Announce(active, unchanged));
+    }
+
+    // ---- output ----
+
+    /** What is to be done, in order. */
+    public List<AddressAction> drain() {
+        flushJobs();
+        if (!finished.isEmpty()) {
+            context.report(new Event.ScriptsFinished(finished));
+            finished.clear();
+            groupsChanged = true;
+        }
+        return context.drain();
+    }
+
+    private void flushJobs() {
+        flush(removals, AddressAction.Remove::new);
+        flush(
+                leasedAdds,
+                jobs -> new AddressAction.Add(jobs, true, context.rules.takeOnConflict()));
+        flush(
+                permanentAdds,
+                jobs -> new AddressAction.Add(jobs, false, context.rules.takeOnConflict()));
+        flush(queries, AddressAction.Query::new);
+    }
+
+    private void flush(List<RunScript> batch, Function<List<RunScript>, AddressAction> action) {
+        if (!batch.isEmpty()) {
+            context.emit(action.apply(List.copyOf(batch)));
+            batch.clear();
+        }
+    }
+
+    public Moment wakeAt() {
+        return wake;
+    }
+
+    /** The addresses that are held or being added, and whose loss is to be reported. */
+    public List<Vip> managed() {
+        return leases.managed();
+    }
+
+    /** Empty before the first job of that address. */
+    public Optional<AddressStatus> status(Vip vip) {
+        return context.find(vip)
+                .map(
+                        it ->
+                                new AddressStatus(
+                                        it.managed(),
+                                        leases.seconds(),
+                                        it.renewedAt,
+                                        it.losses,
+                                        it.renewalError,
+                                        unavailable.skipReason(vip)));
+    }
+}

@@ -1,0 +1,17 @@
+package heartbeat4j.core.address;
+
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Status;
+import heartbeat4j.core.membership.Peer;
+
+import java.util.List;
+
+/** Read-only access to the node's membership table and ownership decisions. */
+public interface ClusterView {
+    List<Peer> peers();
+
+    /** False once this node has given the group up. */
+    boolean wants(GroupName group);
+
+    List<Status.GroupView> groups();
+}

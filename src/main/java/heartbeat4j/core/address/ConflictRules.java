@@ -1,0 +1,189 @@
+package heartbeat4j.core.address;
+
+import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.Durations;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.membership.Peer;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Turns a probe result into a verdict: a peer that still answers is waited for until its lease has
+ * expired, and the address of a non-cluster host is not taken unless ha.cf says so.
+ */
+final class ConflictRules {
+    /** The minimum wait for a peer that still answers. */
+    private static final Duration WAIT = Duration.ofSeconds(2);
+
+    private final AddressContext context;
+
+    /** The addresses of one group share one wait. */
+    private final Map<GroupName, Moment> waitingSince = new TreeMap<>();
+
+    /** One conflict under evaluation. */
+    private record Case(Moment now, GroupName group, Vip vip, ProbeResult.Conflict conflict) {
+        String describe(String verb, String who) {
+            return "address %s is %s by %s on %s".formatted(vip, verb, who, conflict.on());
+        }
+    }
+
+    ConflictRules(AddressContext context) {
+        this.context = context;
+    }
+
+    /** The group's start is over; the next one waits again. */
+    void reset(GroupName group) {
+        waitingSince.remove(group);
+    }
+
+    boolean anyPeerSilent(Moment now) {
+        return peer(it -> silent(now, it)).isPresent();
+    }
+
+    Verdict evaluate(Moment now, GroupName group, Vip vip, ProbeResult result) {
+        return switch (result) {
+            case ProbeResult.Free _ -> Verdict.FREE;
+            case ProbeResult.NoInterface(String why) -> noInterface(vip, why, "there is one");
+            case ProbeResult.Failed(String why) ->
+                    unverified(now, "nobody could be asked who uses %s: %s".formatted(vip, why));
+            case ProbeResult.Proxied(String mac, String on) ->
+                    unverified(
+                            now,
+                            "address %s: the reply from %s on %s comes from a proxy, not a host"
+                                    .formatted(vip, mac, on));
+            case ProbeResult.Conflict conflict -> conflict(new Case(now, group, vip, conflict));
+        };
+    }
+
+    static Verdict noInterface(Vip vip, String why, String when) {
+        return new Verdict.Refuse(
+                "address %s has no place here: %s; it is added when %s".formatted(vip, why, when),
+                Verdict.Retry.WHEN_INTERFACE_EXISTS);
+    }
+
+    /** Without evidence from the network, only the expiry of every silent peer's lease counts. */
+    private Verdict unverified(Moment now, String line) {
+        Moment expiry = Moment.LONG_AGO;
+        for (Peer peer : context.cluster.peers()) {
+            expiry = Moment.later(expiry, leaseExpiry(now, peer));
+        }
+        if (now.reached(expiry)) {
+            return take(INFO, line);
+        }
+        context.log(INFO, line + "; a dead node's lease is waited for");
+        return new Verdict.Wait(expiry);
+    }
+
+    private Verdict conflict(Case it) {
+        String mac = it.conflict().mac();
+        Optional<Peer> identified =
+                it.conflict()
+                        .source()
+                        .flatMap(source -> peer(p -> p.endpoints().sources().contains(source)))
+                        .or(() -> peer(p -> p.endpoints().macs().contains(mac)));
+        if (identified.isPresent()) {
+            return usedByPeer(it, identified.get(), mac + ", " + identified.get().name());
+        }
+        boolean probing = it.conflict().evidence() == ProbeResult.Evidence.PROBE;
+        Optional<Peer> suspect = suspect(it);
+        if (suspect.isEmpty()) {
+            return probing && !waitIsOver(it, Moment.LONG_AGO)
+                    ? await(it, Moment.LONG_AGO, it.describe("asked for", mac) + " too")
+                    : usedByOtherHost(it);
+        }
+        String who = mac + ", perhaps " + suspect.get().name();
+        if (probing || suspect.get().known()) {
+            return usedByPeer(it, suspect.get(), who + ", which is dead,");
+        }
+        // A peer that was never heard may be serving clients behind a firewall.
+        return context.rules.takeOnConflict()
+                ? usedByOtherHost(it)
+                : leave(it.describe("used", who + ", which was never heard here,"));
+    }
+
+    /** Of the silent peers that the MAC address does not rule out, the last to lose its lease. */
+    private Optional<Peer> suspect(Case it) {
+        boolean hidden = it.conflict().evidence() == ProbeResult.Evidence.PING;
+        return context.cluster.peers().stream()
+                .filter(peer -> silent(it.now(), peer) && !peer.departed())
+                .filter(peer -> hidden || peer.endpoints().macs().isEmpty())
+                .max(Comparator.comparing(peer -> leaseExpiry(it.now(), peer)));
+    }
+
+    private Verdict usedByPeer(Case it, Peer peer, String who) {
+        Moment expiry = leaseExpiry(it.now(), peer);
+        String used = it.describe("still used", who);
+        if (!waitIsOver(it, expiry)) {
+            return await(it, expiry, used);
+        }
+        // Only a running daemon keeps an address beyond its lease.
+        boolean renewed = !expiry.equals(Moment.LONG_AGO) && context.host.supportsLease(it.vip());
+        if (renewed && !context.rules.takeOnConflict()) {
+            return leave(used + ": its daemon lives, though it is not heard");
+        }
+        double waited = it.now().since(waitingSince.get(it.group())).toMillis() / 1000.0;
+        return take(
+                WARN,
+                "address %s is taken although %s still answers for it on %s after %.1f s"
+                        .formatted(it.vip(), who, it.conflict().on(), waited));
+    }
+
+    private Verdict usedByOtherHost(Case it) {
+        String used = it.describe("used", it.conflict().mac());
+        return context.rules.takeOnConflict()
+                ? take(WARN, used + "; it is taken (ha.cf: address_conflict take)")
+                : new Verdict.Refuse(
+                        used + "; it is not taken", Verdict.Retry.LIKE_ANY_FAILED_START);
+    }
+
+    private boolean waitIsOver(Case it, Moment expiry) {
+        Moment since = waitingSince.get(it.group());
+        return since != null && it.now().reached(Moment.later(since.plus(WAIT), expiry));
+    }
+
+    private Verdict await(Case it, Moment expiry, String line) {
+        Moment now = it.now();
+        if (waitingSince.putIfAbsent(it.group(), now) == null) {
+            long millis = Moment.later(now.plus(WAIT), expiry).since(now).toMillis();
+            context.log(
+                    WARN,
+                    line
+                            + "; it is waited for, at most %d s"
+                                    .formatted(Math.ceilDiv(millis, 1000)));
+        }
+        return new Verdict.Wait(now.plus(Durations.part(context.rules.probe().orElseThrow(), 4)));
+    }
+
+    private static Verdict take(Notice.Level level, String line) {
+        return new Verdict.Take(Optional.of(new Notice(level, line, "")));
+    }
+
+    private static Verdict leave(String line) {
+        return new Verdict.Refuse(
+                line + "; it is not taken as long as that answers", Verdict.Retry.WHEN_UNUSED);
+    }
+
+    /** Long ago for a peer that is heard, has shut down cleanly, or has no lease. */
+    private Moment leaseExpiry(Moment now, Peer peer) {
+        return silent(now, peer) && !peer.departed()
+                ? peer.addressesGone().map(peer.lastStatus()::plus).orElse(Moment.LONG_AGO)
+                : Moment.LONG_AGO;
+    }
+
+    private boolean silent(Moment now, Peer peer) {
+        return peer.silentFor(now, context.policy.timing().deadtime());
+    }
+
+    private Optional<Peer> peer(Predicate<Peer> test) {
+        return context.cluster.peers().stream().filter(test).findFirst();
+    }
+}

@@ -1,0 +1,21 @@
+package heartbeat4j.core.address;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Resource;
+
+import java.util.Optional;
+
+/** Read-only facts about the local host; no method changes anything or waits for the network. */
+public interface HostView {
+    /** Empty for a resource that is not a valid address. */
+    Optional<Vip> vip(Resource resource);
+
+    /** Whether the script of this address can give it a lifetime. */
+    boolean supportsLease(Vip vip);
+
+    /** The explanation, if an operator has set the interface of this address down. */
+    Optional<String> interfaceDown(Vip vip);
+
+    /** When the newest rc.d/status hook that still runs for a dead node was started. */
+    Optional<Moment> statusHookStarted();
+}

@@ -1,0 +1,171 @@
+package heartbeat4j.core.address;
+
+import static heartbeat4j.core.Notice.Level.ERROR;
+
+import heartbeat4j.core.AddressLease;
+import heartbeat4j.core.Event;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.address.AddressEntry.State;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * Renews the kernel lifetime of held addresses and reports those that disappear. A renewal only
+ * ever follows a heartbeat, so peers can compute the latest expiry from the last one they received.
+ */
+final class LeaseRenewal {
+    /** An unconfirmed renewal is repeated with each heartbeat, but not faster than this. */
+    private static final Duration RETRY = Duration.ofMillis(100);
+
+    /** Long enough for programs that wait for address changes to settle, such as ntpd. */
+    private static final long INTERVAL_MILLIS_MAX = 5000;
+
+    private static final int RENEWALS_PER_LEASE = 3;
+
+    private final AddressContext context;
+    private OptionalInt seconds = OptionalInt.empty();
+    private Optional<Moment> lastHeartbeat = Optional.empty();
+    private Moment lastRequest = Moment.LONG_AGO;
+
+    LeaseRenewal(AddressContext context) {
+        this.context = context;
+    }
+
+    OptionalInt seconds() {
+        return seconds;
+    }
+
+    void adopted(AddressEvent.Adopted event) {
+        for (Vip vip : event.vips()) {
+            AddressEntry entry = context.entry(vip, event.group());
+            entry.supportsLease = true;
+            entry.enter(State.HELD);
+        }
+        if (event.expiring()) {
+            // If the first heartbeat carries no lease, that is a change and makes them permanent.
+            seconds = OptionalInt.of(AddressLease.SECONDS_MAX);
+        }
+    }
+
+    /** An address is about to be added; returns whether with a lifetime. */
+    boolean grant(AddressEntry entry) {
+        entry.renewedAt = lastHeartbeat;
+        if (entry.unrenewable) {
+            // Better a permanent address than one that expires every few seconds.
+            context.log(
+                    ERROR,
+                    entry.vip + " is added without a lease: " + entry.renewalError.orElseThrow());
+            return false;
+        }
+        entry.renewalError = Optional.empty();
+        return entry.supportsLease && seconds.isPresent() && lastHeartbeat.isPresent();
+    }
+
+    void heartbeatSent(Moment now, OptionalInt lease) {
+        boolean changed = !lease.equals(seconds);
+        seconds = lease;
+        lastHeartbeat = Optional.of(now);
+        if (changed || (lease.isPresent() && due(now, lease.getAsInt()))) {
+            renew(now);
+        }
+    }
+
+    /** Each renewal wakes every netlink listener on the host, so most heartbeats skip it. */
+    private boolean due(Moment now, int lease) {
+        long interval = Math.min(lease * 1000L / RENEWALS_PER_LEASE, INTERVAL_MILLIS_MAX);
+        Moment nextHeartbeat = now.plus(context.policy.timing().keepalive());
+        if (!lastRequest.plus(Duration.ofMillis(interval)).reached(nextHeartbeat)) {
+            return true;
+        }
+        for (AddressEntry entry : context.entries()) {
+            if (entry.managed() && !entry.renewalConfirmed) {
+                return !lastRequest.plus(RETRY).reached(nextHeartbeat);
+            }
+        }
+        return false;
+    }
+
+    private void renew(Moment now) {
+        List<Vip> held = new ArrayList<>();
+        List<Vip> adding = new ArrayList<>();
+        for (AddressEntry entry : context.entries()) {
+            if (entry.managed()) {
+                entry.renewalConfirmed = false;
+                (entry.is(State.HELD) ? held : adding).add(entry.vip);
+            }
+        }
+        if (!held.isEmpty() || !adding.isEmpty()) {
+            lastRequest = now;
+            context.emit(new AddressAction.Renew(seconds, held, adding));
+        }
+    }
+
+    void renewed(Moment now, AddressEvent.Renewed event) {
+        for (Vip vip : event.renewed()) {
+            context.find(vip).ifPresent(entry -> confirm(entry, event.at()));
+        }
+        for (AddressEntry entry : context.entries()) {
+            String error = event.refused().get(entry.vip.id());
+            if (error != null && entry.managed()) {
+                entry.renewalError = Optional.of(error);
+            }
+        }
+        removed(now, event.missing(), "its interface");
+    }
+
+    private static void confirm(AddressEntry entry, Moment at) {
+        entry.renewalConfirmed = true;
+        entry.renewedAt = Optional.of(at);
+        entry.renewalError = Optional.empty();
+        entry.unrenewable = false;
+    }
+
+    void removed(Moment now, List<Vip> vips, String from) {
+        for (Vip vip : vips) {
+            context.find(vip)
+                    .filter(entry -> entry.managed() && entry.is(State.HELD))
+                    .ifPresent(entry -> lost(entry, cause(now, entry, from)));
+        }
+    }
+
+    private void lost(AddressEntry entry, String cause) {
+        entry.enter(State.ABSENT);
+        entry.unrenewable = entry.renewalError.isPresent();
+        entry.losses++;
+        context.report(new Event.AddressLost(entry.group, entry.vip.address(), cause));
+    }
+
+    private String cause(Moment now, AddressEntry entry, String from) {
+        long age = entry.renewedAt.map(at -> now.since(at).toSeconds()).orElse(0L);
+        // The kernel counts whole seconds, and the first lifetime may be one second shorter.
+        if (seconds.isEmpty() || age < Math.max(1, seconds.getAsInt() - 1)) {
+            return "another program has removed it from " + from;
+        }
+        String stalled = "this node stood still or was too busy to refresh it";
+        return "its lease of %d s was over: %s"
+                .formatted(seconds.getAsInt(), entry.renewalError.orElse(stalled));
+    }
+
+    List<Vip> managed() {
+        return context.entries().stream().filter(AddressEntry::managed).map(it -> it.vip).toList();
+    }
+
+    void drop() {
+        List<Vip> vips = managed();
+        if (seconds.isPresent() && !vips.isEmpty()) {
+            vips.forEach(vip -> context.find(vip).orElseThrow().enter(State.ABSENT));
+            context.emit(new AddressAction.Drop(vips));
+        }
+    }
+
+    void extend(Moment until) {
+        List<Vip> vips = managed();
+        if (!vips.isEmpty() && !(context.policy.lease() instanceof AddressLease.Off)) {
+            context.emit(new AddressAction.Extend(vips, until));
+        }
+    }
+}

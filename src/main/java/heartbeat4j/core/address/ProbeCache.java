@@ -1,0 +1,153 @@
+package heartbeat4j.core.address;
+
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.membership.Peer;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Batches conflict probes, sends them ahead of an expected takeover, and expires their results. */
+final class ProbeCache {
+    /** An older result does not permit a start. */
+    private static final Duration VALIDITY = Duration.ofSeconds(1);
+
+    /** A prefetch ends this long before its result is needed. */
+    private static final Duration MARGIN = Duration.ofMillis(20);
+
+    private static final Duration SHORT_PROBE = Duration.ofMillis(15);
+
+    /** If the owner takes longer to stop the group, a full probe adds little to the outage. */
+    private static final Duration SHORT_PROBE_WINDOW = Duration.ofSeconds(5);
+
+    private record Cached(ProbeResult result, Moment expires) {}
+
+    private final AddressContext context;
+    private final Map<String, Cached> results = new LinkedHashMap<>();
+    private final Set<String> inFlight = new LinkedHashSet<>();
+    private final Map<GroupName, Moment> shortUntil = new TreeMap<>();
+    private final Map<GroupName, Moment> prefetchAt = new TreeMap<>();
+    private final Map<Duration, List<Vip>> batches = new TreeMap<>();
+
+    ProbeCache(AddressContext context) {
+        this.context = context;
+    }
+
+    /** Has results for the group ready by that moment. */
+    void prefetch(GroupName group, Moment needed) {
+        if (context.rules.probe().isPresent() && !context.toAdd(group).isEmpty()) {
+            prefetchAt.put(group, needed.plus(context.rules.probe().get().plus(MARGIN).negated()));
+        }
+    }
+
+    /** The group's next probe may be short, because a conflict would have been seen already. */
+    void shorten(Moment now, GroupName group) {
+        shortUntil.put(group, now.plus(SHORT_PROBE_WINDOW));
+    }
+
+    /**
+     * Consumes a valid result for each address, or returns empty and has them probed, along with
+     * the rest of their group. If one lacks a result all are probed, so they expire together.
+     */
+    Optional<List<ProbeResult>> take(Moment now, GroupName group, List<Vip> vips, Duration time) {
+        List<ProbeResult> found = new ArrayList<>();
+        for (Vip vip : vips) {
+            if (inFlight.contains(vip.id())) {
+                return Optional.empty();
+            }
+            if (valid(now, vip)) {
+                found.add(results.get(vip.id()).result());
+            }
+        }
+        vips.forEach(vip -> results.remove(vip.id()));
+        if (found.size() == vips.size()) {
+            return Optional.of(found);
+        }
+        enqueue(
+                now,
+                group,
+                Stream.concat(vips.stream(), context.toAdd(group).stream()).toList(),
+                time);
+        return Optional.empty();
+    }
+
+    private boolean valid(Moment now, Vip vip) {
+        Cached cached = results.get(vip.id());
+        return cached != null && !now.reached(cached.expires());
+    }
+
+    private void enqueue(Moment now, GroupName group, List<Vip> vips, Duration full) {
+        Moment until = shortUntil.remove(group);
+        Duration time = until == null || now.reached(until) ? full : SHORT_PROBE;
+        for (Vip vip : vips) {
+            if (!valid(now, vip) && inFlight.add(vip.id())) {
+                batches.computeIfAbsent(time, _ -> new ArrayList<>()).add(vip);
+            }
+        }
+    }
+
+    /** Emits the probes of this step. */
+    void flush(Moment now) {
+        emit(AddressAction.Purpose.START);
+        if (now.reached(wakeAt())) {
+            prefetchAt.forEach(
+                    (group, at) ->
+                            context.rules
+                                    .probe()
+                                    .filter(_ -> now.reached(at))
+                                    .ifPresent(
+                                            time ->
+                                                    enqueue(
+                                                            now,
+                                                            group,
+                                                            context.toAdd(group),
+                                                            time)));
+            prefetchAt.values().removeIf(now::reached);
+            emit(AddressAction.Purpose.PREFETCH);
+        }
+    }
+
+    private void emit(AddressAction.Purpose purpose) {
+        if (batches.isEmpty()) {
+            return;
+        }
+        List<String> sources = new ArrayList<>();
+        for (Peer peer : context.cluster.peers()) {
+            if (peer.endpoints().macs().isEmpty()) {
+                sources.addAll(peer.endpoints().sources());
+            }
+        }
+        batches.forEach(
+                (time, vips) ->
+                        context.emit(new AddressAction.Probe(purpose, vips, time, sources)));
+        batches.clear();
+    }
+
+    void probed(AddressEvent.Probed event) {
+        for (int i = 0; i < event.results().size(); i++) {
+            String id = event.probe().vips().get(i).id();
+            ProbeResult result = event.results().get(i);
+            inFlight.remove(id);
+            // A host that answers a prefetch may release the address before the start.
+            if (result.noHostFound() || event.probe().purpose() == AddressAction.Purpose.START) {
+                results.put(id, new Cached(result, event.at().plus(VALIDITY)));
+            }
+        }
+    }
+
+    Moment wakeAt() {
+        Moment wake = Moment.NEVER;
+        for (Moment at : prefetchAt.values()) {
+            wake = Moment.earlier(wake, at);
+        }
+        return wake;
+    }
+}

@@ -1,0 +1,173 @@
+package heartbeat4j.core.address;
+
+import static heartbeat4j.core.Notice.Level.ERROR;
+import static heartbeat4j.core.Notice.Level.INFO;
+
+import heartbeat4j.core.Event;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.ScriptResult;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Watches addresses that could not be added and reports when they can be: those that block their
+ * group's start, and those that it skipped under {@code dual_stack any}.
+ */
+final class UnavailableAddresses {
+    /** Between two probes for a skipped address; each failed start doubles the next pause. */
+    private static final Duration PAUSE = Duration.ofSeconds(10);
+
+    private static final int DOUBLINGS_MAX = 3;
+
+    /** With {@code address_probe off}. */
+    private static final Duration DEFAULT_PROBE = Duration.ofMillis(200);
+
+    private record Blocker(Vip vip, boolean inUse) {}
+
+    private static final class Skipped {
+        private final Vip vip;
+        private final GroupName group;
+        private String reason = "";
+        private int failures;
+        private Moment nextProbe = Moment.NEVER;
+        private boolean available;
+
+        Skipped(Vip vip, GroupName group) {
+            this.vip = vip;
+            this.group = group;
+        }
+    }
+
+    private final AddressContext context;
+    private final Map<GroupName, Blocker> blockers = new TreeMap<>();
+    private final Map<String, Skipped> skipped = new TreeMap<>();
+    private int probesInFlight;
+
+    UnavailableAddresses(AddressContext context) {
+        this.context = context;
+    }
+
+    /** The group's start has failed because of this address. */
+    void block(GroupName group, Vip vip, Verdict.Retry retry) {
+        if (retry != Verdict.Retry.LIKE_ANY_FAILED_START) {
+            blockers.put(group, new Blocker(vip, retry == Verdict.Retry.WHEN_UNUSED));
+        }
+    }
+
+    void unblock(GroupName group) {
+        blockers.remove(group);
+    }
+
+    /** The start of this address has failed; returns whether its group continues without it. */
+    boolean skip(Moment now, GroupName group, Vip vip, ScriptResult result) {
+        if (!context.rules.anyFamily()
+                || result.timedOut()
+                || !context.cluster.wants(group)
+                || context.vips(group).stream()
+                        .noneMatch(
+                                it -> it.ipv6() != vip.ipv6() && !skipped.containsKey(it.id()))) {
+            return false;
+        }
+        Skipped it = skipped.computeIfAbsent(vip.id(), _ -> new Skipped(vip, group));
+        it.reason =
+                result.complaint().isEmpty()
+                        ? "its script ended with code " + result.exitCode()
+                        : result.complaint();
+        it.nextProbe = now.plus(PAUSE.multipliedBy(1L << it.failures));
+        it.failures = Math.min(it.failures + 1, DOUBLINGS_MAX);
+        it.available = false;
+        String line = "group %s goes on without its address %s (ha.cf: dual_stack any): %s";
+        context.log(ERROR, line.formatted(group, vip, it.reason));
+        return true;
+    }
+
+    Optional<String> skipReason(Vip vip) {
+        return Optional.ofNullable(skipped.get(vip.id())).map(it -> it.reason);
+    }
+
+    /** Its absence is no failure of its group, until it can be added. */
+    boolean excused(Vip vip) {
+        Skipped it = skipped.get(vip.id());
+        return it != null && !it.available;
+    }
+
+    void present(Vip vip) {
+        Skipped it = skipped.remove(vip.id());
+        if (it != null) {
+            context.log(INFO, "group %s has its address %s again".formatted(it.group, vip));
+        }
+    }
+
+    void stopping(Vip vip) {
+        skipped.remove(vip.id());
+    }
+
+    void released(GroupName group) {
+        skipped.values().removeIf(it -> it.group.equals(group));
+    }
+
+    /** Called with each heartbeat. */
+    void poll(Moment now) {
+        if (probesInFlight > 0 || (blockers.isEmpty() && skipped.isEmpty())) {
+            return;
+        }
+        List<Vip> inUse = new ArrayList<>();
+        List<Vip> withoutInterface = new ArrayList<>();
+        blockers.forEach(
+                (group, it) -> {
+                    if (context.cluster.wants(group)
+                            && context.host.interfaceDown(it.vip()).isEmpty()) {
+                        (it.inUse() ? inUse : withoutInterface).add(it.vip());
+                    }
+                });
+        for (Skipped it : skipped.values()) {
+            if (now.reached(it.nextProbe)) {
+                it.nextProbe = now.plus(PAUSE);
+                inUse.add(it.vip);
+            }
+        }
+        probe(inUse, context.rules.probe().orElse(DEFAULT_PROBE));
+        probe(withoutInterface, Duration.ZERO);
+    }
+
+    private void probe(List<Vip> vips, Duration time) {
+        if (!vips.isEmpty()) {
+            probesInFlight++;
+            context.emit(
+                    new AddressAction.Probe(AddressAction.Purpose.RETRY, vips, time, List.of()));
+        }
+    }
+
+    void probed(AddressEvent.Probed event) {
+        probesInFlight--;
+        for (int i = 0; i < event.results().size(); i++) {
+            probed(event.probe().vips().get(i), event.results().get(i));
+        }
+    }
+
+    private void probed(Vip vip, ProbeResult result) {
+        blockers.forEach(
+                (group, it) -> {
+                    if (result.noHostFound() && it.vip().id().equals(vip.id())) {
+                        String because =
+                                it.inUse()
+                                        ? "nobody answers for its address %s any more"
+                                                .formatted(vip)
+                                        : "there is an interface for its address " + vip;
+                        context.report(new Event.ObstacleGone(group, because));
+                    }
+                });
+        Skipped it = skipped.get(vip.id());
+        if (it != null && (result.noHostFound() || result instanceof ProbeResult.Failed)) {
+            it.available = true;
+            String how = "the group had to start without it, and it can be had now";
+            context.report(new Event.AddressLost(it.group, vip.address(), how));
+        }
+    }
+}

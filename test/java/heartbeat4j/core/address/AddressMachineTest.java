@@ -1,0 +1,512 @@
+package heartbeat4j.core.address;
+
+import static heartbeat4j.core.Fixture.ALICE;
+import static heartbeat4j.core.Fixture.BOB;
+import static heartbeat4j.core.Fixture.ETH0;
+import static heartbeat4j.core.Fixture.START;
+import static heartbeat4j.core.Fixture.THEIRS;
+import static heartbeat4j.core.Fixture.millis;
+import static heartbeat4j.core.Fixture.seconds;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.core.Action;
+import heartbeat4j.core.AddressLease;
+import heartbeat4j.core.AddressWords;
+import heartbeat4j.core.Body;
+import heartbeat4j.core.Event;
+import heartbeat4j.core.Failback;
+import heartbeat4j.core.FenceRules;
+import heartbeat4j.core.Fixture;
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.JobId;
+import heartbeat4j.core.Message;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Policy;
+import heartbeat4j.core.Resource;
+import heartbeat4j.core.ScriptResult;
+import heartbeat4j.core.Status;
+import heartbeat4j.core.Verb;
+import heartbeat4j.core.address.ProbeResult.Evidence;
+import heartbeat4j.core.membership.FormerLife;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.PeerEndpoints;
+import heartbeat4j.core.node.Node;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The address state machine of alice, with a real node's membership table. */
+class AddressMachineTest implements ClusterView {
+    private static final String FIRST = "192.0.2.10";
+    private static final String SECOND = "192.0.2.11";
+    private static final String V6 = "IPv6addr::2001:db8::10";
+    private static final Group GROUP = Fixture.group(BOB, "disk", FIRST, SECOND, V6);
+    private static final Policy POLICY =
+            Fixture.policy(
+                    List.of(ALICE, BOB),
+                    List.of(GROUP),
+                    Failback.OFF,
+                    new AddressLease.Auto(),
+                    FenceRules.NONE);
+    private static final Optional<Duration> PROBE = Optional.of(millis(200));
+    private static final String BOBS_MAC = "02:00:5e:00:53:01";
+    private static final String OTHER_MAC = "02:00:5e:00:53:99";
+    private static final String BOBS_IP = "198.51.100.6";
+    private static final ProbeResult FREE = new ProbeResult.Free();
+
+    private final FakeHost host = new FakeHost();
+    private final Node node =
+            new Node(START, POLICY, Fixture.OUR_UUID, Fixture.OURS, List.of(), FormerLife.NONE);
+    private final AddressMachine machine =
+            new AddressMachine(host, this, POLICY, new AddressPolicy(PROBE, false, false));
+    private final List<AddressAction> actions = new ArrayList<>();
+    private final List<AddressEvent.Probed> probes = new ArrayList<>();
+    private final Map<String, ProbeResult> network = new TreeMap<>();
+    private Moment now = START;
+    private boolean wanted = true;
+    private boolean kernelRenews = true;
+    private long jobs;
+
+    @Test
+    void addressesOfAGroupAreProbedAndAddedInOneBatch() {
+        start(FIRST, SECOND);
+        assertEquals(List.of(), added());
+
+        pass(millis(200));
+
+        assertEquals(1, all(AddressAction.Probe.class).size());
+        assertEquals(1, all(AddressAction.Add.class).size());
+        assertEquals(List.of(FIRST, SECOND), added());
+    }
+
+    @Test
+    void expectedTakeoverDoesNotWaitForAProbe() {
+        machine.expectTakeover(List.of(GROUP.name()), now.plus(seconds(2)));
+        settle();
+        pass(seconds(2));
+
+        start(FIRST);
+
+        assertEquals(List.of(FIRST), added());
+    }
+
+    @Test
+    void addressThatWasFreeWhileAnotherWasWaitedForIsProbedAgain() {
+        bobDies(20, BOBS_MAC);
+        network.put(SECOND, reply(BOBS_MAC));
+        start(FIRST, SECOND);
+        pass(seconds(3));
+
+        network.clear();
+        network.put(FIRST, reply(OTHER_MAC));
+        pass(seconds(1));
+
+        assertRefused("is used by " + OTHER_MAC);
+        assertRefused("it waits for " + FIRST);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200, 1", "199, 9"})
+    void replayedHeartbeatDoesNotShortenTheWaitForALease(long generation, long sequence) {
+        heartbeat(THEIRS, 1, 0, BOBS_MAC);
+        bobDies(20, BOBS_MAC);
+        network.put(FIRST, reply(BOBS_MAC));
+        start(FIRST);
+
+        heartbeat(new Generation(generation), sequence, 0, OTHER_MAC);
+        pass(seconds(15));
+        assertEquals(List.of(), added());
+        assertEquals("", failures());
+
+        pass(seconds(5));
+        assertRefused("its daemon lives");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {FIRST, "disk"})
+    void groupGivenUpDuringTheStatusHookIsNotStarted(String resource) {
+        host.hookStarted = Optional.of(now);
+        start(resource);
+        pass(seconds(10));
+
+        wanted = false;
+        endHook();
+
+        assertRefused("given up meanwhile");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {FIRST, "disk"})
+    void conflictThatAppearsDuringTheStatusHookIsFound(String resource) {
+        bobDies(5, BOBS_MAC);
+        host.hookStarted = Optional.of(now);
+        start(resource);
+        pass(seconds(10));
+
+        network.put(FIRST, reply(OTHER_MAC));
+        endHook();
+
+        assertRefused("is used by " + OTHER_MAC);
+    }
+
+    @Test
+    void statusHookDelaysAStartForThirtySecondsAtMost() {
+        host.hookStarted = Optional.of(now);
+        start(FIRST);
+        pass(seconds(29));
+        assertEquals(List.of(), added());
+
+        pass(seconds(2));
+
+        assertEquals(List.of(FIRST), added());
+        assertLogged("rc.d/status has not ended for 30 s");
+    }
+
+    @Test
+    void probeResultFromBeforeAStallIsDiscarded() {
+        bobDies(5, BOBS_MAC);
+        start(FIRST);
+        now = now.plus(seconds(3));
+        network.put(FIRST, reply(OTHER_MAC));
+
+        pass(seconds(1));
+
+        assertRefused("is used by " + OTHER_MAC);
+    }
+
+    @Test
+    void addThatCameTooLateIsProbedAgain() {
+        bobDies(5, BOBS_MAC);
+        start(FIRST);
+        pass(millis(200));
+        actions.clear();
+        network.put(FIRST, reply(OTHER_MAC));
+
+        endJob(AddressMachine.TOO_LATE);
+        pass(seconds(1));
+
+        assertRefused("is used by " + OTHER_MAC);
+    }
+
+    @Test
+    void abortedStartEndsOnceAndAddsNothing() {
+        start(FIRST);
+
+        machine.abort(new JobId(jobs));
+        settle();
+        pass(seconds(1));
+
+        assertRefused("given up meanwhile");
+        assertEquals(1, all(AddressAction.Report.class).size());
+    }
+
+    @Test
+    void deadPeerWithoutALeaseOrAKnownMacIsPassedOverAfterTwoSeconds() {
+        bobDies(0);
+        network.put(FIRST, reply(OTHER_MAC));
+        start(FIRST);
+        pass(seconds(2));
+        assertEquals(List.of(), added());
+
+        pass(seconds(1));
+
+        assertEquals(List.of(FIRST), added());
+        assertLogged("perhaps bob, which is dead");
+    }
+
+    @Test
+    void peerThatShutDownCleanlyIsNotSuspected() {
+        heartbeat(THEIRS, 1, 0);
+        node.step(
+                now,
+                new Event.MessageArrived(
+                        Fixture.fromBob(THEIRS, 2, new Body.ShutdownDone()), ETH0));
+        pass(seconds(5));
+        network.put(FIRST, reply(OTHER_MAC));
+
+        start(FIRST);
+        pass(seconds(1));
+
+        assertRefused("is used by " + OTHER_MAC + " on eth0; it is not taken");
+    }
+
+    @Test
+    void peerThatAdvertisesNoMacIsIdentifiedByItsSourceAddress() {
+        heartbeat(THEIRS, 1, 0);
+        network.put(
+                FIRST,
+                new ProbeResult.Conflict(Evidence.REPLY, BOBS_MAC, "eth0", Optional.of(BOBS_IP)));
+
+        start(FIRST);
+        pass(seconds(1));
+
+        assertEquals(List.of(BOBS_IP), all(AddressAction.Probe.class).getFirst().sources());
+        assertLogged(BOBS_MAC + ", bob on eth0; it is waited for");
+    }
+
+    @Test
+    void addressOfAPeerThatWasNeverHeardIsRetriedOnceItIsFree() {
+        network.put(FIRST, reply(BOBS_MAC));
+        start(FIRST);
+        beat(3, 5);
+        assertRefused("never heard here");
+        assertEquals(List.of(), reports(Event.ObstacleGone.class));
+
+        network.clear();
+        beat(1, 5);
+
+        assertEquals(1, reports(Event.ObstacleGone.class).size());
+    }
+
+    @Test
+    void replyOfAProxyDelaysTheTakeoverOnlyUntilTheLeaseHasExpired() {
+        bobDies(20, BOBS_MAC);
+        network.put(FIRST, new ProbeResult.Proxied(BOBS_MAC, "eth0"));
+        start(FIRST);
+        pass(seconds(18));
+        assertEquals(List.of(), added());
+
+        pass(seconds(1));
+
+        assertEquals(List.of(FIRST), added());
+    }
+
+    @Test
+    void silentPeerThatAnswersPingBehindAProxyKeepsItsAddress() {
+        bobDies(5, BOBS_MAC);
+        network.put(
+                FIRST,
+                new ProbeResult.Conflict(Evidence.PING, OTHER_MAC, "eth0", Optional.empty()));
+
+        start(FIRST);
+        pass(seconds(3));
+
+        assertRefused("its daemon lives");
+    }
+
+    @Test
+    void dualStackGroupSkipsOneFamilyUntilItIsFree() {
+        machine.reconfigure(this, POLICY, new AddressPolicy(PROBE, false, true));
+        network.put("2001:db8::10", reply(OTHER_MAC));
+        start(V6, FIRST);
+        beat(15, 5);
+        assertEquals(List.of(FIRST), added());
+        assertEquals(List.of(), reports(Event.AddressLost.class));
+
+        network.clear();
+        beat(10, 5);
+
+        assertEquals("2001:db8::10", reports(Event.AddressLost.class).getFirst().address());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 30", "10, 10", "60, 6"})
+    void leaseIsRenewedAfterAThirdOfItOrFiveSeconds(int lease, int renewals) {
+        hold(lease);
+
+        beat(30, lease);
+
+        assertEquals(renewals, all(AddressAction.Renew.class).size());
+    }
+
+    @Test
+    void unconfirmedRenewalIsRepeatedWithEachHeartbeat() {
+        hold(60);
+        kernelRenews = false;
+
+        beat(4, 60);
+
+        assertEquals(4, all(AddressAction.Renew.class).size());
+    }
+
+    @Test
+    void shorterLeaseTakesEffectWithTheNextHeartbeat() {
+        hold(60);
+        beat(1, 60);
+
+        beat(1, 30);
+
+        assertEquals(OptionalInt.of(30), all(AddressAction.Renew.class).getLast().seconds());
+    }
+
+    @Test
+    void nothingIsRenewedWithoutHeartbeatsOrAfterADrop() {
+        hold(5);
+
+        pass(seconds(10));
+        machine.dropAll();
+        beat(10, 5);
+
+        assertEquals(1, all(AddressAction.Drop.class).size());
+        assertEquals(List.of(), all(AddressAction.Renew.class));
+    }
+
+    @Override
+    public List<Peer> peers() {
+        return node.peers();
+    }
+
+    @Override
+    public boolean wants(GroupName group) {
+        return wanted;
+    }
+
+    @Override
+    public List<Status.GroupView> groups() {
+        return node.groups();
+    }
+
+    private static ProbeResult reply(String mac) {
+        return new ProbeResult.Conflict(Evidence.REPLY, mac, "eth0", Optional.empty());
+    }
+
+    /** A lease of 0 stands for none. */
+    private void heartbeat(Generation generation, long sequence, int lease, String... macs) {
+        OptionalInt seconds = lease == 0 ? OptionalInt.empty() : OptionalInt.of(lease);
+        Message message =
+                new Message(
+                        Fixture.header(BOB, generation, sequence, Optional.empty()),
+                        Fixture.status(Peer.ACTIVE).withAddresses(new AddressWords(seconds, true)),
+                        PeerEndpoints.advertise(List.of(macs)));
+        node.step(now, new Event.MessageArrived(message, ETH0, Optional.of(BOBS_IP)));
+    }
+
+    private void bobDies(int lease, String... macs) {
+        heartbeat(THEIRS, 2, lease, macs);
+        pass(Fixture.TIMING.deadtime());
+    }
+
+    private void start(String... resources) {
+        for (String resource : resources) {
+            machine.request(
+                    now,
+                    new Action.RunScript(
+                            new JobId(++jobs),
+                            GROUP.name(),
+                            Resource.parse(resource),
+                            Verb.START,
+                            seconds(20)));
+        }
+        settle();
+    }
+
+    private void hold(int lease) {
+        start(FIRST);
+        beat(1, lease);
+        endJob(0);
+    }
+
+    private void endJob(int exitCode) {
+        machine.jobEnded(
+                now,
+                new Event.ScriptFinished(
+                        new JobId(jobs), new ScriptResult(exitCode, false, "", "")));
+        drain();
+    }
+
+    private void endHook() {
+        host.hookStarted = Optional.empty();
+        machine.handle(now, new AddressEvent.StatusHookEnded());
+        pass(seconds(1));
+    }
+
+    private void beat(int times, int lease) {
+        for (int i = 0; i < times; i++) {
+            machine.heartbeatSent(now, OptionalInt.of(lease));
+            settle();
+            pass(Fixture.TIMING.keepalive());
+        }
+    }
+
+    /** The machine is settled only when it asks for that. */
+    private void pass(Duration time) {
+        for (Moment end = now.plus(time); !now.reached(end); ) {
+            now = now.plus(millis(10));
+            if (now.reached(node.wakeAt())) {
+                node.step(now, new Event.TimePassed());
+            }
+            while (!probes.isEmpty() && now.reached(probes.getFirst().at())) {
+                machine.handle(now, probes.removeFirst());
+                drain();
+            }
+            if (now.reached(machine.wakeAt())) {
+                settle();
+            }
+        }
+    }
+
+    private void settle() {
+        machine.settle(now);
+        drain();
+    }
+
+    private void drain() {
+        for (AddressAction action : machine.drain()) {
+            actions.add(action);
+            if (action instanceof AddressAction.Probe probe) {
+                List<ProbeResult> results =
+                        probe.vips().stream()
+                                .map(it -> network.getOrDefault(it.address(), FREE))
+                                .toList();
+                probes.add(new AddressEvent.Probed(probe, now.plus(probe.time()), results));
+            } else if (action instanceof AddressAction.Renew renew && kernelRenews) {
+                machine.handle(
+                        now, new AddressEvent.Renewed(now, renew.held(), List.of(), Map.of()));
+            }
+        }
+    }
+
+    private <T> List<T> all(Class<T> kind) {
+        return actions.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    private <T> List<T> reports(Class<T> kind) {
+        return all(AddressAction.Report.class).stream()
+                .map(AddressAction.Report::event)
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .toList();
+    }
+
+    private List<String> added() {
+        return all(AddressAction.Add.class).stream()
+                .flatMap(it -> it.jobs().stream())
+                .map(it -> it.resource().text())
+                .toList();
+    }
+
+    private String failures() {
+        return reports(Event.ScriptsFinished.class).stream()
+                .flatMap(it -> it.all().stream())
+                .map(it -> it.result().complaint())
+                .collect(Collectors.joining("\n"));
+    }
+
+    private void assertRefused(String reason) {
+        assertEquals(List.of(), added());
+        assertEquals(List.of(), all(AddressAction.Run.class));
+        assertTrue(failures().contains(reason), actions::toString);
+    }
+
+    private void assertLogged(String text) {
+        assertTrue(
+                all(AddressAction.Log.class).stream()
+                        .anyMatch(it -> it.notice().line().contains(text)),
+                actions::toString);
+    }
+}

@@ -1,0 +1,38 @@
+package heartbeat4j.core.address;
+
+import heartbeat4j.core.AddressArgument;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Resource;
+import heartbeat4j.daemon.AddressEffects;
+
+import java.util.Optional;
+
+/** A host whose interfaces are up and whose scripts support leases; it executes nothing. */
+public final class FakeHost implements AddressEffects {
+    Optional<Moment> hookStarted = Optional.empty();
+
+    @Override
+    public void execute(AddressAction.Command command) {
+        throw new AssertionError("unexpected " + command);
+    }
+
+    @Override
+    public Optional<Vip> vip(Resource resource) {
+        return AddressArgument.of(resource).map(it -> Vip.of(resource, it.address()));
+    }
+
+    @Override
+    public boolean supportsLease(Vip vip) {
+        return true;
+    }
+
+    @Override
+    public Optional<String> interfaceDown(Vip vip) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<Moment> statusHookStarted() {
+        return hookStarted;
+    }
+}

@@ -1,0 +1,107 @@
+package heartbeat4j.live;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import heartbeat4j.core.Resource;
+import heartbeat4j.host.AddressProbe;
+import heartbeat4j.host.AddressResource;
+import heartbeat4j.host.RivalSearch;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** Networks that answer ARP on behalf of hosts. */
+@LabTest
+class ProxyArpIT {
+    private static final String PRIMARY_MAC = "02:00:00:00:00:01";
+    private static final String FABRIC_MAC = "02:00:5e:00:53:42";
+
+    /**
+     * A cache answers broadcasts for the virtual IP, a fabric answers unicasts too, and a router
+     * answers for the whole subnet, but only frames that are addressed to it.
+     */
+    private static final String PROXY =
+            """
+            import socket, sys, time
+            kind, vip = sys.argv[1], socket.inet_aton(sys.argv[2])
+            mac = bytes.fromhex(sys.argv[3].replace(":", ""))
+            link = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(0x806))
+            link.bind(("br0", 0))
+            link.settimeout(300)
+            print("ready", flush=True)
+            end = time.monotonic() + 300
+            while time.monotonic() < end:
+                frame = link.recv(128)
+                to, target = frame[:6], frame[38:42]
+                broadcast = to == bytes([255] * 6)
+                answers = {"cache": broadcast and target == vip, "fabric": target == vip,
+                           "router": broadcast or to == mac}[kind]
+                if answers and frame[21] == 1 and frame[28:32] == bytes(4):
+                    header = frame[6:12] + link.getsockname()[4] + frame[12:21] + bytes([2])
+                    link.send(header + mac + target + frame[22:32])
+            """;
+
+    @BeforeEach
+    void needPython() {
+        LabCondition.need(Path.of("/usr/bin/python3").toFile().canExecute(), "install python3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cache", "fabric", "router"})
+    void proxyIsRecognizedAndDoesNotHideAnOwner(String kind) {
+        try (Lab lab = Lab.up(Pair.JJ, 1, "alice", "bob")) {
+            startProxy(lab, kind, FABRIC_MAC);
+            assertEquals(RivalSearch.Origin.PROXY, probe(lab.host("alice")).origin());
+
+            LabHost bob = lab.host("bob");
+            bob.run("ip", "addr", "add", Cluster.FLOATING + "/24", "dev", "eth0").mustSucceed();
+
+            RivalSearch.Finding found = probe(lab.host("alice"));
+            assertEquals(RivalSearch.Origin.HOST, found.origin());
+            assertEquals(new AddressProbe.Answer.Taken(new LabNetwork(bob).mac()), found.answer());
+        }
+    }
+
+    @Test
+    void ownerWhoseMacAFabricUsesIsFoundByPing() {
+        try (Lab lab = Lab.up(Pair.JJ, 1, "alice", "bob")) {
+            LabHost bob = lab.host("bob");
+            startProxy(lab, "fabric", new LabNetwork(bob).mac().toString());
+            bob.run("ip", "addr", "add", Cluster.FLOATING + "/24", "dev", "eth0").mustSucceed();
+
+            assertEquals(RivalSearch.Origin.PROXY_FOR_LIVE_HOST, probe(lab.host("alice")).origin());
+        }
+    }
+
+    @Test
+    void addressFailsOverAlthoughACacheAnswersForItsDeadOwner() {
+        try (Cluster cluster = Cluster.running(Pair.JJ, "off")) {
+            startProxy(cluster.lab, "cache", PRIMARY_MAC);
+
+            cluster.primary.kill();
+
+            cluster.lab.await(
+                    "it has failed over", () -> cluster.secondary.holds(Cluster.FLOATING));
+            assertFalse(cluster.primary.holds(Cluster.FLOATING), cluster.lab::diagnostics);
+        }
+    }
+
+    private static void startProxy(Lab lab, String kind, String mac) {
+        lab.client().runBehind("proxy", "python3", "-c", PROXY, kind, Cluster.FLOATING, mac);
+        lab.await("the proxy listens", () -> lab.client().log("proxy").contains("ready"));
+    }
+
+    private static RivalSearch.Finding probe(LabHost from) {
+        AddressResource vip = AddressResource.of(Resource.parse(Cluster.FLOATING)).orElseThrow();
+        return from.inNetwork(
+                        () -> RivalSearch.find(List.of(vip), Duration.ofMillis(1200), List.of()))
+                .get(vip);
+    }
+}

@@ -1,0 +1,169 @@
+package heartbeat4j.sim;
+
+import heartbeat4j.core.Action;
+import heartbeat4j.core.AddressArgument;
+import heartbeat4j.core.Group;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Resource;
+import heartbeat4j.core.address.AddressAction;
+import heartbeat4j.core.address.AddressEvent;
+import heartbeat4j.core.address.ProbeResult;
+import heartbeat4j.core.address.Vip;
+import heartbeat4j.daemon.AddressEffects;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Executes the commands of one daemon's address state machine; models ARP on the clients' network.
+ */
+final class SimulatedAddresses implements AddressEffects {
+    private static final int PROBES = 3;
+
+    private final World world;
+    private final Machine machine;
+    private final SimulatedProcess process;
+
+    SimulatedAddresses(World world, Machine machine, SimulatedProcess process) {
+        this.world = world;
+        this.machine = machine;
+        this.process = process;
+    }
+
+    static String mac(Machine machine) {
+        return "02:00:5e:00:53:" + (10 + machine.index());
+    }
+
+    /** The source address of that machine's heartbeats. */
+    static String source(int machine) {
+        return "198.51.100." + (1 + machine);
+    }
+
+    static Vip vipOf(Resource resource) {
+        return Vip.of(resource, resource.key().what());
+    }
+
+    @Override
+    public Optional<Vip> vip(Resource resource) {
+        return AddressArgument.of(resource).map(_ -> vipOf(resource));
+    }
+
+    @Override
+    public boolean supportsLease(Vip vip) {
+        return place(vip).address();
+    }
+
+    @Override
+    public Optional<String> interfaceDown(Vip vip) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<Moment> statusHookStarted() {
+        return Optional.empty();
+    }
+
+    @Override
+    public void execute(AddressAction.Command command) {
+        switch (command) {
+            case AddressAction.Probe it -> probe(it, 0, new TreeMap<>());
+            case AddressAction.Query it -> it.jobs().forEach(process::run);
+            case AddressAction.Add it -> it.jobs().forEach(job -> add(job, it.leased()));
+            case AddressAction.Remove it -> it.jobs().forEach(process::run);
+            case AddressAction.Announce _ -> {} // There are no clients with ARP caches.
+            case AddressAction.Renew it -> renew(it);
+            case AddressAction.Extend it -> machine.leases().extend(places(it.vips()), it.until());
+            case AddressAction.Drop it -> places(it.vips()).forEach(machine.leases()::drop);
+        }
+    }
+
+    private void add(Action.RunScript job, boolean leased) {
+        boolean advertised = machine.leases().inForce() && supportsLease(vipOf(job.resource()));
+        Verifier.require(
+                leased || !advertised,
+                "%s adds %s without the lease that it advertises",
+                machine.name(),
+                job.resource());
+        process.run(job);
+    }
+
+    private void renew(AddressAction.Renew command) {
+        List<Vip> renewed = new ArrayList<>();
+        for (Vip vip : Stream.concat(command.held().stream(), command.adding().stream()).toList()) {
+            if (machine.leases().renew(place(vip), command.seconds())) {
+                renewed.add(vip);
+            }
+        }
+        List<Vip> missing = command.held().stream().filter(it -> !renewed.contains(it)).toList();
+        report(new AddressEvent.Renewed(machine.moment(), renewed, missing, Map.of()));
+    }
+
+    private void probe(AddressAction.Probe probe, int sent, Map<String, ProbeResult> replies) {
+        if (sent < PROBES) {
+            probe.vips()
+                    .forEach(
+                            vip ->
+                                    reply(probe, place(vip))
+                                            .ifPresent(it -> replies.putIfAbsent(vip.id(), it)));
+        }
+        if (sent < PROBES && replies.size() < probe.vips().size()) {
+            process.in(probe.time().dividedBy(PROBES), () -> probe(probe, sent + 1, replies));
+            return;
+        }
+        List<ProbeResult> results =
+                probe.vips().stream()
+                        .map(vip -> replies.getOrDefault(vip.id(), new ProbeResult.Free()))
+                        .toList();
+        report(new AddressEvent.Probed(probe, machine.moment(), results));
+    }
+
+    private Optional<ProbeResult> reply(AddressAction.Probe probe, Place place) {
+        if (!hasCarrier(machine, place)) {
+            return Optional.of(new ProbeResult.Failed("eth0 has no carrier"));
+        }
+        for (Machine other : world.others(machine)) {
+            if (other.scripts().runs(place) && !other.suspended() && hasCarrier(other, place)) {
+                Optional<String> source =
+                        Optional.of(source(other.index())).filter(probe.sources()::contains);
+                return Optional.of(
+                        new ProbeResult.Conflict(
+                                ProbeResult.Evidence.REPLY, mac(other), "eth0", source));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean hasCarrier(Machine host, Place place) {
+        return world.checks().cutOff(host, place.group()) == 0;
+    }
+
+    private void report(AddressEvent event) {
+        process.in(
+                Duration.ZERO,
+                () -> process.engine().orElseThrow().addressEvent(machine.moment(), event));
+    }
+
+    private List<Place> places(List<Vip> vips) {
+        return vips.stream().map(this::place).toList();
+    }
+
+    /** An address that no line names any more stands alone. */
+    private Place place(Vip vip) {
+        for (Collection<Group> lines : List.of(machine.marks().values(), world.groups())) {
+            for (Group line : lines) {
+                for (int i = 0; i < line.resources().size(); i++) {
+                    if (line.resources().get(i).same(vip.resource())) {
+                        return new Place(line, i);
+                    }
+                }
+            }
+        }
+        return new Place(World.group(machine.name().text(), vip.resource().text()), 0);
+    }
+}
