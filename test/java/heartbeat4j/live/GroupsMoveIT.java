@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/** Between two nodes an order or a check moves one group, and the others of its node stay. */
+/** Between two nodes an order or a check moves one group; shared resources tie lines together. */
 @LabTest
 class GroupsMoveIT {
     private static final String MOVED = "198.51.100.101/24/eth0";
@@ -51,6 +51,55 @@ class GroupsMoveIT {
             cluster.awaitOwner("q", cluster.primary);
             cluster.awaitHoldings("local", "local");
         }
+    }
+
+    @Test
+    void deadServiceMovesASharedDiskWithBothItsLines() {
+        try (Cluster cluster =
+                Cluster.build(Pair.JJ, "off", 1, "monitor Svc::q interval=1s fall=1 restart=0")) {
+            start(
+                    cluster,
+                    "primary %s/24/eth0 Svc::disk Svc::p\nprimary %s Svc::disk Svc::q\n"
+                            .formatted(Cluster.FLOATING, MOVED));
+            awaitServices(cluster, cluster.primary);
+
+            cluster.primary.run("/etc/ha.d/resource.d/Svc", "q", "stop").mustSucceed();
+
+            awaitServices(cluster, cluster.secondary);
+            SvcLog calls = SvcLog.of(cluster.lab);
+            calls.assertNeverOnTwoHosts();
+            assertEquals(1, calls.count("primary", "disk", "stop"));
+            assertEquals(1, calls.count("secondary", "disk", "start"));
+        }
+    }
+
+    @Test
+    void addressInLinesOfBothNodesIsOnOneNodeWithoutProbes() {
+        try (Cluster cluster = Cluster.build(Pair.JJ, "off", 1, "address_probe off")) {
+            start(
+                    cluster,
+                    "primary %1$s/24/eth0 Svc::p\nsecondary IPaddr2::%1$s Svc::q\n"
+                            .formatted(Cluster.FLOATING));
+            awaitServices(cluster, cluster.primary);
+            cluster.assertAddressOn(cluster.primary);
+
+            cluster.primary.command("hb_standby", "all").mustSucceed();
+
+            awaitServices(cluster, cluster.secondary);
+            cluster.assertAddressOn(cluster.secondary);
+        }
+    }
+
+    private static void start(Cluster cluster, String haresources) {
+        for (LabHost host : List.of(cluster.primary, cluster.secondary)) {
+            host.write("ha.d/haresources", "rw-r--r--", haresources);
+            host.startDaemon();
+        }
+    }
+
+    private static void awaitServices(Cluster cluster, LabHost owner) {
+        cluster.awaitOwner("p", owner);
+        cluster.awaitOwner("q", owner);
     }
 
     @Test

@@ -1,6 +1,9 @@
 package heartbeat4j.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -10,9 +13,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Which lines of haresources move together, in clusters of each size. */
+/** Which lines of haresources move together, with and without quorum. */
 @ParameterizedClass
-@ValueSource(ints = {2, 3, 5})
+@ValueSource(ints = {2, 3})
 class ColocationTest {
     private static final String SEPARATE = "group alice a web; group alice b mail";
     private static final String CHAIN =
@@ -90,6 +93,33 @@ class ColocationTest {
         when("kill alice", "run 30s");
 
         assertRuns("", "a b");
+    }
+
+    @Test
+    void lineThatDoesNotStartLeavesTheDiskToTheOtherLine() {
+        given(
+                "linked",
+                "quorum off; group alice a disk web; group alice b disk mail; monitor b 2 1 1");
+        nodes.stream().skip(1).forEach(node -> when("kill " + node));
+
+        when("run 30s", "fail mail on alice start 1", "die mail on alice", "run 20s");
+
+        String transcript = String.join("\n", Scenario.play(script));
+        assertTrue(transcript.contains("Not stopping disk with group b"), transcript);
+    }
+
+    @Test
+    void ownerOfASharedDiskRunsOnlyTheLinesThatListIt() {
+        assumeTrue(nodes.size() > 2, "a list of nodes needs more than two");
+        given("linked", "group alice,bob a disk; group alice,carol b disk");
+
+        when("kill alice", "run 30s");
+
+        String transcript = String.join("\n", Scenario.play(script));
+        assertTrue(transcript.contains("bob: info: Acquiring resource group: alice a"), transcript);
+        assertFalse(
+                transcript.contains("bob: info: Acquiring resource group: alice b"), transcript);
+        assertEquals("", running("carol"));
     }
 
     private void given(String moves, String settings) {

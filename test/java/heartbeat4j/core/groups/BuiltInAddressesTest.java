@@ -44,6 +44,7 @@ class BuiltInAddressesTest {
                     Fixture.LIMITS,
                     outbox,
                     () -> new JobId(++jobs),
+                    outbox::add,
                     BUILT_IN::includes);
 
     private void work(Wish wish) {

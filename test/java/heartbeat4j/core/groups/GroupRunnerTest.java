@@ -47,6 +47,7 @@ class GroupRunnerTest {
                 Fixture.LIMITS,
                 outbox,
                 () -> new JobId(++jobs),
+                outbox::add,
                 _ -> false);
     }
 

@@ -44,7 +44,13 @@ class ServiceWatchTest {
     private Moment now = START;
     private final GroupRunner runner =
             new GroupRunner(
-                    RESOURCES, false, Fixture.LIMITS, outbox, () -> new JobId(++jobs), _ -> false);
+                    RESOURCES,
+                    false,
+                    Fixture.LIMITS,
+                    outbox,
+                    () -> new JobId(++jobs),
+                    outbox::add,
+                    _ -> false);
 
     private void monitor(int fall, int rise, int restarts) {
         Monitor web =

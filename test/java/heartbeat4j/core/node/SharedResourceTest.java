@@ -1,6 +1,8 @@
 package heartbeat4j.core.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartbeat4j.core.Event;
 import heartbeat4j.core.Failback;
@@ -47,6 +49,46 @@ class SharedResourceTest {
         standby();
 
         assertOn("bob", "web", "mail");
+    }
+
+    @Test
+    void diskStopsAfterItsLastUserAndStartsOnce() {
+        start(WEB, MAIL);
+        hosts.scripts();
+
+        standby();
+
+        List<String> calls = hosts.scripts();
+        assertEquals(
+                List.of("alice stop disk", "bob start disk"),
+                calls.stream().filter(call -> call.endsWith("disk")).toList());
+        List<String> before = calls.subList(0, calls.indexOf("alice stop disk"));
+        assertTrue(
+                before.containsAll(List.of("alice stop web", "alice stop mail")), calls::toString);
+    }
+
+    @Test
+    void removingTheOtherNodesLineForAnAddressRestartsNothing() {
+        String kept = "bob IPaddr2::192.0.2.1 mail";
+        start("alice 192.0.2.1 web", kept);
+        standby();
+        hosts.scripts();
+
+        reload(kept);
+
+        assertEquals(List.of("bob stop web"), hosts.scripts());
+    }
+
+    @Test
+    void pairStopsAllLinesBeforeAnyStartsOnTheOtherNode() {
+        assumeTrue(nodes.size() == 2 && moves != GroupMoves.ALONE, "lines are handed over singly");
+        start("alice 192.0.2.1", MAIL);
+        hosts.scripts();
+
+        standby();
+
+        List<String> callers = hosts.scripts().stream().map(call -> call.split(" ")[0]).toList();
+        assertEquals(callers.lastIndexOf("alice") + 1, callers.indexOf("bob"), callers::toString);
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -76,12 +77,13 @@ public final class GroupRunner {
             ScriptLimits limits,
             Outbox outbox,
             Supplier<JobId> jobIds,
+            Consumer<Action.RunScript> calls,
             Predicate<Resource> builtIn) {
         this.leftRunning = leftRunning;
         this.line = new GroupLine(group);
         this.limits = limits;
         this.outbox = outbox;
-        this.scripts = new GroupScripts(outbox, jobIds, builtIn);
+        this.scripts = new GroupScripts(outbox, jobIds, calls, builtIn);
         this.standing = new GroupStanding(line, outbox);
         this.starts = new GroupStarts(scripts, outbox, line, limits);
         this.stops = new GroupStops(scripts, outbox, group, limits);

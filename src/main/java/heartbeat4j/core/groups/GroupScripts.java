@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -52,6 +53,7 @@ final class GroupScripts {
 
     private final Outbox outbox;
     private final Supplier<JobId> jobIds;
+    private final Consumer<Action.RunScript> calls;
     private final Predicate<Resource> builtIn;
     private final Map<Resource, String> said = new LinkedHashMap<>();
     private final ResourceStates states;
@@ -65,9 +67,14 @@ final class GroupScripts {
     /** By their places, of those that have. */
     private final NavigableMap<Integer, ScriptResult> results = new TreeMap<>();
 
-    GroupScripts(Outbox outbox, Supplier<JobId> jobIds, Predicate<Resource> builtIn) {
+    GroupScripts(
+            Outbox outbox,
+            Supplier<JobId> jobIds,
+            Consumer<Action.RunScript> calls,
+            Predicate<Resource> builtIn) {
         this.outbox = outbox;
         this.jobIds = jobIds;
+        this.calls = calls;
         this.builtIn = builtIn;
         this.states = new ResourceStates(outbox);
     }
@@ -117,7 +124,7 @@ final class GroupScripts {
         for (int at : places) {
             JobId job = jobIds.get();
             open.put(job, at);
-            outbox.add(
+            calls.accept(
                     new Action.RunScript(job, group.name(), resources.get(at), next.verb(), limit));
         }
     }

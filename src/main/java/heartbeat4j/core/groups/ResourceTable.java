@@ -33,6 +33,7 @@ public final class ResourceTable {
     private final Regrouping regrouping;
     private final TreeSet<GroupName> vanished = new TreeSet<>();
     private final Outbox outbox;
+    private final SharedResources shared;
     private Policy policy;
     private Predicate<GroupName> cutOff = _ -> false;
     private BuiltIn builtIn = BuiltIn.NONE;
@@ -49,6 +50,7 @@ public final class ResourceTable {
     public ResourceTable(Policy policy, List<Group> leftRunning, Accord accord, Outbox outbox) {
         this.policy = policy;
         this.outbox = outbox;
+        this.shared = new SharedResources(outbox, this::uses);
         this.regrouping = new Regrouping(policy, runners, accord);
         leftRunning.forEach(group -> add(group, true));
         setPolicy(policy);
@@ -62,8 +64,15 @@ public final class ResourceTable {
                         policy.limits(),
                         outbox,
                         () -> job(group.name()),
+                        shared::submit,
                         resource -> builtIn.includes(resource));
         runners.put(group.name(), runner);
+    }
+
+    private boolean uses(GroupName group, Resource resource) {
+        return find(group)
+                .filter(it -> it.mayRun() && GroupLine.names(it.group(), resource))
+                .isPresent();
     }
 
     private JobId job(GroupName group) {
@@ -186,6 +195,7 @@ public final class ResourceTable {
                                 !regrouping.receives(runner.group().name())
                                         || runner.change().holds())
                 .forEach(runner -> runner.settle(now));
+        finishSkippedStops(now);
         if (!vanished.isEmpty()) {
             runners.values().removeIf(r -> !configured(r) && !r.mayRun() && !r.busy());
             vanished.retainAll(runners.keySet());
@@ -198,6 +208,17 @@ public final class ResourceTable {
 
     void finished(Moment now, JobId job, ScriptResult result) {
         check(job.number() <= lastJob, "job %d was never started", job.number());
+        shared.finished(job, result, () -> deliver(now, job, result));
+        finishSkippedStops(now);
+    }
+
+    private void finishSkippedStops(Moment now) {
+        for (var job = shared.nextSkipped(); job.isPresent(); job = shared.nextSkipped()) {
+            deliver(now, job.get(), new ScriptResult(0, false, "", ""));
+        }
+    }
+
+    private void deliver(Moment now, JobId job, ScriptResult result) {
         Optional.ofNullable(jobs.remove(job))
                 .flatMap(this::find)
                 .ifPresent(runner -> runner.finished(now, job, result));

@@ -100,8 +100,8 @@ final class Bundles {
         return byGroup.containsKey(group);
     }
 
-    boolean hasPart(GroupName part) {
-        return byPart.containsKey(part);
+    boolean isMerged(GroupName part) {
+        return byPart.containsKey(part) && !contains(part);
     }
 
     /** The name of the bundle with this group or part; an unknown name is returned unchanged. */

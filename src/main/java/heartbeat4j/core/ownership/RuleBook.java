@@ -125,7 +125,7 @@ public final class RuleBook implements Takeover {
             revision = resources.revision();
             Bundles before = bundles;
             bundles = new Bundles(policy, resources.lines());
-            bundles.all().forEach(bundle -> add(bundle, before.hasPart(bundle.name())));
+            bundles.all().forEach(bundle -> add(bundle, before.isMerged(bundle.name())));
             checks.colocate(policy);
             // What has got another name is not waited for under its old one.
             candidacies.values().stream()
@@ -136,14 +136,14 @@ public final class RuleBook implements Takeover {
         }
     }
 
-    private void add(Bundle bundle, boolean known) {
+    private void add(Bundle bundle, boolean splitOff) {
         Candidacy candidacy =
                 candidacies.computeIfAbsent(
                         bundle.name(),
                         _ -> new Candidacy(now, bundle, electorate, resources, outbox));
         candidacy.redefine(bundle);
         // A part that is split off must not be reported as idle, even for one heartbeat.
-        if (known && phase().stable() && !policy.pair()) {
+        if (splitOff && phase().stable()) {
             candidacy.renamed(now);
         }
     }
@@ -484,8 +484,9 @@ public final class RuleBook implements Takeover {
                     .filter(each -> !leaving() && !policy.pair() && configured(each))
                     .forEach(each -> each.renamed(now));
             boolean free = electorate.relay().unreachableHolder(now).isEmpty();
+            Predicate<GroupName> ready = mayStart.and(sides.stoppedByPeer(now, policy.moves()));
             resources.wantEach(
-                    group -> of(group).orElseThrow().wish(group, free && mayStart.test(group)));
+                    group -> of(group).orElseThrow().wish(group, free && ready.test(group)));
         }
     }
 

@@ -5,6 +5,7 @@ import static heartbeat4j.core.Notice.Level.WARN;
 
 import heartbeat4j.core.Body;
 import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupMoves;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
@@ -94,6 +95,18 @@ public final class Sides {
                 .onlyPeer()
                 .filter(other -> other.peer() == peer && other.informed())
                 .map(other -> where(each -> other.stance(now, each.name()).occupies()).swapped());
+    }
+
+    /**
+     * Lines of a pair that fail over together may depend on each other, so none starts here while
+     * the peer is still stopping another line of the same node.
+     */
+    Predicate<GroupName> stoppedByPeer(Moment now, GroupMoves moves) {
+        if (moves != GroupMoves.LINKED || electorate.onlyPeer().isEmpty()) {
+            return _ -> true;
+        }
+        Holdings stopping = where(each -> peer().stance(now, each.name()) == Stance.RELEASING);
+        return group -> resources.holds(group) || !resources.within(group, stopping);
     }
 
     /** For a node that speaks only of sides: it takes nothing of one of which anything is here. */

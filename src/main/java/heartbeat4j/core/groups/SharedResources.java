@@ -1,0 +1,136 @@
+package heartbeat4j.core.groups;
+
+import heartbeat4j.core.Action;
+import heartbeat4j.core.AddressArgument;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.JobId;
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Resource;
+import heartbeat4j.core.ResourceKey;
+import heartbeat4j.core.ResourceStatus;
+import heartbeat4j.core.ScriptResult;
+import heartbeat4j.core.Verb;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+
+/**
+ * Reference counting for resources that several groups on this node use. Calls for one resource run
+ * one at a time, so only the first group starts it, and only the last group stops it.
+ */
+final class SharedResources {
+    /** These act on every call and hold nothing that another group could depend on. */
+    private static final List<String> STATELESS = List.of("MailTo", "Delay", "SendArp");
+
+    private static final class Usage {
+        final TreeSet<GroupName> users = new TreeSet<>();
+
+        /** At most one call per group. */
+        final Deque<Action.RunScript> waiting = new ArrayDeque<>();
+
+        boolean busy;
+
+        /** By its last call. A failed resource is really stopped, so that a restart works. */
+        boolean healthy;
+    }
+
+    private final Outbox outbox;
+    private final BiPredicate<GroupName, Resource> holds;
+    private final Map<ResourceKey, Usage> usages = new LinkedHashMap<>();
+    private final Map<JobId, Action.RunScript> running = new TreeMap<>();
+    private final Deque<JobId> skipped = new ArrayDeque<>();
+
+    /**
+     * Starts without users.
+     *
+     * @param holds whether a group is active here and will stop the resource when it is released
+     */
+    SharedResources(Outbox outbox, BiPredicate<GroupName, Resource> holds) {
+        this.outbox = outbox;
+        this.holds = holds;
+    }
+
+    /** Runs the call, queues it, or skips it; see {@link #nextSkipped}. */
+    void submit(Action.RunScript call) {
+        Resource resource = call.resource();
+        // An address is leased by one group, and restored if it goes missing.
+        if (STATELESS.contains(resource.script()) || AddressArgument.of(resource).isPresent()) {
+            outbox.add(call);
+            return;
+        }
+        Usage usage = usages.computeIfAbsent(resource.key(), _ -> new Usage());
+        if (usage.busy) {
+            usage.waiting.add(call);
+        } else {
+            dispatch(call, usage);
+        }
+    }
+
+    private void dispatch(Action.RunScript call, Usage usage) {
+        if (call.verb() == Verb.STOP) {
+            usage.users.removeIf(it -> it.equals(call.group()) || !holds.test(it, call.resource()));
+            if (usage.healthy && !usage.users.isEmpty()) {
+                outbox.decide(
+                        Notice.Level.INFO,
+                        "Not stopping %s with group %s".formatted(call.resource(), call.group()),
+                        "group %s still uses it".formatted(usage.users.first()));
+                skipped.add(call.job());
+                return;
+            }
+        }
+        usage.busy = true;
+        running.put(call.job(), call);
+        outbox.add(call);
+    }
+
+    /**
+     * Records the result of a call.
+     *
+     * @param deliver passes it to the group. That comes before the waiting calls, so nothing gets
+     *     between a status and the start that follows from it
+     */
+    void finished(JobId job, ScriptResult result, Runnable deliver) {
+        Action.RunScript call = running.remove(job);
+        if (call == null) {
+            deliver.run();
+            return;
+        }
+        Usage usage = usages.get(call.resource().key());
+        usage.busy = false;
+        usage.healthy =
+                switch (call.verb()) {
+                    case START -> result.succeeded();
+                    case STATUS ->
+                            switch (ResourceStatus.of(call.resource(), result)) {
+                                case RUNNING -> true;
+                                case STOPPED, FAILED -> false;
+                                case UNKNOWN -> usage.healthy;
+                            };
+                    case STOP -> false;
+                };
+        if (usage.healthy) {
+            usage.users.add(call.group());
+        }
+        deliver.run();
+        usage.users.removeIf(user -> !holds.test(user, call.resource()));
+        while (!usage.busy && !usage.waiting.isEmpty()) {
+            dispatch(usage.waiting.remove(), usage);
+        }
+        if (!usage.busy && usage.users.isEmpty()) {
+            usages.remove(call.resource().key());
+        }
+    }
+
+    /** A stop that was left to another group, and that its own group may count as successful. */
+    Optional<JobId> nextSkipped() {
+        return Optional.ofNullable(skipped.poll());
+    }
+}
