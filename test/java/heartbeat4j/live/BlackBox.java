@@ -14,7 +14,7 @@ final class BlackBox implements AutoCloseable {
     private static final String DIRECTIVES =
             """
             monitor Svc::web interval=1s timeout=20s fall=1 restart=0
-            monitor Writer::disk interval=1s timeout=20s fall=1
+            monitor 198.51.100.100/24/eth0 interval=1s timeout=20s fall=1
             flap_damping off
             env STOPRETRYMAX=2
             """;
@@ -113,7 +113,7 @@ final class BlackBox implements AutoCloseable {
         repair.run();
         // As an operator does after a repair; a node that is down has nothing to clear.
         for (LabHost host : hosts) {
-            if (host.daemonRuns()) {
+            if (cluster.daemonRuns(host)) {
                 host.command("ha", "clear", dbGroup());
                 host.command("ha", "clear", webGroup());
             }
@@ -152,12 +152,12 @@ final class BlackBox implements AutoCloseable {
             }
             case RELOAD -> {
                 renameGroups(others);
-                yield () -> note(DiskCluster.reload(target, haresources()));
+                yield () -> reload(target);
             }
             case RELOAD_AND_KILL -> {
                 renameGroups(others);
                 signal("kill", target);
-                yield () -> target.write("ha.d/haresources", "rw-r--r--", haresources());
+                yield () -> updateFiles(target);
             }
             case MOVE -> {
                 note(target.command("ha", "move", webGroup(), peer.name()));
@@ -169,7 +169,7 @@ final class BlackBox implements AutoCloseable {
     /** The cluster may have fenced the host already. */
     private void signal(String command, LabHost host) {
         Shell.Output output = lab.script(command, host.name());
-        if (output.exit() != 0 && host.daemonRuns()) {
+        if (output.exit() != 0 && cluster.daemonRuns(host)) {
             output.mustSucceed();
         }
         note(output);
@@ -182,7 +182,18 @@ final class BlackBox implements AutoCloseable {
 
     private void renameGroups(List<LabHost> hosts) {
         revision++;
-        hosts.forEach(host -> note(DiskCluster.reload(host, haresources())));
+        hosts.forEach(this::reload);
+    }
+
+    private void reload(LabHost host) {
+        updateFiles(host);
+        note(host.command("heartbeat", "-r"));
+    }
+
+    private void updateFiles(LabHost host) {
+        String config = host.read("ha.d/ha.cf").replaceFirst("\\S+/24/eth0", dbGroup());
+        host.write("ha.d/ha.cf", "rw-r--r--", config);
+        host.write("ha.d/haresources", "rw-r--r--", haresources());
     }
 
     /** A node may refuse a command, or be down. */

@@ -88,11 +88,19 @@ final class DiskCluster implements AutoCloseable {
                     if (host.power().equals("off")) {
                         host.powerOn();
                     }
-                    if (!host.daemonRuns()) {
+                    if (!daemonRuns(host)) {
                         // Fails if the host has just rebooted itself; the next round repeats it.
                         lab.script("start", host.name(), Program.JAVA.daemon(), "-f");
                     }
                 });
+    }
+
+    /** Starts no process, unlike {@link LabHost#daemonRuns}: every recovery polls it. */
+    boolean daemonRuns(LabHost host) {
+        HostNamespaces inside = new HostNamespaces(lab.folder().resolve(host.name()));
+        return inside.read("/run/lab-daemon.pid")
+                .filter(pid -> inside.has("/proc/" + pid.strip() + "/cwd"))
+                .isPresent();
     }
 
     private boolean seesAll(LabHost host) {

@@ -29,6 +29,16 @@ record HostNamespaces(Path disk) {
         }
     }
 
+    /** Empty if the host is off or has no such file. */
+    Optional<String> read(String path) {
+        Optional<Path> file = process().map(process -> Path.of("/proc", process + "/root" + path));
+        try {
+            return file.isEmpty() ? Optional.empty() : Optional.of(Files.readString(file.get()));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
     /** Whether the host is on and has such a file. */
     boolean has(String path) {
         return process()
