@@ -5,8 +5,11 @@ import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Verb;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Remembers when each machine's daemon could not act, when its scripts were busy, since when it
@@ -18,9 +21,12 @@ final class Attention {
 
     private final World world;
     private final Map<Integer, Intervals> away = new TreeMap<>();
+    private final Map<Integer, Intervals> suspended = new TreeMap<>();
+    private final Map<Integer, Intervals> frozen = new TreeMap<>();
+    private final Map<String, Long> startedAt = new TreeMap<>();
     private final Map<String, Intervals> busy = new TreeMap<>();
-    private final Map<String, Long> stopBegan = new TreeMap<>();
-    private final TreeSet<String> orphans = new TreeSet<>();
+    private final Map<String, Long> lastStop = new TreeMap<>();
+    private final Map<Integer, Set<Place>> orphans = new TreeMap<>();
 
     Attention(World world) {
         this.world = world;
@@ -30,35 +36,38 @@ final class Attention {
 
     /** The machine may have begun or ceased to be attentive. */
     void look(Machine machine) {
-        Intervals absences = away.computeIfAbsent(machine.index(), _ -> new Intervals());
-        if (machine.attentive()) {
-            absences.end(world.now());
+        update(away, machine, !machine.attentive());
+        update(suspended, machine, machine.suspended());
+        update(frozen, machine, machine.frozen());
+    }
+
+    private void update(Map<Integer, Intervals> state, Machine machine, boolean holds) {
+        if (holds) {
+            of(state, machine).begin(world.now());
         } else {
-            absences.begin(world.now());
+            of(state, machine).end(world.now());
         }
+    }
+
+    private static Intervals of(Map<Integer, Intervals> state, Machine machine) {
+        return state.computeIfAbsent(machine.index(), _ -> new Intervals());
     }
 
     void daemonStarted(Machine machine) {
-        for (Group group : world.groups()) {
-            String key = Acquisitions.key(machine, group.name());
-            stopBegan.remove(key);
-            if (machine.scripts().runsAny(group.name())) {
-                orphans.add(key);
-            } else {
-                orphans.remove(key);
-            }
-        }
+        world.allLines().forEach(line -> lastStop.remove(Acquisitions.key(machine, line.name())));
+        orphans.put(machine.index(), machine.scripts().active());
     }
 
-    void launched(Machine machine, GroupName group, Verb verb) {
+    void launched(Machine machine, GroupName group, Place place, Verb verb) {
         String key = Acquisitions.key(machine, group);
         busy(key).begin(world.now());
         switch (verb) {
             case START -> {
-                stopBegan.remove(key);
-                orphans.remove(key);
+                lastStop.remove(key);
+                orphans(machine).removeIf(it -> it.group().equals(group));
+                startedAt.put(machine.name() + " " + place.id(), world.now());
             }
-            case STOP -> stopBegan.putIfAbsent(key, world.now());
+            case STOP -> lastStop.put(key, world.now());
             case STATUS -> {}
         }
     }
@@ -69,13 +78,15 @@ final class Attention {
 
     /** No script of before will end. */
     void scriptsGone(Machine machine) {
-        world.groups().forEach(group -> ended(machine, group.name()));
+        world.allLines().forEach(group -> ended(machine, group.name()));
     }
 
-    void stopped(Machine machine, GroupName group) {
-        if (!machine.scripts().runsAny(group)) {
-            orphans.remove(Acquisitions.key(machine, group));
-        }
+    void stopped(Machine machine, Place place) {
+        orphans(machine).remove(place);
+    }
+
+    private Set<Place> orphans(Machine machine) {
+        return orphans.computeIfAbsent(machine.index(), _ -> new TreeSet<>());
     }
 
     private Intervals busy(String key) {
@@ -90,12 +101,11 @@ final class Attention {
 
     /** For so long that it counts, ending at that time or later. */
     boolean wasLate(Machine machine, long from) {
-        // It was not expected back before its next heartbeat.
+        // It was not expected back before its next heartbeat; a freeze it cannot notice.
         long length =
                 world.timing().keepalive().toNanos()
                         + (long) (world.timing().deadtime().toNanos() * LATE);
-        return away.containsKey(machine.index())
-                && away.get(machine.index()).lasted(length, from, world.now());
+        return !wasFrozen(machine, from) && of(away, machine).lasted(length, from, world.now());
     }
 
     /** A script of the group was under way, and nothing can be stopped before it ends. */
@@ -103,13 +113,65 @@ final class Attention {
         return busy(Acquisitions.key(machine, group)).touches(from, to);
     }
 
-    /** The last thing it did with the group is to stop it, since that time or before. */
-    boolean stopping(Machine machine, GroupName group, long since) {
-        return stopBegan.getOrDefault(Acquisitions.key(machine, group), Long.MAX_VALUE) <= since;
+    /** The last thing it did with the group is to stop it. */
+    boolean stopping(Machine machine, GroupName group) {
+        return lastStop.containsKey(Acquisitions.key(machine, group));
     }
 
-    /** A former daemon left it, and the present one has not touched it yet. */
-    boolean orphan(Machine machine, GroupName group) {
-        return orphans.contains(Acquisitions.key(machine, group));
+    /** A former daemon left it running, and the present one has started nothing in its line. */
+    boolean orphan(Machine machine, Place place) {
+        return orphans(machine).contains(place);
+    }
+
+    /** Asleep or frozen, at that time or later. */
+    boolean wasSuspended(Machine machine, long since) {
+        return of(suspended, machine).touches(since, world.now());
+    }
+
+    boolean wasFrozen(Machine machine, long since) {
+        return of(frozen, machine).touches(since, world.now());
+    }
+
+    /** When its start script was last launched there; 0 for never. */
+    long startedAt(Machine machine, Place place) {
+        return startedAt.getOrDefault(machine.name() + " " + place.id(), 0L);
+    }
+
+    /** A line with this resource is being stopped there, or waits for a status call to return. */
+    boolean stops(Machine machine, Place place) {
+        return groupsOf(place)
+                .anyMatch(
+                        group ->
+                                lastStop.getOrDefault(Acquisitions.key(machine, group), -1L)
+                                                >= startedAt(machine, place)
+                                        || (wasBusy(machine, group, world.now(), world.now())
+                                                && !machine.scripts().starts(group)));
+    }
+
+    /**
+     * All that runs of the line is being stopped, is an orphan, or had a script running since then.
+     */
+    boolean releases(Machine machine, Group line, long since) {
+        return IntStream.range(0, line.resources().size())
+                .mapToObj(i -> new Place(line, i))
+                .filter(machine.scripts()::runs)
+                .allMatch(
+                        place ->
+                                stops(machine, place)
+                                        || orphan(machine, place)
+                                        || groupsOf(place)
+                                                .anyMatch(
+                                                        it ->
+                                                                wasBusy(
+                                                                        machine,
+                                                                        it,
+                                                                        since,
+                                                                        world.now())));
+    }
+
+    private Stream<GroupName> groupsOf(Place place) {
+        return world.allLines().stream()
+                .filter(line -> line.resources().stream().anyMatch(place.resource()::same))
+                .map(Group::name);
     }
 }

@@ -28,10 +28,8 @@ final class Bystander {
      * @param start of a machine, which then runs the daemon
      */
     void dies(Consumer<Machine> start) {
-        if (planned && world.machines().stream().anyMatch(Bystander::failedLately)) {
-            // What did not start at home goes there when that is forgotten, whoever dies then.
-            world.agenda().runUntil(world.now() + Fitness.UNFIT_FOR.toNanos());
-            pass(3);
+        if (planned) {
+            awaitFailedStartsForgotten();
         }
         Optional<Machine> idle =
                 world.machines().stream().filter(this::runsNothing).reduce((_, last) -> last);
@@ -46,6 +44,14 @@ final class Bystander {
         start.accept(idle.get());
         pass(2);
         requireSame(before, idle.get(), "came back");
+    }
+
+    /** What did not start at home goes there when that is forgotten, whatever else happens then. */
+    void awaitFailedStartsForgotten() {
+        if (world.machines().stream().anyMatch(Bystander::failedLately)) {
+            world.agenda().runUntil(world.now() + Fitness.UNFIT_FOR.toNanos());
+            pass(3);
+        }
     }
 
     private static boolean failedLately(Machine machine) {

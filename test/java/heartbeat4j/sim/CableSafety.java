@@ -46,10 +46,7 @@ final class CableSafety {
         for (Group group : world.groups()) {
             GroupName name = group.name();
             boolean dead = world.checks().cutOff(machine, name) > limit;
-            boolean stops =
-                    attention.stopping(machine, name, world.now())
-                            || attention.wasBusy(machine, name, from, world.now())
-                            || attention.orphan(machine, name);
+            boolean stops = attention.releases(machine, group, from);
             require(
                     !dead
                             || stops

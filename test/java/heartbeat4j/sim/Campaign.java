@@ -1,9 +1,13 @@
 package heartbeat4j.sim;
 
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /**
@@ -22,21 +26,25 @@ final class Campaign {
     private static final int COUNCIL_EVERY = 64;
 
     private final OptionalInt nodes;
+    private final Optional<Row> row;
     private final boolean heartbeat;
     private final List<String> failures = new ArrayList<>();
     private long seeds;
     private long restarts;
     private long packets;
     private long simulated;
-    private long overlaps;
+    private final Map<Row, Coverage> coverage = new EnumMap<>(Row.class);
+    private final Map<Row, Map<Integer, Integer>> sizes = new EnumMap<>(Row.class);
 
     /**
      * Draws worlds of any kind.
      *
+     * @param row only this row of the guarantee table; absent for all
      * @param nodes only worlds of so many machines; absent for all sizes
      * @param heartbeat only pairs with one Heartbeat 3.0.6
      */
-    Campaign(OptionalInt nodes, boolean heartbeat) {
+    Campaign(Optional<Row> row, OptionalInt nodes, boolean heartbeat) {
+        this.row = row;
         this.nodes = nodes;
         this.heartbeat = heartbeat;
     }
@@ -73,11 +81,37 @@ final class Campaign {
             }
         }
         System.out.println(summary((System.nanoTime() - began) / (double) Time.SECOND));
+        coverage.forEach(
+                (each, share) ->
+                        System.out.printf(
+                                "simulator: row %s, seeds by cluster size %s: %s%n",
+                                each, sizes.get(each), share));
         return failures;
     }
 
+    /** Of the rows that were tried. */
+    Map<Row, Coverage> coverage() {
+        return coverage;
+    }
+
     private LongStream worlds(long first, long end) {
-        return LongStream.range(first, end).map(this::world);
+        return LongStream.range(first, end).map(this::seed);
+    }
+
+    /** Three of four seeds are spread evenly over the rows of the guarantee table. */
+    private long seed(long number) {
+        if (row.isPresent()) {
+            return Topology.seed(row.get(), number);
+        }
+        if (heartbeat) {
+            return Cast.MIXED_FROM + number;
+        }
+        if (nodes.isPresent()) {
+            return council(number, nodes.getAsInt());
+        }
+        return number % 4 == 3
+                ? featureSeed(number / 4)
+                : Topology.SEEDS_FROM + number - number / 4;
     }
 
     /**
@@ -86,13 +120,7 @@ final class Campaign {
      * demand only: under many faults at once it does wrong by itself, and the verifier cannot yet
      * tell all of that from faults of ours.
      */
-    private long world(long number) {
-        if (heartbeat) {
-            return Cast.MIXED_FROM + number;
-        }
-        if (nodes.isPresent()) {
-            return council(number, nodes.getAsInt());
-        }
+    private static long featureSeed(long number) {
         if (number % COUNCIL_EVERY == 0) {
             return council(number / COUNCIL_EVERY, 3);
         }
@@ -120,7 +148,9 @@ final class Campaign {
         restarts += report.restarts();
         packets += report.packets();
         simulated += report.simulatedNanos();
-        overlaps += report.overlaps();
+        coverage.merge(report.row(), report.coverage(), Coverage::plus);
+        sizes.computeIfAbsent(report.row(), _ -> new TreeMap<>())
+                .merge(Cast.machines(report.seed()), 1, Integer::sum);
         report.failure().ifPresent(_ -> failures.add(report.replayLine()));
     }
 
@@ -128,12 +158,11 @@ final class Campaign {
         return String.format(
                 Locale.ROOT,
                 "simulator: %d seeds in %.1f s; a second: %.0f crash and restart cycles,"
-                        + " %.0f packets; %d simulated hours, %d excused overlaps",
+                        + " %.0f packets; %d simulated hours",
                 seeds,
                 seconds,
                 restarts / seconds,
                 packets / seconds,
-                simulated / Time.SECOND / 3600,
-                overlaps);
+                simulated / Time.SECOND / 3600);
     }
 }

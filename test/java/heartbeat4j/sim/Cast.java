@@ -61,6 +61,9 @@ record Cast(
     }
 
     static boolean isCouncil(long seed) {
+        if (seed >= Topology.SEEDS_FROM) {
+            return machines(seed) > 2;
+        }
         return hasManyGroups(seed) ? seed % 3 > 0 : seed >= COUNCIL_FROM && seed < SIDES_FROM;
     }
 
@@ -69,7 +72,7 @@ record Cast(
     }
 
     static boolean hasManyGroups(long seed) {
-        return seed >= MANY_GROUPS_FROM;
+        return seed >= MANY_GROUPS_FROM && seed < Topology.SEEDS_FROM;
     }
 
     /** What the ha.cf of our nodes wants in that world. */
@@ -77,32 +80,39 @@ record Cast(
         if (seed >= SIDES_FROM && seed < EXCHANGED_FROM) {
             return GroupMoves.AS_HEARTBEAT;
         }
-        boolean alone = hasManyGroups(seed) || (!isCouncil(seed) && Math.floorMod(seed, 5) < 2);
+        boolean varies = !isCouncil(seed) || seed >= Topology.SEEDS_FROM;
+        boolean alone = hasManyGroups(seed) || (varies && Math.floorMod(seed, 5) < 2);
         return alone ? GroupMoves.ALONE : GroupMoves.TOGETHER;
     }
 
     static boolean isExchanged(long seed) {
-        return seed >= EXCHANGED_FROM && !hasManyGroups(seed);
+        return seed >= EXCHANGED_FROM && seed < MANY_GROUPS_FROM;
     }
 
     /** About one of four pairs. */
     static boolean hasPingNodes(long seed) {
         return seed < 0
                 || isWatchedCouncil(seed)
-                || (seed >= SIDES_FROM && !hasManyGroups(seed) && seed % 7 < 2);
+                || (seed >= SIDES_FROM && seed < MANY_GROUPS_FROM && seed % 7 < 2);
     }
 
     static boolean needsQuorum(long seed) {
-        return seed < QUORUM_OFF_FROM || hasManyGroups(seed);
+        return Topology.of(seed)
+                .map(Topology::quorum)
+                .orElse(seed < QUORUM_OFF_FROM || hasManyGroups(seed));
     }
 
     /** The same for every run of this seed, whatever else is drawn. */
     static int machines(long seed) {
-        return isCouncil(seed) ? COUNCIL_SIZES[kind(seed)] : 2;
+        return Topology.of(seed)
+                .map(Topology::machines)
+                .orElseGet(() -> isCouncil(seed) ? COUNCIL_SIZES[kind(seed)] : 2);
     }
 
     static int witnesses(long seed) {
-        return isCouncil(seed) && kind(seed) >= WITH_WITNESS_FROM ? 1 : 0;
+        return Topology.of(seed)
+                .map(Topology::witnesses)
+                .orElseGet(() -> isCouncil(seed) && kind(seed) >= WITH_WITNESS_FROM ? 1 : 0);
     }
 
     private static int kind(long seed) {

@@ -39,7 +39,7 @@ final class ForgedVotes {
         return switch (world.sabotage()) {
             case VOTE_IS_GIVEN_TWICE -> true;
             case VOTE_IS_FORGOTTEN_AT_RESTART ->
-                    world.now() - voter.startedAt() < CouncilSafety.patience(world.timing());
+                    world.now() - voter.startedAt() < MajoritySafety.voteTimeout(world.timing());
             default -> false;
         };
     }

@@ -48,7 +48,9 @@ final class LeaseChaos {
     private void removeOne() {
         if (!healed) {
             Machine machine = world.machines().get(random.nextInt(world.machines().size()));
-            machine.leases().remove(world.groups().getFirst().name());
+            if (new Place(world.groups().getFirst(), 0).address()) {
+                machine.leases().remove(world.groups().getFirst().name());
+            }
             planRemoval();
         }
     }

@@ -29,9 +29,10 @@ final class LeaseSafety {
     }
 
     /** An address was added, and that other machine has it too. */
-    void overlaps(Machine taker, Machine owner, GroupName group, int index) {
+    void overlaps(Machine taker, Machine owner, Place place) {
+        GroupName group = place.group();
         boolean leased = world.kind(owner.index()) == Program.Kind.OURS && owner.leases().inForce();
-        boolean address = SimulatedLeases.isAddress(world.group(group), index);
+        boolean address = place.address();
         if (!address || !leased || owner.attentive() || world.lies(group)) {
             return;
         }

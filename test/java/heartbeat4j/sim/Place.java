@@ -4,6 +4,8 @@ import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Resource;
 
+import java.util.List;
+
 /**
  * A resource at its position in a line of haresources. Places are ordered by {@link #id}, so a
  * sorted collection holds a resource once, whichever lines name it.
@@ -25,6 +27,17 @@ record Place(Group line, int index) implements Comparable<Place> {
     /** An address that the kernel removes when its lease expires. */
     boolean address() {
         return SimulatedLeases.isAddress(line, index);
+    }
+
+    /** A service that lines of different nodes name, such as nginx, may run on each of them. */
+    boolean runsPerNode(List<Group> file) {
+        return !resource().script().equals("IPaddr")
+                && file.stream()
+                                .filter(it -> it.resources().contains(resource()))
+                                .map(Group::preferred)
+                                .distinct()
+                                .count()
+                        > 1;
     }
 
     @Override

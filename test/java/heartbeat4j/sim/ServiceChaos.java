@@ -34,6 +34,16 @@ final class ServiceChaos {
         }
     }
 
+    /** Lines that an edit has added or renamed are monitored too. */
+    void monitorNewLines(List<Group> file) {
+        for (Group group : file) {
+            if (present() && monitors.stream().noneMatch(it -> it.group().equals(group.name()))) {
+                monitors.add(drawn(group));
+                world.checks().monitor(monitors);
+            }
+        }
+    }
+
     private Monitor drawn(Group group) {
         return new Monitor(
                 group.name(),

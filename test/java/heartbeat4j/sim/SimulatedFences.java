@@ -63,6 +63,11 @@ final class SimulatedFences {
         return quality.delay().toNanos();
     }
 
+    /** The delay, and one successful attempt. */
+    long longest() {
+        return delay() + (long) (quality.length() * 1.2);
+    }
+
     void heal() {
         quality = new Quality(quality.length(), 0, 0, quality.delay(), quality.stopFailure());
         failNext = 0;

@@ -8,6 +8,7 @@ import heartbeat4j.core.FenceResult;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupName;
+import heartbeat4j.core.JobId;
 import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
@@ -16,7 +17,6 @@ import heartbeat4j.core.RequestId;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Status;
 import heartbeat4j.core.Timing;
-import heartbeat4j.core.Verb;
 import heartbeat4j.core.membership.PeerEndpoints;
 import heartbeat4j.daemon.AddressEffects;
 import heartbeat4j.daemon.Engine;
@@ -249,15 +249,12 @@ final class SimulatedProcess extends Told implements CHost {
     private long heartbeatNumber(byte[] packet) {
         OptionalInt identity = SegmentedHeartbeats.identity(packet);
         return identity.isPresent()
-                ? heartbeats.computeIfAbsent(identity.getAsInt(), _ -> world.nextHeartbeat())
+                ? heartbeats.computeIfAbsent(identity.getAsInt(), _ -> world.nextHeartbeat(machine))
                 : 0;
     }
 
     @Override
     public void run(Action.RunScript job) {
-        if (job.verb() == Verb.START) {
-            machine.marks().putIfAbsent(job.group(), machine.line(job.group(), job.resource()));
-        }
 
         machine.scripts()
                 .run(
@@ -362,6 +359,11 @@ final class SimulatedProcess extends Told implements CHost {
     @Override
     public List<Message.Text> heartbeatTexts() {
         return PeerEndpoints.advertise(List.of(SimulatedAddresses.mac(machine)));
+    }
+
+    @Override
+    public void abort(JobId job) {
+        machine.scripts().abort(job);
     }
 
     @Override

@@ -3,6 +3,7 @@ package heartbeat4j.sim;
 import heartbeat4j.core.Action;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupName;
+import heartbeat4j.core.JobId;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Verb;
 import heartbeat4j.core.address.AddressMachine;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -43,6 +45,11 @@ final class SimulatedScripts {
     private final Map<String, Misfortune> misfortunes = new TreeMap<>();
     private final TreeSet<Place> died = new TreeSet<>();
     private final TreeSet<Place> dying = new TreeSet<>();
+    private final Map<String, Long> delays = new TreeMap<>();
+
+    /** For each running script, what ends it early. */
+    private final Map<JobId, Runnable> aborts = new TreeMap<>();
+
     private Faults faults;
     private long power;
 
@@ -56,6 +63,8 @@ final class SimulatedScripts {
 
     void heal() {
         faults = Faults.NONE;
+        misfortunes.clear();
+        delays.clear();
     }
 
     /** Nothing runs any more, and no script of before will end. */
@@ -72,6 +81,7 @@ final class SimulatedScripts {
     private void scriptsAreGone() {
         power++;
         busy.clear();
+        aborts.clear();
         world.verifier().attention().scriptsGone(machine);
     }
 
@@ -95,6 +105,11 @@ final class SimulatedScripts {
         misfortunes.put(resource + " " + verb.word(), misfortune);
     }
 
+    /** The next such call takes so much longer. */
+    void delay(String resource, Verb verb, long nanos) {
+        delays.put(resource + " " + verb.word(), nanos);
+    }
+
     private Optional<Misfortune> misfortune(Action.RunScript job) {
         String key = job.resource() + " " + job.verb().word();
         Misfortune now = misfortunes.get(key);
@@ -112,6 +127,15 @@ final class SimulatedScripts {
                 .toList();
     }
 
+    /** The resources that run, or whose start script does. */
+    Set<Place> active() {
+        TreeSet<Place> active = new TreeSet<>(running);
+        busy.values().stream()
+                .filter(turn -> turn.verb() == Verb.START)
+                .forEach(turn -> active.addAll(turn.places()));
+        return active;
+    }
+
     boolean runs(Place place) {
         return running.contains(place);
     }
@@ -121,7 +145,9 @@ final class SimulatedScripts {
     }
 
     boolean runsAny(GroupName group) {
-        return !running.isEmpty() && places(group).stream().anyMatch(this::runs);
+        return !running.isEmpty()
+                && places(group).stream()
+                        .anyMatch(it -> runs(it) && !it.runsPerNode(world.groups()));
     }
 
     boolean runsAll(GroupName group) {
@@ -171,7 +197,10 @@ final class SimulatedScripts {
     void run(Action.RunScript job, Consumer<ScriptResult> whenDone) {
         Place place = placeOf(job);
         world.verifier().launched(machine, job.group(), place, job.verb(), hasTurn(job, place));
-        long length = (long) (faults.scriptLength() * (0.2 + random.nextDouble()));
+        Long slow = delays.remove(job.resource() + " " + job.verb().word());
+        long length =
+                (slow == null ? 0 : slow)
+                        + (long) (faults.scriptLength() * (0.2 + random.nextDouble()));
         Optional<Misfortune> misfortune = misfortune(job);
         boolean hangs =
                 random.nextDouble() < faults.scriptHangs()
@@ -191,14 +220,38 @@ final class SimulatedScripts {
             machine.in(length, () -> stopLate(place, bornWith));
             return;
         }
+        Runnable abort = () -> whenDone.accept(aborted(job, place));
+        aborts.put(job.job(), abort);
         machine.in(
                 killed ? job.limit().toNanos() : length,
                 () -> {
-                    if (bornWith == power) {
+                    if (aborts.remove(job.job(), abort)) {
                         ended(job.group(), place);
                         whenDone.accept(end(job, place, killed, misfortune.isPresent(), leased));
                     }
                 });
+    }
+
+    /** The script dies after a delay, in which it may still add its address or finish. */
+    void abort(JobId job) {
+        Runnable abort = aborts.get(job);
+        machine.in(
+                ADDS_WITHIN + Time.MILLISECOND,
+                () -> {
+                    if (aborts.remove(job, abort)) {
+                        abort.run();
+                    }
+                });
+    }
+
+    /** An aborted start may or may not have activated its resource. */
+    private ScriptResult aborted(Action.RunScript job, Place place) {
+        ended(job.group(), place);
+        if (job.verb() == Verb.START && !place.address() && random.nextBoolean()) {
+            flip(place, true);
+        }
+        world.trace(machine.name(), job.verb().word() + " " + job.resource() + " aborted");
+        return new ScriptResult(137, false, "", "aborted");
     }
 
     /** One at a time, but for addresses that the daemon adds or removes by itself. */
@@ -241,6 +294,12 @@ final class SimulatedScripts {
 
     private ScriptResult end(
             Action.RunScript job, Place place, boolean killed, boolean misfortune, boolean leased) {
+        if (job.verb() == Verb.STATUS && misfortune && !killed) {
+            // In LSB, 4 means that the status is unknown.
+            int code = random.nextBoolean() ? 4 : 255;
+            world.trace(machine.name(), "status " + job.resource() + " exits with " + code);
+            return new ScriptResult(code, false, "", "");
+        }
         // What has added an address in time has done its work.
         boolean late = leased && !runs(place);
         boolean fails = killed || misfortune || late || random.nextDouble() < faults.scriptFails();

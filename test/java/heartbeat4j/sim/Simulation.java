@@ -1,6 +1,7 @@
 package heartbeat4j.sim;
 
 import heartbeat4j.auth.Method;
+import heartbeat4j.config.DefaultPolicy;
 import heartbeat4j.core.Failback;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupMoves;
@@ -27,7 +28,8 @@ final class Simulation {
             long simulatedNanos,
             long packets,
             long restarts,
-            long overlaps) {
+            Row row,
+            Coverage coverage) {
         String replayLine() {
             return "seed %d: %s; replay: mvn test -Dtest=SimulationTest -Dsim.seed=%d"
                     .formatted(seed, failure.orElse("ok"), seed);
@@ -50,6 +52,8 @@ final class Simulation {
     private final ServiceChaos serviceChaos;
     private final PlannedMove plannedMove;
     private final Bystander bystander;
+    private final Optional<Topology> topology;
+    private final Optional<HostChaos> hostChaos;
     private final Timing timing;
     private final Consumer<String> transcript;
     private final Optional<LeftOut> leftOut;
@@ -62,31 +66,36 @@ final class Simulation {
         Random random = new Random(seed * 0x9E3779B97F4A7C15L + 1);
         boolean mixed = Cast.isMixed(seed);
         boolean council = Cast.isCouncil(seed);
-        this.timing = timing(random, mixed ? 2 : 0);
+        this.topology = Topology.of(seed);
+        boolean defaults = topology.isPresent() && random.nextInt(5) == 0;
+        this.timing =
+                defaults
+                        ? DefaultPolicy.POLICY.timing()
+                        : timing(
+                                random,
+                                mixed || topology.isPresent() ? 2 : 0,
+                                topology.isPresent() ? 240 : 20);
         Faults drawn = Faults.drawn(random, timing.deadtime().toNanos());
         boolean calm = mixed && random.nextInt(3) == 0;
         Faults faults = calm ? drawn.calm() : mixed ? drawn.withHonestScripts() : drawn;
         Cast cast = cast(random, seed).with(moves);
-        List<Group> groups =
-                Cast.hasManyGroups(seed)
-                        ? manyGroups()
-                        : council ? Council.groups(random, cast) : groups(random);
+        List<Group> groups = groups(random, cast, seed);
+        if (topology.isPresent()
+                && moves != GroupMoves.AS_HEARTBEAT
+                && (defaults || random.nextInt(3) == 0)) {
+            cast = cast.with(GroupMoves.usual(cast.size(), groups));
+        }
         transcript.accept(
                 "seed %d: %s %s groups %s%n  %s".formatted(seed, timing, cast, groups, faults));
         // Most of the time goes into digests; they need not be in every world.
-        Method method = seed % 4 == 0 ? Method.SHA1 : Method.CRC;
+        Method method = seed % 4 == 0 && topology.isEmpty() ? Method.SHA1 : Method.CRC;
         this.world = new World(random, faults, timing, cast, groups, sabotage, method, transcript);
         this.chance = new Random(random.nextLong());
         this.chaos = new Chaos(world, chance);
         this.pingChaos = new PingChaos(world, seed);
         this.leaseChaos = new LeaseChaos(world, seed);
         this.restartChaos = new RestartChaos(world, seed, chaos::start);
-        // By numbers of their own, so that the other worlds stay what they were.
-        Random fencing = new Random(seed * 0x9E3779B97F4A7C15L + 2);
-        if (!mixed && fencing.nextInt(4) == 0) {
-            long deadtime = timing.deadtime().toNanos();
-            world.installFences(SimulatedFences.Quality.drawn(fencing, deadtime), fencing);
-        }
+        installFencing();
         this.tiebreakChaos = new TiebreakChaos(world, seed);
         this.healthChaos = new HealthChaos(world, seed);
         this.serviceChaos = new ServiceChaos(world, seed);
@@ -96,6 +105,36 @@ final class Simulation {
             world.exchangePrograms(new Random(seed * 0x9E3779B97F4A7C15L + 7));
         }
         this.leftOut = council ? LeftOut.drawn(world, chance) : Optional.empty();
+        this.hostChaos = topology.map(_ -> new HostChaos(world, seed, serviceChaos));
+        if (topology.isPresent()) {
+            world.tellTheTruth();
+        }
+        if (defaults) {
+            useDefaults();
+        }
+    }
+
+    /** With random numbers of its own, so that the other faults of a seed stay what they were. */
+    private void installFencing() {
+        Random random = new Random(seed * 0x9E3779B97F4A7C15L + 2);
+        boolean drawn = !world.cast().mixed() && random.nextInt(4) == 0;
+        Row row = topology.map(Topology::row).orElse(drawn ? Row.FENCING : Row.PLAIN);
+        if (row == Row.FENCING) {
+            // With a longer deadtime, every attempt could exceed the device's time limit.
+            long deadtime =
+                    Math.min(
+                            timing.deadtime().toNanos(),
+                            (topology.isPresent() ? 10 : 20) * Time.SECOND);
+            world.installFences(SimulatedFences.Quality.drawn(random, deadtime), random);
+        }
+        world.setSelfFence(row == Row.WATCHDOG);
+    }
+
+    private void useDefaults() {
+        world.setLimits(DefaultPolicy.POLICY.limits());
+        world.setLease(DefaultPolicy.POLICY.lease());
+        world.setFlaps(DefaultPolicy.POLICY.flaps());
+        world.setAsks(DefaultPolicy.POLICY.asks());
     }
 
     private static Cast cast(Random random, long seed) {
@@ -133,10 +172,11 @@ final class Simulation {
                 world.now(),
                 world.packets(),
                 simulation.chaos.restarts(),
-                world.verifier().overlaps());
+                Row.of(world),
+                world.verifier().coverage());
     }
 
-    private static Timing timing(Random random, int slowest) {
+    private static Timing timing(Random random, int slowest, int retransmitMillisMin) {
         Duration keepalive = KEEPALIVES[slowest + random.nextInt(KEEPALIVES.length - slowest)];
         Duration deadtime = keepalive.multipliedBy(3 + random.nextInt(8));
         Duration initdead = deadtime.multipliedBy(1 + random.nextInt(3));
@@ -145,10 +185,19 @@ final class Simulation {
                 deadtime.dividedBy(2),
                 deadtime,
                 initdead,
-                Duration.ofMillis(20 + random.nextInt(230)));
+                Duration.ofMillis(retransmitMillisMin + random.nextInt(250 - retransmitMillisMin)));
     }
 
-    private static List<Group> groups(Random random) {
+    private static List<Group> groups(Random random, Cast cast, long seed) {
+        if (seed >= Topology.SEEDS_FROM) {
+            return new Haresources(random, cast).drawn();
+        }
+        if (Cast.hasManyGroups(seed)) {
+            return manyGroups();
+        }
+        if (cast.council()) {
+            return Council.groups(random, cast);
+        }
         List<Group> groups = new ArrayList<>();
         groups.add(World.group("alice", "192.0.2.10", "web", "log"));
         if (random.nextInt(2) == 0) {
@@ -179,21 +228,44 @@ final class Simulation {
         tiebreakChaos.begin();
         healthChaos.begin();
         serviceChaos.begin();
+        hostChaos.ifPresent(HostChaos::begin);
         if (world.cast().council() || world.tiebreaker().configured()) {
             audit();
         }
-        world.agenda().runUntil(timing.deadtime().toNanos() * (10 + chance.nextInt(40)));
+        world.agenda()
+                .runUntil(
+                        timing.deadtime().toNanos()
+                                * (10
+                                        + chance.nextInt(
+                                                timing.equals(DefaultPolicy.POLICY.timing())
+                                                        ? 10
+                                                        : 40)));
         heal();
         pingChaos.settleCounts();
         serviceChaos.awaitForgotten();
         leftOut.ifPresent(this::awaitMajority);
         awaitLiveness();
+        if (topology.isPresent()) {
+            requireServiceUnderOneWayCut();
+            return;
+        }
         pingChaos.groupsFollow(this::awaitLiveness, livenessBound());
         healthChaos.groupsFollow(this::awaitLiveness, livenessBound());
         serviceChaos.groupsFollow(this::awaitLiveness, livenessBound());
         plannedMove.groupFollows(livenessBound());
         bystander.dies(chaos::start);
         awaitOrderlyShutdown();
+    }
+
+    private void requireServiceUnderOneWayCut() {
+        bystander.awaitFailedStartsForgotten();
+        if (!world.cast().council() || !world.cast().quorum()) {
+            // Without quorum, a fenced node that boots behind the cut would fence its peers in
+            // turn.
+            chaos.endStarts();
+        }
+        OneWayFailure.cut(world, chance);
+        OneWayFailure.requireService(world);
     }
 
     private void audit() {
@@ -215,6 +287,7 @@ final class Simulation {
         tiebreakChaos.heal();
         healthChaos.heal();
         serviceChaos.heal();
+        hostChaos.ifPresent(HostChaos::heal);
         world.fences().ifPresent(SimulatedFences::heal);
         for (Machine machine : world.machines()) {
             machine.scripts().heal();
@@ -228,7 +301,7 @@ final class Simulation {
     private long livenessBound() {
         // Two rounds of failed groups being tried again, a standby that runs into its limits, and
         // the longest script runs that were begun before the healing.
-        long retries = Duration.ofSeconds(60 * 3 + 20 * 12).toNanos();
+        long retries = Duration.ofSeconds(60 * 3 + 20 * 11).plus(world.limits().stop()).toNanos();
         return timing.initdead().toNanos() * 2
                 + timing.deadtime().toNanos() * 4
                 + retries
@@ -266,7 +339,10 @@ final class Simulation {
     private void awaitLiveness(List<Machine> present) {
         Operators operators = new Operators(world, healedAt, chaos::start);
         long end = world.now() + livenessBound();
-        if (world.cast().mixed() || world.cast().council() || restartChaos.restarts()) {
+        if (world.cast().mixed()
+                || world.cast().council()
+                || restartChaos.restarts()
+                || topology.isPresent()) {
             // What looks settled while they do not know of each other is not, nor where one has
             // just stood still; a daemon may still be about to restart, and a Heartbeat gives away
             // what did not start half a minute later.

@@ -1,6 +1,7 @@
 package heartbeat4j.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.GroupMoves;
 
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -265,6 +267,8 @@ class SimulationTest {
         Integer nodes = Integer.getInteger("sim.nodes");
         Campaign campaign =
                 new Campaign(
+                        Optional.ofNullable(System.getProperty("sim.row"))
+                                .map(row -> Row.valueOf(row.toUpperCase(Locale.ROOT))),
                         nodes == null ? OptionalInt.empty() : OptionalInt.of(nodes),
                         Boolean.getBoolean("sim.heartbeat"));
 
@@ -276,5 +280,15 @@ class SimulationTest {
                                 * Time.SECOND);
 
         assertEquals(List.of(), failures);
+        for (Row row : List.of(Row.FENCING, Row.WATCHDOG)) {
+            Coverage coverage = campaign.coverage().getOrDefault(row, Coverage.NONE);
+            assertEquals(0, coverage.exempt(), row + ": " + coverage);
+            boolean selected =
+                    asked
+                            || nodes != null
+                            || System.getProperty("sim.row") != null
+                            || Boolean.getBoolean("sim.heartbeat");
+            assertTrue(selected || coverage.checked() > 0, "no owner fell silent in row " + row);
+        }
     }
 }

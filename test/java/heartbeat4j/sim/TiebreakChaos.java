@@ -31,7 +31,8 @@ final class TiebreakChaos {
         world.setFlaps(moves < 2 ? FlapLimit.OFF : new FlapLimit(moves, Duration.ofNanos(period)));
         // A reset decides for itself, and a Heartbeat asks nobody.
         boolean pair = !world.cast().council() && !world.cast().mixed();
-        if (pair && world.fences().isEmpty() && random.nextInt(4) == 0) {
+        boolean drawn = pair && world.fences().isEmpty() && random.nextInt(4) == 0;
+        if (Topology.of(seed).map(Topology::tiebreaker).orElse(drawn)) {
             world.setTiebreaker(new Tiebreaker(ADDRESSES.subList(0, 1 + random.nextInt(3))));
         }
     }

@@ -44,7 +44,7 @@ final class TiebreakSafety {
         long silent = silence.applyAsLong(machine, other);
         boolean missed = silent >= world.timing().deadtime().toNanos() * EXACT;
         boolean taken = other.scripts().runsAny(group) && !machine.scripts().runsAny(group);
-        if (!missed || !taken) {
+        if (!missed || !taken || attention.wasFrozen(machine, world.now() - world.hold())) {
             return;
         }
         long reached = reached(machine, world.now() - silent);
@@ -83,10 +83,7 @@ final class TiebreakSafety {
         }
         for (Group group : world.groups()) {
             GroupName name = group.name();
-            boolean stops =
-                    attention.stopping(machine, name, world.now())
-                            || attention.wasBusy(machine, name, from, world.now())
-                            || attention.orphan(machine, name);
+            boolean stops = attention.releases(machine, group, from);
             require(
                     !machine.scripts().runsAny(name) || stops || world.lies(name),
                     "%s keeps %s at %s s, in touch with nobody for %s s",

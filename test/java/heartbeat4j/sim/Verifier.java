@@ -5,34 +5,26 @@ import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Verb;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
  * Judges from outside: it looks at what really runs on the machines, never at what nodes believe.
  *
- * <p>Safety: who may run what beside whom is for {@link PairSafety} and {@link CouncilSafety} to
- * say. Each group has one script at a time, but for built-in addresses side by side; its resources
- * start left to right and stop right to left. A node that was away for longer than deadtime says
- * nothing before it has begun a new life. Liveness: see {@link Liveness}.
+ * <p>Safety: who may run what beside whom is for {@link GuaranteeCheck} to say. Each group has one
+ * script at a time, but for built-in addresses side by side; its resources start left to right and
+ * stop right to left. A node that was away for longer than deadtime says nothing before it has
+ * begun a new life. Liveness: see {@link Liveness}.
  */
 final class Verifier {
-    private static final long NEVER = Long.MIN_VALUE / 4;
-
-    /** A heartbeat that arrives later than this was overtaken by others, and sent once more. */
-    private static final long LATE = Time.SECOND;
 
     private final World world;
-    private final Map<Integer, Long> lastHeard = new TreeMap<>();
-    private final Map<Integer, Long> lastAlive = new TreeMap<>();
-    private final Map<Integer, Long> newestHeard = new TreeMap<>();
-    private final Map<Long, Long> sentAt = new TreeMap<>();
     private final Acquisitions acquisitions = new Acquisitions();
     private final Attention attention;
     private final ToldHeartbeat told;
-    private final Safety safety;
+    private final Reception reception;
+    private final GuaranteeCheck guarantee;
+    private final MajoritySafety majority;
     private final Liveness liveness;
     private final LeaseSafety lease;
     private final FenceSafety fence;
@@ -40,27 +32,30 @@ final class Verifier {
     private final CableSafety cables;
     private final TiebreakSafety tiebreak;
     private final ToldRoles roles;
-    private long overlaps;
 
     Verifier(World world) {
         this.world = world;
+        this.reception = new Reception(world);
         this.told = new ToldHeartbeat(world);
         this.roles = new ToldRoles(world);
         this.attention = new Attention(world);
         this.liveness = new Liveness(world);
-        this.lease = new LeaseSafety(world, acquisitions, this::sinceAlive);
-        this.fence = new FenceSafety(world, attention, this::sinceAlive);
-        this.health = new HealthSafety(world, attention, this::silence);
-        this.cables = new CableSafety(world, attention, this::silence);
-        this.tiebreak = new TiebreakSafety(world, attention, this::silence);
-        this.safety =
-                world.cast().council()
-                        ? new CouncilSafety(world, acquisitions, attention, this::silence)
-                        : new PairSafety(world, acquisitions, told);
+        this.lease = new LeaseSafety(world, acquisitions, reception::sinceAlive);
+        this.fence = new FenceSafety(world, attention, reception::sinceAlive);
+        this.health = new HealthSafety(world, attention, reception::silence);
+        this.cables = new CableSafety(world, attention, reception::silence);
+        this.tiebreak = new TiebreakSafety(world, attention, reception::silence);
+        this.majority = new MajoritySafety(world, attention, reception::silence);
+        this.guarantee =
+                new GuaranteeCheck(
+                        world,
+                        reception,
+                        attention,
+                        new Heartbeat3Faults(world, acquisitions, told));
     }
 
-    long overlaps() {
-        return overlaps;
+    Coverage coverage() {
+        return guarantee.coverage();
     }
 
     /** What a Heartbeat hears, says and believes. */
@@ -88,43 +83,17 @@ final class Verifier {
     // ---- what is seen ----
 
     /** A new heartbeat is under way. */
-    void sent(long heartbeat) {
-        sentAt.put(heartbeat, world.now());
+    void sent(Machine from, long heartbeat) {
+        reception.sent(from, heartbeat);
     }
 
-    /**
-     * A heartbeat reached a daemon. An overtaken one is no news to it, and one that is older than
-     * deadtime is a copy from an attacker, which does not mean that its sender is alive.
-     */
+    /** A heartbeat reached a daemon. */
     void heard(Machine by, int from, long heartbeat) {
-        int path = path(by, from);
-        if (heartbeat > newestHeard.getOrDefault(path, 0L)) {
-            newestHeard.put(path, heartbeat);
-            long age = world.now() - sentAt.getOrDefault(heartbeat, world.now());
-            long deadtime = world.timing().deadtime().toNanos();
-            if (age <= deadtime) {
-                lastHeard.put(path, world.now());
-            }
-            boolean today = age <= Math.min(LATE, deadtime);
-            lastAlive.merge(path, today ? world.now() : world.now() - age, Math::max);
-        }
-    }
-
-    private static int path(Machine by, int from) {
-        return by.index() * 16 + from;
+        reception.heard(by, world.machines().get(from), heartbeat);
     }
 
     void daemonStarted(Machine machine) {
-        for (Machine other : world.machines()) {
-            int path = path(machine, other.index());
-            if (world.cast().council()) {
-                lastHeard.remove(path);
-                lastAlive.remove(path);
-            } else {
-                lastHeard.put(path, world.now());
-                lastAlive.put(path, world.now());
-            }
-        }
+        reception.daemonStarted(machine);
         attention.daemonStarted(machine);
         attention.look(machine);
         world.trace(machine.name(), "daemon starts");
@@ -140,6 +109,10 @@ final class Verifier {
                     index,
                     verb,
                     () -> silences(machine));
+        }
+        majority.launched(machine, group, verb);
+        if (verb == Verb.START) {
+            guarantee.starts(machine, place);
         }
         if (verb == Verb.START && honest(group)) {
             for (int i = 0; i < index; i++) {
@@ -157,9 +130,9 @@ final class Verifier {
                         i);
             }
         }
-        safety.launched(machine, group, index, verb);
+
         tiebreak.launched(machine, group, verb);
-        attention.launched(machine, group, verb);
+        attention.launched(machine, group, place, verb);
     }
 
     /** Nothing but addresses that the daemon adds by itself stands from the one to the other. */
@@ -173,24 +146,11 @@ final class Verifier {
         String key = Acquisitions.key(machine, group);
         return machine.leases().tookAwayAny(group)
                 && acquisitions.began(key) > machine.startedAt()
-                && !attention.stopping(machine, group, world.now());
+                && !attention.stopping(machine, group);
     }
 
     private long[] silences(Machine by) {
-        return world.machines().stream().mapToLong(of -> sinceAlive(by, of)).toArray();
-    }
-
-    /** How long that machine has heard no heartbeat of the other; since ever, if none at all. */
-    private long silence(Machine by, Machine of) {
-        return world.now() - lastHeard.getOrDefault(path(by, of.index()), NEVER);
-    }
-
-    /**
-     * How long that machine has no sign that the other is alive: an old heartbeat, sent once more,
-     * is none of today.
-     */
-    private long sinceAlive(Machine by, Machine of) {
-        return world.now() - lastAlive.getOrDefault(path(by, of.index()), NEVER);
+        return world.machines().stream().mapToLong(of -> reception.sinceAlive(by, of)).toArray();
     }
 
     void flipped(Machine machine, Place place, boolean on) {
@@ -198,17 +158,16 @@ final class Verifier {
         int index = place.index();
         world.trace(machine.name(), group + "[" + index + "] " + (on ? "runs" : "stopped"));
         if (!on) {
-            attention.stopped(machine, group);
+            attention.stopped(machine, place);
             return;
         }
         for (Machine other : world.machines()) {
             if (other != machine && answers(other, place)) {
-                overlaps++;
+
                 // Behind a pulled cable it answers neither the one who asks for it nor a client.
                 if (reach(machine, other, group)) {
-                    lease.overlaps(machine, other, group, index);
+                    lease.overlaps(machine, other, place);
                 }
-                safety.overlaps(machine, other, group, index);
             }
         }
     }
@@ -245,7 +204,7 @@ final class Verifier {
 
     /** Looks at what must not last: called once in every keepalive. */
     void audit() {
-        world.machines().forEach(safety::audit);
+        world.machines().forEach(majority::audit);
         world.machines().forEach(tiebreak::audit);
         world.machines().forEach(cables::audit);
     }

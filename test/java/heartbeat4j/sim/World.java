@@ -66,6 +66,13 @@ final class World {
     private AddressLease lease = new AddressLease.Auto();
     private boolean asks = true;
     private FlapLimit flaps = FlapLimit.OFF;
+    private ScriptLimits limits =
+            new ScriptLimits(
+                    Duration.ofSeconds(20),
+                    Duration.ofSeconds(20),
+                    Duration.ofSeconds(5),
+                    3,
+                    Duration.ofSeconds(1));
     private Tiebreaker tiebreaker = Tiebreaker.NONE;
     private SimulatedChecks checks = new SimulatedChecks(this, HealthRules.NONE, Time.SECOND);
     private long traceHash = 0xcbf29ce484222325L;
@@ -130,13 +137,6 @@ final class World {
         for (int i = 0; i < faults.links(); i++) {
             links.add(linkName(i));
         }
-        ScriptLimits limits =
-                new ScriptLimits(
-                        Duration.ofSeconds(20),
-                        Duration.ofSeconds(20),
-                        Duration.ofSeconds(5),
-                        3,
-                        Duration.ofSeconds(1));
         Policy policy =
                 new Policy(
                         names.get(index),
@@ -250,6 +250,15 @@ final class World {
     /** Before any daemon starts. */
     void setFlaps(FlapLimit ordered) {
         flaps = ordered;
+    }
+
+    /** Before any daemon starts. */
+    void setLimits(ScriptLimits configured) {
+        limits = configured;
+    }
+
+    ScriptLimits limits() {
+        return limits;
     }
 
     FlapLimit flaps() {
@@ -413,9 +422,9 @@ final class World {
         liars.clear();
     }
 
-    long nextHeartbeat() {
+    long nextHeartbeat(Machine from) {
         heartbeats++;
-        verifier.sent(heartbeats);
+        verifier.sent(from, heartbeats);
         return heartbeats;
     }
 

@@ -20,8 +20,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** What the verifier must find, and what it must let pass, where majorities decide. */
-class CouncilSafetyTest {
+/** What the verifier must find, and what it must let pass. */
+class VerifierTest {
     private static final Timing TIMING =
             new Timing(
                     Duration.ofSeconds(1),
@@ -85,7 +85,7 @@ class CouncilSafetyTest {
     void startBesideAnOwnerThatWasHeardIsFound() {
         passes(2, alice, bob, carol);
 
-        found("while it runs on alice", () -> acquires(bob));
+        found("while it is active on alice", () -> acquires(bob));
     }
 
     /** The owner has lost its majority and does not give way. */
@@ -93,37 +93,70 @@ class CouncilSafetyTest {
     void startBesideAnOwnerThatWasSilentButGoesOnIsFound() {
         passes(9, bob, carol);
 
-        found("while alice goes on with it", () -> acquires(bob));
+        found("while it is active on alice", () -> acquires(bob));
     }
 
     @Test
-    void startWhileTheOwnersStopHangsForLongPasses() {
-        passes(4, bob, carol);
+    void startWhileAnUnreachableOwnerIsStillStoppingPasses() {
         launches(alice, Verb.STOP);
-        passes(5, bob, carol);
+        passes(9, bob, carol);
+        world.verifier().sent(alice, ++beats);
 
         assertDoesNotThrow(() -> acquires(bob));
     }
 
     @Test
-    void startJustAfterTheOwnersStopBeganIsFound() {
-        passes(7, bob, carol);
+    void startWhileAStoppingOwnerSendsNoHeartbeatsIsFound() {
         launches(alice, Verb.STOP);
-        passes(2, bob, carol);
-
-        found("while alice goes on with it", () -> acquires(bob));
-    }
-
-    @Test
-    void startWhileAnOwnersStartHangsPasses() {
-        alice.scripts().tidy(WEB.name());
-        launches(alice, Verb.STATUS);
-        ends(alice);
-        launches(alice, Verb.START);
-        alice.scripts().repair(WEB.name());
         passes(9, bob, carol);
 
-        assertDoesNotThrow(() -> acquires(bob));
+        found("while it is active on alice", () -> acquires(bob));
+    }
+
+    @Test
+    void withAFencingDeviceStartBesideAHungDaemonIsFound() {
+        world.installFences(
+                SimulatedFences.Quality.drawn(new Random(1), Time.SECOND), new Random(1));
+        alice.freeze();
+        passes(9, bob, carol);
+
+        found("row FENCING", () -> acquires(bob));
+    }
+
+    @Test
+    void withAWatchdogStartBesideAHungDaemonIsFound() {
+        world.setSelfFence(true);
+        alice.pause();
+        passes(9, bob, carol);
+
+        found("row WATCHDOG", () -> acquires(bob));
+    }
+
+    @Test
+    void startOfTheSameResourceInARenamedGroupIsFound() {
+        Group renamed = World.group("alice", "mail", "web");
+        bob.reload(List.of(renamed));
+
+        found(
+                "bob starts web",
+                () ->
+                        world.verifier()
+                                .launched(
+                                        bob,
+                                        renamed.name(),
+                                        new Place(renamed, 1),
+                                        Verb.START,
+                                        true));
+    }
+
+    @Test
+    void overlapThatOutlastsItsCauseIsFound() {
+        alice.pause();
+        passes(9, bob, carol);
+        acquires(bob);
+        alice.resume();
+
+        found("neither stops it", () -> passes(20, alice, bob, carol));
     }
 
     @Test
@@ -142,7 +175,7 @@ class CouncilSafetyTest {
         alice.resume();
         passes(5, bob, carol);
 
-        found("while alice goes on with it", () -> acquires(bob));
+        found("while it is active on alice", () -> acquires(bob));
     }
 
     @Test
@@ -162,7 +195,7 @@ class CouncilSafetyTest {
         alice.start();
         passes(2, alice, bob, carol);
 
-        found("while it runs on alice", () -> acquires(bob));
+        found("while it is active on alice", () -> acquires(bob));
     }
 
     // ---- majorities ----

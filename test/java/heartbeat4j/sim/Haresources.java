@@ -1,0 +1,90 @@
+package heartbeat4j.sim;
+
+import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Resource;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+
+/** Generates haresources files, and an operator's edits to them. */
+final class Haresources {
+    private static final String DISK = "Filesystem::/dev/sdb::/data";
+
+    private final Random random;
+    private final List<NodeName> owners;
+    private int added;
+
+    Haresources(Random random, Cast cast) {
+        this.random = random;
+        this.owners = cast.names().subList(0, cast.size() - cast.witnesses());
+    }
+
+    List<Group> drawn() {
+        int first = random.nextInt(owners.size());
+        String one = owners.get(first).text();
+        String other = owners.get((first + 1) % owners.size()).text();
+        return switch (random.nextInt(8)) {
+            case 0 -> List.of(World.group(one, DISK, "db"));
+            case 1 -> List.of(World.group(one, "192.0.2.10", "192.0.2.11", "192.0.2.12", DISK));
+            case 2 ->
+                    List.of(
+                            World.group(one, "192.0.2.10", "192.0.2.11"),
+                            World.group(one, "192.0.2.12"));
+            case 3 ->
+                    List.of(
+                            World.group(one, "192.0.2.10", DISK, "db"),
+                            World.group(one, "192.0.2.11", DISK, "web"));
+            case 4 ->
+                    List.of(
+                            World.group(one, "192.0.2.10", "db"),
+                            World.group(one, "IPaddr::192.0.2.10", "web"));
+            case 5 ->
+                    List.of(
+                            World.group(one, "192.0.2.10", DISK, "nginx"),
+                            World.group(other, "192.0.2.11", "nginx"));
+            default ->
+                    List.of(World.group(one, "192.0.2.10", DISK, "db"), World.group(other, "mail"));
+        };
+    }
+
+    /**
+     * The file after one edit. A line is named after its first resource, so most edits rename one.
+     */
+    List<Group> edited(List<Group> file) {
+        List<Group> lines = new ArrayList<>(file);
+        int at = random.nextInt(lines.size());
+        Group line = lines.remove(at);
+        List<Resource> resources = new ArrayList<>(line.resources());
+        NodeName node = line.preferred();
+        NodeName anyNode = owners.get(random.nextInt(owners.size()));
+        // Giving a shared disk to two nodes would declare it a service that runs on each.
+        boolean shares =
+                lines.stream()
+                        .flatMap(it -> it.resources().stream())
+                        .anyMatch(it -> resources.stream().anyMatch(it::same));
+        switch (random.nextInt(shares ? 2 : 7)) {
+            case 0 -> resources.addFirst(Resource.parse("198.51.100." + ++added));
+            case 1 -> resources.add(Resource.parse("service" + ++added));
+            case 2 -> resources.removeFirst();
+            case 3 -> resources.removeLast();
+            case 4 -> node = anyNode;
+            case 5 -> lines.add(line(anyNode, List.of(resources.removeLast())));
+            default -> {
+                if (at < lines.size()) {
+                    resources.addAll(lines.remove(at).resources());
+                }
+            }
+        }
+        if (!resources.isEmpty()) {
+            lines.add(at, line(node, resources));
+        }
+        return lines.isEmpty() ? file : lines;
+    }
+
+    private static Group line(NodeName node, List<Resource> resources) {
+        return new Group(new GroupName(resources.getFirst().text()), node, resources);
+    }
+}

@@ -1,0 +1,109 @@
+package heartbeat4j.sim;
+
+import heartbeat4j.core.Group;
+import heartbeat4j.core.Verb;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+
+/**
+ * Reloads, slow and failing scripts, VM pauses and lasting one-way cuts, each in some of the runs.
+ */
+final class HostChaos {
+    private final World world;
+    private final Random random;
+    private final Haresources editor;
+    private final ServiceChaos services;
+    private final List<Machine> outdated = new ArrayList<>();
+    private boolean healed;
+
+    HostChaos(World world, long seed, ServiceChaos services) {
+        this.services = services;
+        this.world = world;
+        this.random = new Random(seed * 0x9E3779B97F4A7C15L + 21);
+        this.editor = new Haresources(random, world.cast());
+    }
+
+    void begin() {
+        plan(3, 3, this::reloadOne);
+        plan(2, 3, this::slowScript);
+        plan(3, 6, this::failStopAndStatus);
+        plan(3, 8, this::freeze);
+        plan(6, 20, () -> OneWayFailure.cut(world, random));
+    }
+
+    private void plan(int oneIn, int deadtimes, Runnable fault) {
+        if (random.nextInt(oneIn) == 0) {
+            world.agenda()
+                    .nowAndThen(
+                            random,
+                            deadtimes * world.timing().deadtime().toNanos(),
+                            () -> !healed,
+                            fault);
+        }
+    }
+
+    void heal() {
+        healed = true;
+        world.machines().forEach(Machine::thaw);
+        while (!outdated.isEmpty()) {
+            reloadOne();
+        }
+    }
+
+    /** The operator copies an edit to one node at a time, and then makes the next edit. */
+    private void reloadOne() {
+        List<Group> file = world.groups();
+        if (outdated.isEmpty()) {
+            file = editor.edited(file);
+            services.monitorNewLines(file);
+            outdated.addAll(world.machines());
+            Collections.shuffle(outdated, random);
+        }
+        Machine machine = outdated.removeLast();
+        world.trace(machine.name(), "RELOAD " + file.stream().map(Group::line).toList());
+        machine.reload(file);
+    }
+
+    private void slowScript() {
+        Verb verb = random.nextBoolean() ? Verb.START : Verb.STOP;
+        any(world.machines()).scripts().delay(anyResource(), verb, upToFourVoteTimeouts());
+    }
+
+    private void failStopAndStatus() {
+        Machine machine = any(world.machines());
+        String resource = anyResource();
+        int times = 1 + random.nextInt(2 * world.limits().stopRetries());
+        world.trace(
+                machine.name(), "STOP AND STATUS of %s FAIL %d times".formatted(resource, times));
+        machine.scripts()
+                .befall(resource, Verb.STOP, new SimulatedScripts.Misfortune(times, false));
+        machine.scripts()
+                .befall(
+                        resource,
+                        Verb.STATUS,
+                        new SimulatedScripts.Misfortune(times, random.nextInt(4) == 0));
+    }
+
+    private void freeze() {
+        Machine machine = any(world.machines());
+        long length = upToFourVoteTimeouts();
+        world.trace(machine.name(), "FREEZE until " + Time.text(world.now() + length));
+        machine.freeze();
+        world.agenda().in(length, machine::thaw);
+    }
+
+    private long upToFourVoteTimeouts() {
+        return random.nextLong(4 * MajoritySafety.voteTimeout(world.timing()));
+    }
+
+    private String anyResource() {
+        return any(any(world.groups()).resources()).text();
+    }
+
+    private <T> T any(List<T> choice) {
+        return choice.get(random.nextInt(choice.size()));
+    }
+}

@@ -1,0 +1,111 @@
+package heartbeat4j.sim;
+
+import static heartbeat4j.sim.Verifier.require;
+
+import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Timing;
+import heartbeat4j.core.Verb;
+
+import java.util.function.ToLongBiFunction;
+
+/**
+ * Among more than two nodes, only a node that hears a majority starts or keeps a group, and a
+ * witness starts nothing.
+ */
+final class MajoritySafety {
+    /** So long before others may take over has an owner without majority begun to stop. */
+    private static final double STOPS_EARLIER = 0.5;
+
+    /** A vote outlives a few lost heartbeats, however short deadtime is. */
+    private static final int BEATS_MIN = 8;
+
+    /** For clocks that differ. */
+    private static final double EXACT = 0.998;
+
+    private final World world;
+
+    private final Attention attention;
+    private final ToLongBiFunction<Machine, Machine> silence;
+
+    MajoritySafety(World world, Attention attention, ToLongBiFunction<Machine, Machine> silence) {
+
+        this.world = world;
+
+        this.attention = attention;
+        this.silence = silence;
+    }
+
+    void launched(Machine machine, GroupName group, Verb verb) {
+        if (verb != Verb.START || !world.cast().council()) {
+            return;
+        }
+        require(
+                !world.cast().witness(machine.index()),
+                "%s is a witness and starts %s",
+                machine.name(),
+                group);
+        requireMajority(machine, group);
+    }
+
+    private void requireMajority(Machine machine, GroupName group) {
+        long limit = (long) (voteTimeout() / EXACT) + keepalive();
+        long reached = reached(machine, limit);
+        // A frozen machine cannot know how old its votes are.
+        require(
+                suffices(reached) || attention.wasFrozen(machine, world.now() - limit),
+                "%s starts %s at %s s, and has heard only %d of %d within deadtime",
+                machine.name(),
+                group,
+                Time.text(world.now()),
+                reached - 1,
+                world.machines().size() - 1);
+    }
+
+    /** It has not heard a majority for so long that it must have begun to stop what it runs. */
+    void audit(Machine machine) {
+        if (!machine.attentive() || !world.cast().council()) {
+            return;
+        }
+        long limit = (long) (voteTimeout() * STOPS_EARLIER / EXACT) + 2 * keepalive();
+        long from = world.now() - limit;
+        boolean majority = suffices(reached(machine, limit));
+        if (majority || attention.wasAway(machine, from, world.now())) {
+            return;
+        }
+        for (Group group : world.groups()) {
+            GroupName name = group.name();
+            boolean stops = attention.releases(machine, group, world.now());
+            require(
+                    !machine.scripts().runsAny(name) || stops,
+                    "%s keeps %s at %s s, without a majority for %s s",
+                    machine.name(),
+                    name,
+                    Time.text(world.now()),
+                    Time.text(limit));
+        }
+    }
+
+    private boolean suffices(long reached) {
+        return !world.cast().quorum() || reached * 2 > world.machines().size();
+    }
+
+    private long reached(Machine machine, long limit) {
+        return world.machines().stream()
+                .filter(m -> m == machine || silence.applyAsLong(machine, m) <= limit)
+                .count();
+    }
+
+    /** After so much silence of its owner a vote is free; a multiple of keepalive at least. */
+    static long voteTimeout(Timing timing) {
+        return Math.max(timing.deadtime().toNanos(), BEATS_MIN * timing.keepalive().toNanos());
+    }
+
+    private long voteTimeout() {
+        return voteTimeout(world.timing());
+    }
+
+    private long keepalive() {
+        return world.timing().keepalive().toNanos();
+    }
+}

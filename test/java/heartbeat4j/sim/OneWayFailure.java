@@ -1,0 +1,66 @@
+package heartbeat4j.sim;
+
+import heartbeat4j.core.Group;
+import heartbeat4j.core.WatchdogTerm;
+
+import java.util.List;
+import java.util.Random;
+
+/** A permanent one-way link failure, and the liveness bound that holds under it. */
+final class OneWayFailure {
+    private OneWayFailure() {}
+
+    /** One node stops receiving or stops being received, on the path to one peer or to all. */
+    static void cut(World world, Random random) {
+        Machine victim = world.machines().get(random.nextInt(world.machines().size()));
+        List<Machine> others = world.others(victim);
+        boolean inbound = random.nextBoolean();
+        for (Machine peer :
+                random.nextInt(3) > 0
+                        ? others
+                        : List.of(others.get(random.nextInt(others.size())))) {
+            Machine from = inbound ? peer : victim;
+            Machine to = inbound ? victim : peer;
+            world.trace("network", "CUT %s to %s permanently".formatted(from.name(), to.name()));
+            Cuts.oneWay(world, from, to);
+        }
+    }
+
+    /**
+     * Runs for twice the bound, and fails if a group is down for longer than the bound in total.
+     */
+    static void requireService(World world) {
+        long bound = bound(world);
+        long step = world.timing().keepalive().toNanos();
+        long[] down = new long[world.groups().size()];
+        for (long passed = 0; passed < 2 * bound; passed += step) {
+            world.agenda().runUntil(world.now() + step);
+            for (int i = 0; i < down.length; i++) {
+                Group group = world.groups().get(i);
+                if (world.machines().stream().noneMatch(it -> it.scripts().runsAll(group.name()))) {
+                    down[i] += step;
+                }
+                Verifier.require(
+                        down[i] <= bound,
+                        "row %s: %s is down for more than %s s under a one-way cut, at %s s",
+                        Row.of(world),
+                        group.name(),
+                        Time.text(bound),
+                        Time.text(world.now()));
+            }
+        }
+    }
+
+    /** Three vote timeouts, plus a configured address lease, plus the time that fencing takes. */
+    private static long bound(World world) {
+        long fencing =
+                switch (Row.of(world)) {
+                    case FENCING -> world.fences().orElseThrow().longest();
+                    case WATCHDOG -> WatchdogTerm.of(world.timing()).takeoverWait().toNanos();
+                    case QUORUM, PLAIN -> 0;
+                };
+        return 3 * MajoritySafety.voteTimeout(world.timing())
+                + world.longLease().orElse(0) * Time.SECOND
+                + fencing;
+    }
+}

@@ -1,0 +1,96 @@
+package heartbeat4j.sim;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/** Records which heartbeats have reached which daemon. */
+final class Reception {
+    private static final long NEVER = Long.MIN_VALUE / 4;
+
+    /** A heartbeat that arrives later than this was overtaken by others, and sent once more. */
+    private static final long LATE = Time.SECOND;
+
+    /** Allows for clock drift. */
+    private static final double EXACT = 0.998;
+
+    /** One direction between two machines. */
+    private static final class Path {
+        long newest;
+        long heardAt = NEVER;
+        long aliveAt = NEVER;
+        long missedAt = NEVER;
+    }
+
+    private final World world;
+    private final Map<Integer, Long> lastSent = new HashMap<>();
+    private final Map<Integer, Path> paths = new HashMap<>();
+    private final Map<Long, Long> sentAt = new HashMap<>();
+
+    Reception(World world) {
+        this.world = world;
+    }
+
+    void sent(Machine from, long heartbeat) {
+        sentAt.put(heartbeat, world.now());
+        lastSent.put(from.index(), world.now());
+    }
+
+    /** It has sent a heartbeat within deadtime. */
+    boolean sends(Machine machine) {
+        return world.now() - lastSent.getOrDefault(machine.index(), NEVER) < deadtime();
+    }
+
+    /**
+     * An overtaken heartbeat is no news, and one that is older than deadtime is a replay, which
+     * does not mean that its sender is alive.
+     */
+    void heard(Machine by, Machine from, long heartbeat) {
+        Path path = path(by, from);
+        if (heartbeat <= path.newest) {
+            return;
+        }
+        path.newest = heartbeat;
+        if (missed(by, from, world.now())) {
+            path.missedAt = world.now();
+        }
+        long age = world.now() - sentAt.getOrDefault(heartbeat, world.now());
+        if (age <= deadtime()) {
+            path.heardAt = world.now();
+        }
+        boolean fresh = age <= Math.min(LATE, deadtime());
+        path.aliveAt = Math.max(path.aliveAt, fresh ? world.now() : world.now() - age);
+    }
+
+    void daemonStarted(Machine machine) {
+        for (Machine other : world.machines()) {
+            Path path = path(machine, other);
+            path.heardAt = world.cast().council() ? NEVER : world.now();
+            path.aliveAt = path.heardAt;
+        }
+    }
+
+    /** The time since the last heartbeat arrived. */
+    long silence(Machine by, Machine of) {
+        return world.now() - path(by, of).heardAt;
+    }
+
+    /** The same, except that a retransmitted heartbeat counts from when it was first sent. */
+    long sinceAlive(Machine by, Machine of) {
+        return world.now() - path(by, of).aliveAt;
+    }
+
+    /** At that time or later, a daemon had been without heartbeats from the other for deadtime. */
+    boolean missed(Machine by, Machine of, long since) {
+        long silent = Math.min(sinceAlive(by, of), world.now() - by.startedAt());
+        return silent >= deadtime() * EXACT || path(by, of).missedAt >= since;
+    }
+
+    private Path path(Machine by, Machine from) {
+        return paths.computeIfAbsent(
+                by.index() * world.cast().size() + from.index(), _ -> new Path());
+    }
+
+    private long deadtime() {
+        return world.timing().deadtime().toNanos();
+    }
+}

@@ -1,0 +1,24 @@
+package heartbeat4j.sim;
+
+/** A row of the manual's guarantee table. */
+enum Row {
+    /** A fencing device, with or without quorum. */
+    FENCING,
+    /** Quorum with {@code self_fence watchdog}. */
+    WATCHDOG,
+    /** Quorum or a tie-breaker only. */
+    QUORUM,
+    /** A plain pair, or {@code quorum off}. */
+    PLAIN;
+
+    static Row of(World world) {
+        boolean quorum = world.cast().council() && world.cast().quorum();
+        if (world.fences().isPresent()) {
+            return FENCING;
+        }
+        if (quorum && world.machines().stream().allMatch(it -> it.watchdog().configured())) {
+            return WATCHDOG;
+        }
+        return quorum || world.tiebreaker().configured() ? QUORUM : PLAIN;
+    }
+}
