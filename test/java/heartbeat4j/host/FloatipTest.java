@@ -11,6 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
+import heartbeat4j.core.JobId;
+import heartbeat4j.core.ScriptResult;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,9 +28,11 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /** The cloud's side is a small server that behaves like the provider's API. */
 class FloatipTest {
@@ -295,6 +300,25 @@ class FloatipTest {
 
         assertEquals(6, call.exitCode());
         assertTrue(call.output().contains("copy the sample"), call.output());
+    }
+
+    @Test
+    void aStatusThatIsKilledWhileTheApiHangsSaysUnknown() throws Exception {
+        ScriptRunner runner = new ScriptRunner(folder, folder.resolve("output"));
+        JobId job = new JobId(1);
+        server.createContext(PATH, _ -> runner.kill(job));
+        CompletableFuture<ScriptResult> result = new CompletableFuture<>();
+
+        runner.run(
+                job,
+                Path.of("resources.d/floatip").toAbsolutePath(),
+                List.of("status"),
+                Map.of("HA_DIR", folder.toString(), "PATH", System.getenv("PATH")),
+                Duration.ofMinutes(1),
+                result::complete);
+
+        assertEquals(137, result.get().exitCode());
+        assertEquals("unknown", result.get().output().strip());
     }
 
     private ScriptCall floatip(String action) throws Exception {

@@ -188,6 +188,21 @@ class ScriptRunnerTest {
     }
 
     @Test
+    void abortSkipsTheGraceAndEndsChildrenInOtherProcessGroups() throws Exception {
+        Path script =
+                script("trap '' TERM; setsid sh -c 'echo $$ >n; mv n pid; exec sleep 99' & wait");
+        runner = new ScriptRunner(folder, folder.resolve("output"), 64, 100, LONG);
+        JobId job = start(script, List.of("start"), Map.of(), LONG);
+        await(() -> exists("pid"));
+        long child = handle(folder.resolve("pid")).pid();
+
+        runner.abort(job);
+
+        assertFalse(next().succeeded());
+        await(() -> RunRecord.ProcessStat.of(child).filter(it -> !it.dead()).isEmpty());
+    }
+
+    @Test
     void killRightAfterTheStartEndsTheJob() throws Exception {
         Path script = script("sleep 1000");
         for (int i = 0; i < 20; i++) {

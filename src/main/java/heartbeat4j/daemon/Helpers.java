@@ -7,6 +7,7 @@ import heartbeat4j.core.Status;
 import heartbeat4j.host.Outcome;
 import heartbeat4j.host.Reboot;
 import heartbeat4j.host.RespawnedPrograms;
+import heartbeat4j.host.RouteBackups;
 import heartbeat4j.host.ScriptRunner;
 
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ import java.util.Optional;
 
 /**
  * What ha.cf puts beside the event loop on this machine: the watchdog, the device that resets
- * others, the programs of respawn lines. Called on the event loop's thread.
+ * others, the programs of respawn lines, and route backups. Called on the event loop's thread.
  */
 final class Helpers {
     /** The daemon's exit code when it has told the machine to reboot. */
@@ -28,6 +29,7 @@ final class Helpers {
     private final Fencer fencer;
     private final RespawnedPrograms programs;
     private final Reboot reboot;
+    private final RouteBackups routes;
     private boolean joined;
 
     Helpers(Site site, Supervisor supervisor, Path run, Path state) {
@@ -39,6 +41,7 @@ final class Helpers {
         this.programs =
                 new RespawnedPrograms(
                         run.resolve("respawn"), state.resolve("cores"), site::say, this::reboot);
+        this.routes = RouteBackups.start(site::floats, site::say);
         programs.endedAtStart().forEach(this::ended);
     }
 
@@ -157,5 +160,6 @@ final class Helpers {
     void close() {
         programs.close();
         fencer.close();
+        routes.close();
     }
 }

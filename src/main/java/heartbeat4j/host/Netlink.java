@@ -67,6 +67,10 @@ public final class Netlink implements AutoCloseable {
         return list(RouteMessage.list(), () -> new RouteFilter(about)::picked);
     }
 
+    NetlinkAnswer<List<StaticRoute>> staticRoutes() {
+        return list(RouteMessage.list(), () -> StaticRoute::decode);
+    }
+
     /** Adds an address; one that is there already keeps the lifetime it has. */
     public AddressChange add(InterfaceAddress address) {
         return switch (change(AddressMessage.add(address))) {
@@ -197,7 +201,7 @@ public final class Netlink implements AutoCloseable {
 
     // --- questions and answers ------------------------------------------------------------------
 
-    private NetlinkAnswer<?> change(NetlinkMessage request) {
+    NetlinkAnswer<?> change(NetlinkMessage request) {
         return ask(request.with(NetlinkMessage.ACKNOWLEDGE, 0), _ -> Optional.empty()).answer();
     }
 
