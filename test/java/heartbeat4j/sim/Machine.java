@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -44,6 +45,7 @@ final class Machine {
     private long suspendedSince = Long.MIN_VALUE;
     private long awaySince = HERE;
     private Optional<SimulatedProcess> daemon = Optional.empty();
+    private final SortedMap<NodeName, Generation> peerGenerations = new TreeMap<>();
     private long storedGeneration;
     private long requests;
     private long startedAt;
@@ -421,6 +423,11 @@ final class Machine {
         storedGeneration = nextGeneration();
         bornAt = world.now();
         return new Generation(storedGeneration);
+    }
+
+    /** On its disk. */
+    SortedMap<NodeName, Generation> peerGenerations() {
+        return peerGenerations;
     }
 
     void exited() {

@@ -1,6 +1,7 @@
 package heartbeat4j.sim;
 
 import heartbeat4j.core.Action;
+import heartbeat4j.core.Body;
 import heartbeat4j.core.BuiltIn;
 import heartbeat4j.core.Event;
 import heartbeat4j.core.FenceId;
@@ -17,6 +18,8 @@ import heartbeat4j.core.RequestId;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Status;
 import heartbeat4j.core.Timing;
+import heartbeat4j.core.Voice;
+import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.PeerEndpoints;
 import heartbeat4j.daemon.AddressEffects;
 import heartbeat4j.daemon.Engine;
@@ -29,7 +32,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** One life of a daemon process: it can be paused and killed, and acts upon its machine. */
 final class SimulatedProcess extends Told implements CHost {
@@ -232,13 +238,36 @@ final class SimulatedProcess extends Told implements CHost {
     public void transmit(byte[] packet) {
         world.countPacket();
         machine.watchdog().packetSent();
-        if (mustBeginAnew && !leaving && ours()) {
+        if (mustBeginAnew && !leaving && ours() && !onlyStops(packet)) {
             throw new Violation(
                     "%s was away for longer than deadtime and goes on at %s s"
                             .formatted(machine.name(), Time.text(world.now())));
         }
         world.verifier().told().said(machine, packet);
         world.network().send(machine.index(), packet, heartbeatNumber(packet));
+    }
+
+    /** After a long absence a node may report that it stops, but claim and negotiate nothing. */
+    private static boolean onlyStops(byte[] packet) {
+        Body body = Forger.read(packet).orElseThrow().body();
+        if (body instanceof Body.Status status) {
+            return status.voice()
+                    .map(voice -> !voice.ready() && !claims(voice))
+                    .orElse(!status.state().equals(Peer.ACTIVE));
+        }
+        return !(body instanceof Body.ResourceReport
+                || body instanceof Body.AskResources
+                || body instanceof Body.MoveRequest
+                || body instanceof Body.FenceReport);
+    }
+
+    private static boolean claims(Voice voice) {
+        return Stream.concat(
+                        voice.words().stream().map(Voice.Word::stance),
+                        voice.runs().stream()
+                                .flatMap(it -> it.all().stream())
+                                .map(Voice.Run::stance))
+                .anyMatch(it -> it == Voice.Stance.OWNING || it == Voice.Stance.ASKING);
     }
 
     private boolean ours() {
@@ -318,6 +347,16 @@ final class SimulatedProcess extends Told implements CHost {
     @Override
     public void keepWatchdogArmed() {
         machine.watchdog().keepArmed();
+    }
+
+    @Override
+    public void storePeerGenerations(SortedMap<NodeName, Generation> generations) {
+        machine.peerGenerations().putAll(generations);
+    }
+
+    @Override
+    public SortedMap<NodeName, Generation> storedPeerGenerations() {
+        return new TreeMap<>(machine.peerGenerations());
     }
 
     @Override

@@ -3,6 +3,7 @@ package heartbeat4j.core;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /** What a node wants done; the shell performs them in order. */
 public sealed interface Action {
@@ -54,6 +55,9 @@ public sealed interface Action {
 
     /** End that attempt: what it would tell is of no interest any more. */
     record EndFence(FenceId attempt) implements Action {}
+
+    /** Store the newest known generation of each peer for the next daemon, across reboots. */
+    record StorePeerGenerations(SortedMap<NodeName, Generation> all) implements Action {}
 
     /**
      * Feed the watchdog device, after opening it and setting its timeout if necessary. A changed

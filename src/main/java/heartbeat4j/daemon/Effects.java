@@ -20,6 +20,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** Everything the engine can do to the world; the simulator is the other implementation. */
@@ -67,6 +69,14 @@ public interface Effects {
 
     /** The daemon is about to end, and must not disarm the watchdog. */
     default void keepWatchdogArmed() {}
+
+    /** See {@link Action.StorePeerGenerations}. */
+    default void storePeerGenerations(SortedMap<NodeName, Generation> generations) {}
+
+    /** What was stored last, by this daemon or a former one. */
+    default SortedMap<NodeName, Generation> storedPeerGenerations() {
+        return new TreeMap<>();
+    }
 
     /** See {@link Action.StoreTakeoverWait}. */
     default void storeTakeoverWait(Duration wait) {}

@@ -94,6 +94,7 @@ public final class Engine implements EventLoop.Driven {
                         leftRunning,
                         FormerLife.stored(effects.storedTakeoverWait()));
         node.daemonStartedAt(effects.wallSeconds());
+        node.restore(effects.storedPeerGenerations());
         return new Engine(setup, effects, node);
     }
 
@@ -373,6 +374,7 @@ public final class Engine implements EventLoop.Driven {
             case Action.EndFence(FenceId attempt) -> effects.endFence(attempt);
             case Action.FeedWatchdog feed -> effects.feedWatchdog(feed).ifPresent(this::fed);
             case Action.EndSelfFence _ -> endSelfFence();
+            case Action.StorePeerGenerations store -> effects.storePeerGenerations(store.all());
             case Action.StoreTakeoverWait store -> effects.storeTakeoverWait(store.length());
             case Action.Reboot(String why) -> effects.reboot(why);
             case Action.RunHandler(String type, Message message) ->
@@ -557,6 +559,7 @@ public final class Engine implements EventLoop.Driven {
         watchdog = Optional.empty();
         FormerLife former = node.remember(joined);
         node = new Node(now, setup.policy(), setup.uuid(), generation.get(), active, former);
+        node.restore(effects.storedPeerGenerations());
         addresses.reconfigure(node, setup.policy(), setup.addresses());
         watchInterfaces(now, interfaces);
         addressesBuiltIn(now, builtIn);

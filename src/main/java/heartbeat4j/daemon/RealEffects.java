@@ -22,6 +22,7 @@ import heartbeat4j.host.GenerationFile;
 import heartbeat4j.host.Handlers;
 import heartbeat4j.host.LoadAverage;
 import heartbeat4j.host.Outcome;
+import heartbeat4j.host.PeerGenerationsFile;
 import heartbeat4j.host.TakeoverWaitFile;
 import heartbeat4j.wire.Field;
 
@@ -33,7 +34,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -52,6 +55,7 @@ final class RealEffects implements Effects {
     private final Map<RequestId, Consumer<ControlAnswer>> askers = new LinkedHashMap<>();
     private final RealAddressEffects addresses;
     private final ResourceCalls calls;
+    private final PeerGenerationsFile peerGenerations;
     private long lastRequest;
     private long lastGeneration;
 
@@ -63,6 +67,12 @@ final class RealEffects implements Effects {
     RealEffects(Site site, Parts parts) {
         this.site = site;
         this.parts = parts;
+        this.peerGenerations =
+                new PeerGenerationsFile(
+                        site.options().paths().state(),
+                        Executors.newSingleThreadExecutor(
+                                Thread.ofPlatform().name("peer-generations").daemon().factory()),
+                        why -> site.say(Notice.Level.ERROR, why));
         this.clients = new ClientDoor(site, parts::status);
         this.calls =
                 new ResourceCalls(
@@ -146,6 +156,16 @@ final class RealEffects implements Effects {
     @Override
     public void keepWatchdogArmed() {
         parts.helpers().guard().keepArmed();
+    }
+
+    @Override
+    public void storePeerGenerations(SortedMap<NodeName, Generation> generations) {
+        peerGenerations.store(generations);
+    }
+
+    @Override
+    public SortedMap<NodeName, Generation> storedPeerGenerations() {
+        return peerGenerations.get();
     }
 
     @Override

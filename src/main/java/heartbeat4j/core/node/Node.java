@@ -173,6 +173,11 @@ public final class Node implements ClusterView {
                 : new RuleBook(policy, peers, Optional.empty(), context, now);
     }
 
+    /** Takes the last {@link Action.StorePeerGenerations}; comes before the first step. */
+    public void restore(SortedMap<NodeName, Generation> peers) {
+        takeover.fences().restore(peers);
+    }
+
     /** Takes one event; times must not go back. */
     public List<Action> step(Moment now, Event event) {
         outbox.beginStep(now);

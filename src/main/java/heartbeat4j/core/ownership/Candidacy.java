@@ -553,6 +553,10 @@ final class Candidacy {
         if (stance == Stance.IDLE && together && !released()) {
             return Stance.RELEASING;
         }
+        if (!stance.occupies() && bundle.any(resources::holds)) {
+            // A reload has moved running resources into it; peers must never see them as stopped.
+            return together || stance == Stance.UNFIT ? Stance.RELEASING : Stance.FOUND;
+        }
         return unstarted() && !electorate.any(PeerVoice::present) ? Stance.UNFIT : stance;
     }
 

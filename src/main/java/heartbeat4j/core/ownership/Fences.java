@@ -2,6 +2,7 @@ package heartbeat4j.core.ownership;
 
 import static heartbeat4j.core.Notice.Level.INFO;
 
+import heartbeat4j.core.Action;
 import heartbeat4j.core.FenceDevice;
 import heartbeat4j.core.FenceId;
 import heartbeat4j.core.FenceResult;
@@ -24,6 +25,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
@@ -41,6 +43,7 @@ public final class Fences {
     private final Outbox outbox;
     private final Map<NodeName, Fence> fences = new TreeMap<>();
     private final Map<NodeName, Generation> lives = new TreeMap<>();
+    private final SortedMap<NodeName, Generation> stored = new TreeMap<>();
     private final Optional<FenceTurn> turn;
     private List<GroupName> held = List.of();
     private boolean holdsAll;
@@ -64,6 +67,16 @@ public final class Fences {
         this.groupsHeldBy = groupsHeldBy;
         this.transmitter = transmitter;
         this.outbox = outbox;
+    }
+
+    /**
+     * A former daemon may have voted for these generations. A peer that was cut off meanwhile may
+     * still report an earlier one as off, which then proves nothing.
+     */
+    public void restore(SortedMap<NodeName, Generation> generations) {
+        stored.putAll(generations);
+        generations.forEach(
+                (node, known) -> electorate.member(node).ifPresent(it -> it.restore(known)));
     }
 
     void setPolicy(Policy changed) {
@@ -142,6 +155,17 @@ public final class Fences {
             member.awaitFence(needed && member.peer().dead());
             boolean ours = needed && electorate.fencer(now, member).equals(ours());
             settle(now, member, ours, undecided);
+            if (turn.isEmpty() && (fenceable || member.peer().fence().able())) {
+                store(member);
+            }
+        }
+    }
+
+    private void store(PeerVoice member) {
+        Generation known = member.generation();
+        if (!known.equals(stored.getOrDefault(member.name(), Generation.UNKNOWN))) {
+            stored.put(member.name(), known);
+            outbox.addBeforeEnd(new Action.StorePeerGenerations(new TreeMap<>(stored)));
         }
     }
 

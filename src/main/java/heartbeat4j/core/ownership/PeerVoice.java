@@ -236,6 +236,11 @@ final class PeerVoice implements OnlyPeer {
         return awaitsFence || (fenceable && peer.dead() && !off && !left && mayHold());
     }
 
+    /** A former daemon on this machine knew this generation of it. */
+    void restore(Generation stored) {
+        knownOtherwise = stored;
+    }
+
     /** The newest generation of it that this node knows of. */
     Generation generation() {
         return knownOtherwise.compareTo(peer.generation()) > 0 ? knownOtherwise : peer.generation();

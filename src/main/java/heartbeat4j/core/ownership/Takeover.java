@@ -168,8 +168,12 @@ public interface Takeover {
         return phase() instanceof Phase.Leaving || phase() instanceof Phase.Left;
     }
 
+    /**
+     * No heartbeats are sent or read. Heartbeat 3's protocol cannot say "still stopping" to a peer
+     * that has taken over, and that peer would restart.
+     */
     default boolean silent() {
-        return phase().rejoins();
+        return phase().rejoins() && bySides();
     }
 
     default boolean active() {
