@@ -160,7 +160,11 @@ final class BlackBox implements AutoCloseable {
                 yield () -> updateFiles(target);
             }
             case MOVE -> {
-                note(target.command("ha", "move", webGroup(), peer.name()));
+                Shell.Output move = target.command("ha", "move", webGroup(), peer.name());
+                note(move);
+                if (move.exit() != 0) {
+                    note(target.command("hb_standby", "all"));
+                }
                 yield () -> {};
             }
         };

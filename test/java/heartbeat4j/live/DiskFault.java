@@ -33,7 +33,9 @@ record DiskFault(Kind kind, Mode mode, int target, int peer, Duration length) {
         RELOAD,
         /** The daemon is killed when only the other nodes have renamed the groups. */
         RELOAD_AND_KILL,
-        /** One of the two lines is moved to the peer. */
+        /**
+         * One of the two lines is moved to the peer; if that is refused, the target goes standby.
+         */
         MOVE
     }
 
