@@ -94,6 +94,7 @@ class ProxyArpIT {
     }
 
     private static void startProxy(Lab lab, String kind, String mac) {
+        lab.client().run("ip", "link", "set", "br0", "promisc", "on").mustSucceed();
         lab.client().runBehind("proxy", "python3", "-c", PROXY, kind, Cluster.FLOATING, mac);
         lab.await("the proxy listens", () -> lab.client().log("proxy").contains("ready"));
     }
