@@ -7,7 +7,7 @@ import java.util.OptionalInt;
 
 /**
  * How long the addresses of a node stay when its daemon does not refresh them any more, as ha.cf
- * orders it with {@code address_lease}. Each heartbeat refreshes them, and nothing else does.
+ * orders it with {@code address_lease}. They are renewed only directly after a heartbeat.
  */
 public sealed interface AddressLease {
     /**
