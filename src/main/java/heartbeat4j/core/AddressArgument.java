@@ -26,6 +26,8 @@ public record AddressArgument(
     private static final List<String> SCRIPTS = List.of("IPaddr", "IPaddr2");
     private static final String SCRIPT_V6 = "IPv6addr";
     private static final Pattern SLASHES = Pattern.compile("/+");
+    private static final Pattern MASK_V4 = Pattern.compile("[\\d.]*");
+    private static final Pattern MASK_V6 = Pattern.compile("\\d*");
     private static final Pattern DOTTED = Pattern.compile("\\d+(\\.\\d+){3}");
 
     /**
@@ -60,7 +62,7 @@ public record AddressArgument(
     private static AddressArgument read(String text, boolean v6) {
         Deque<String> parts = new ArrayDeque<>(List.of(SLASHES.split(text)));
         String address = next(parts);
-        Pattern masks = v6 ? Pattern.compile("\\d*") : Pattern.compile("[\\d.]*");
+        Pattern masks = v6 ? MASK_V6 : MASK_V4;
         // "address/eth0": the mask may be left out altogether.
         boolean masked = !parts.isEmpty() && masks.matcher(parts.getFirst()).matches();
         String mask = masked ? next(parts) : "";

@@ -98,6 +98,7 @@ final class Addresses implements AutoCloseable {
                 site.options().manageResources()
                         ? configuration.groups().stream().flatMap(g -> of(g).stream()).toList()
                         : List.of();
+        nextLook = Moment.LONG_AGO;
         lookForMacs();
     }
 
@@ -259,7 +260,9 @@ final class Addresses implements AutoCloseable {
     void beat() {
         lastBeat = site.now();
         if (lastBeat.reached(nextLook)) {
-            nextLook = lastBeat.plus(LOOK);
+            // Built-in addresses of one group start together; with one each, polling is pointless.
+            boolean several = configuration.groups().stream().anyMatch(it -> of(it).size() > 1);
+            nextLook = several ? lastBeat.plus(LOOK) : Moment.NEVER;
             tellBuiltIn();
         }
     }

@@ -64,7 +64,10 @@ final class Marks {
     /** Of that group these resources may be running; returns why that cannot be kept, if so. */
     Optional<String> set(Group group) {
         try {
-            Files.createDirectories(folder);
+            // For an existing directory the JDK throws and catches an exception, once per group.
+            if (!Files.isDirectory(folder)) {
+                Files.createDirectories(folder);
+            }
             Files.writeString(file(group.name()), group.line() + "\n");
             return Optional.empty();
         } catch (IOException e) {

@@ -8,6 +8,7 @@ import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.Status;
+import heartbeat4j.core.membership.Membership;
 import heartbeat4j.host.GenerationFile;
 import heartbeat4j.host.Handlers;
 import heartbeat4j.host.ScriptRunner;
@@ -22,10 +23,13 @@ import heartbeat4j.observe.Counters;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Builds the parts of a daemon, and gives each what it needs. Only what speaks to all of them knows
@@ -50,6 +54,8 @@ final class Parts implements LinkListener {
     private final SilentHosts silentHosts;
     private final Addresses addresses;
 
+    private final AtomicLong loopedBack = new AtomicLong();
+    private volatile Optional<byte[]> lastSent = Optional.empty();
     private LinkSet links;
     private Pings pings;
 
@@ -156,6 +162,11 @@ final class Parts implements LinkListener {
         return links;
     }
 
+    void send(byte[] packet) {
+        lastSent = Optional.of(packet);
+        links.send(packet);
+    }
+
     Pings pings() {
         return pings;
     }
@@ -181,6 +192,11 @@ final class Parts implements LinkListener {
     @Override
     public void packet(Packet packet) {
         byte[] bytes = packet.bytes();
+        // Broadcasts loop back, and each would cost the event loop as much as a peer's packet.
+        if (lastSent.filter(sent -> Arrays.equals(sent, bytes)).isPresent()) {
+            loopedBack.incrementAndGet();
+            return;
+        }
         LinkName link = new LinkName(packet.link());
         boolean waits =
                 site.loop()
@@ -259,8 +275,16 @@ final class Parts implements LinkListener {
                         health.watches()::nextMillis,
                         health.notified(),
                         counters.counted(),
-                        engine.ignored());
+                        ignored(engine));
         return StatusDocument.of(status, now, surroundings);
+    }
+
+    private SortedMap<String, Long> ignored(Engine engine) {
+        SortedMap<String, Long> ignored = new TreeMap<>(engine.ignored());
+        if (loopedBack.get() > 0) {
+            ignored.merge(Membership.OWN_PACKET, loopedBack.get(), Long::sum);
+        }
+        return ignored;
     }
 
     private SortedMap<String, String> parameters() {

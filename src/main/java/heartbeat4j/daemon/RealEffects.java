@@ -90,7 +90,7 @@ final class RealEffects implements Effects {
 
     @Override
     public void transmit(byte[] packet) {
-        parts.links().send(packet);
+        parts.send(packet);
         parts.silentHosts().sent(packet);
     }
 

@@ -62,6 +62,9 @@ public final class Membership {
         RETURNED
     }
 
+    /** The reason under which a node counts its own looped-back packets. */
+    public static final String OWN_PACKET = "our own packet";
+
     /** Unknown names that are reported; a flood of others is only dropped. */
     private static final int STRANGERS_MAX = 16;
 
@@ -192,7 +195,7 @@ public final class Membership {
     private Arrival judge(Moment now, Message message, LinkName link) {
         Message.Header header = message.header();
         if (header.source().equals(policy.self())) {
-            return new Arrival.Ignored("our own packet");
+            return new Arrival.Ignored(OWN_PACKET);
         }
         Peer peer = peers.get(header.source());
         if (peer == null || dismissed.contains(header.source())) {
