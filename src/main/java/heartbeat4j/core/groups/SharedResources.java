@@ -38,7 +38,7 @@ final class SharedResources {
 
         boolean busy;
 
-        /** By its last call. A failed resource is really stopped, so that a restart works. */
+        /** As last reported. A failed resource is really stopped, so that a restart works. */
         boolean healthy;
     }
 
@@ -107,7 +107,7 @@ final class SharedResources {
         usage.busy = false;
         usage.healthy =
                 switch (call.verb()) {
-                    case START -> result.succeeded();
+                    case START -> result.succeeded() || usage.healthy;
                     case STATUS ->
                             switch (ResourceStatus.of(call.resource(), result)) {
                                 case RUNNING -> true;
