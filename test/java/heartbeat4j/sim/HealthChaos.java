@@ -1,5 +1,7 @@
 package heartbeat4j.sim;
 
+import heartbeat4j.core.GroupMoves;
+import java.util.function.Predicate;
 import heartbeat4j.core.Check;
 import heartbeat4j.core.CheckName;
 import heartbeat4j.core.Failback;
@@ -234,8 +236,9 @@ final class HealthChaos {
 
     /** In a pair the groups of one node move together, so the worst of them counts. */
     private int points(Machine machine, Group group) {
+        Predicate<Group> unplugged = each -> failOverTogether(each, group) && world.checks().unplugged(machine, each);
         return world.groups().stream()
-                .filter(each -> each.equals(group) || together(each, group))
+                .filter(each -> each.equals(group) || together(each, group) || unplugged.test(each))
                 .mapToInt(each -> world.checks().points(machine, each))
                 .max()
                 .orElseThrow();
@@ -245,6 +248,13 @@ final class HealthChaos {
         return !world.cast().council()
                 && !world.groupwise()
                 && one.preferred().equals(other.preferred());
+    }
+
+    /** A failed interface of one takes the other along; a check with groups= does not. */
+    private boolean failOverTogether(Group one, Group other) {
+        return world.cast().moves() != GroupMoves.ALONE
+                && !GroupMoves.onlyAddresses(world.groups())
+                && world.order(one).equals(world.order(other));
     }
 
     private String words() {

@@ -66,6 +66,11 @@ final class SimulatedChecks {
         begin();
     }
 
+    /** The interface of the group's addresses is down on that machine. */
+    boolean unplugged(Machine machine, Group group) {
+        return interfaces.stream().anyMatch(check -> check.concerns(group.name()) && !good(machine, check.name()));
+    }
+
     /** For so long no client has reached the address of that group there. */
     long cutOff(Machine machine, GroupName group) {
         return interfaces.stream()
