@@ -122,6 +122,19 @@ class ColocationTest {
         assertEquals("", running("carol"));
     }
 
+    @Test
+    void addressThatAFailedLineRemovesIsRestoredForTheOtherLine() {
+        given(
+                "linked",
+                "quorum off; monitor b 2 1 1; group alice a 192.0.2.1; group alice b 192.0.2.1 db");
+        nodes.stream().skip(1).forEach(node -> when("kill " + node));
+
+        when("run 30s", "fail db on alice start 1", "die db on alice", "run 20s");
+
+        String transcript = String.join("\n", Scenario.play(script));
+        assertTrue(transcript.matches("(?s).*stopped with group b.*start 192.0.2.1.*"), transcript);
+    }
+
     private void given(String moves, String settings) {
         script.add("nodes " + String.join(" ", nodes));
         script.add("groups_move " + moves);

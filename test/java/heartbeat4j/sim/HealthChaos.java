@@ -1,11 +1,10 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.GroupMoves;
-import java.util.function.Predicate;
 import heartbeat4j.core.Check;
 import heartbeat4j.core.CheckName;
 import heartbeat4j.core.Failback;
 import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupMoves;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.HealthRules;
 import heartbeat4j.core.NodeName;
@@ -18,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * What the machines of a world watch, and how that goes bad and well again; when all else is well,
@@ -236,7 +236,8 @@ final class HealthChaos {
 
     /** In a pair the groups of one node move together, so the worst of them counts. */
     private int points(Machine machine, Group group) {
-        Predicate<Group> unplugged = each -> failOverTogether(each, group) && world.checks().unplugged(machine, each);
+        Predicate<Group> unplugged =
+                each -> failOverTogether(each, group) && world.checks().unplugged(machine, each);
         return world.groups().stream()
                 .filter(each -> each.equals(group) || together(each, group) || unplugged.test(each))
                 .mapToInt(each -> world.checks().points(machine, each))

@@ -68,7 +68,8 @@ final class SimulatedChecks {
 
     /** The interface of the group's addresses is down on that machine. */
     boolean unplugged(Machine machine, Group group) {
-        return interfaces.stream().anyMatch(check -> check.concerns(group.name()) && !good(machine, check.name()));
+        return interfaces.stream()
+                .anyMatch(check -> check.concerns(group.name()) && !good(machine, check.name()));
     }
 
     /** For so long no client has reached the address of that group there. */

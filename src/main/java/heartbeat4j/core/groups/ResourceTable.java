@@ -2,6 +2,7 @@ package heartbeat4j.core.groups;
 
 import static heartbeat4j.core.Invariants.check;
 
+import heartbeat4j.core.Action;
 import heartbeat4j.core.BuiltIn;
 import heartbeat4j.core.Event;
 import heartbeat4j.core.Group;
@@ -208,8 +209,21 @@ public final class ResourceTable {
 
     void finished(Moment now, JobId job, ScriptResult result) {
         check(job.number() <= lastJob, "job %d was never started", job.number());
+        shared.takeAddressStop(job).ifPresent(this::restoreForOtherGroups);
         shared.finished(job, result, () -> deliver(now, job, result));
         finishSkippedStops(now);
+    }
+
+    private void restoreForOtherGroups(Action.RunScript stop) {
+        String address = stop.resource().key().what();
+        for (GroupRunner other : runners.values()) {
+            if (other.wanted()
+                    && !other.group().name().equals(stop.group())
+                    && other.group().resources().stream()
+                            .anyMatch(it -> it.key().what().equals(address))) {
+                other.lost(address, "it was stopped with group " + stop.group());
+            }
+        }
     }
 
     private void finishSkippedStops(Moment now) {

@@ -46,6 +46,7 @@ final class SharedResources {
     private final BiPredicate<GroupName, Resource> holds;
     private final Map<ResourceKey, Usage> usages = new LinkedHashMap<>();
     private final Map<JobId, Action.RunScript> running = new TreeMap<>();
+    private final Map<JobId, Action.RunScript> addressStops = new TreeMap<>();
     private final Deque<JobId> skipped = new ArrayDeque<>();
 
     /**
@@ -61,8 +62,12 @@ final class SharedResources {
     /** Runs the call, queues it, or skips it; see {@link #nextSkipped}. */
     void submit(Action.RunScript call) {
         Resource resource = call.resource();
-        // An address is leased by one group, and restored if it goes missing.
-        if (STATELESS.contains(resource.script()) || AddressArgument.of(resource).isPresent()) {
+        // An address has one lease, of one group: it is really removed, and then restored.
+        boolean address = AddressArgument.of(resource).isPresent();
+        if (address && call.verb() == Verb.STOP) {
+            addressStops.put(call.job(), call);
+        }
+        if (address || STATELESS.contains(resource.script())) {
             outbox.add(call);
             return;
         }
@@ -127,6 +132,11 @@ final class SharedResources {
         if (!usage.busy && usage.users.isEmpty()) {
             usages.remove(call.resource().key());
         }
+    }
+
+    /** Returns the call of a finished job once, if it was the stop of an address. */
+    Optional<Action.RunScript> takeAddressStop(JobId job) {
+        return Optional.ofNullable(addressStops.remove(job));
     }
 
     /** A stop that was left to another group, and that its own group may count as successful. */
