@@ -179,8 +179,12 @@ final class HealthTargets {
             List<String> texts =
                     found.stream().map(t -> t.resource().orElseThrow().text()).distinct().toList();
             place.error(
-                    "%s occurs %d times in haresources; write one of %s",
-                    shown, found.size(), listed(texts));
+                    "%s occurs %d times in haresources; %s",
+                    shown,
+                    found.size(),
+                    texts.size() == 1
+                            ? "name one of its groups by the first resource of that line"
+                            : "write one of " + listed(texts));
             return;
         }
         if (this.all.problems.full()) {
