@@ -69,6 +69,15 @@ public final class GroupRunner {
     private Wish wish = Wish.UNDECIDED;
     private boolean lost;
     private boolean unaddressed;
+
+    /** Part of the line is held back, because a node with another haresources may run it. */
+    private boolean truncated;
+
+    /**
+     * The whole line has run since this node acquired the group, so more is a reload's addition.
+     */
+    private boolean established = true;
+
     private Moment recheckAt = Moment.LONG_AGO;
 
     GroupRunner(
@@ -169,6 +178,10 @@ public final class GroupRunner {
         change.want(changed, monitors);
     }
 
+    void setTruncated(boolean heldBack) {
+        truncated = heldBack;
+    }
+
     GroupChange change() {
         return change;
     }
@@ -180,6 +193,7 @@ public final class GroupRunner {
     /** An operator has seen to it: old failures count no more, and what waits is tried now. */
     void clear() {
         services.clear();
+        line.startAgain(Moment.LONG_AGO);
         tryAgain("an operator has cleared it");
     }
 
@@ -287,6 +301,7 @@ public final class GroupRunner {
         outbox.decide(INFO, "Acquiring resource group: " + group().line(), because);
         standing.complete(false);
         lost = false;
+        established &= mayRun();
         unaddressed = false;
         services.started();
         standing.enter(GroupState.STARTING, because);
@@ -377,6 +392,7 @@ public final class GroupRunner {
             }
             case DONE -> {
                 standing.complete(true);
+                established |= !truncated && !line.pending();
                 standing.enter(GroupState.RUNNING, standing.reason());
             }
         }
@@ -409,7 +425,7 @@ public final class GroupRunner {
 
     /** A slip in a changed line must not end what runs: only what was added is given up. */
     private void giveUp(Moment now, String because) {
-        if (line.growing()) {
+        if (line.growing() && established) {
             standing.complete(true);
             line.startAgain(now.plus(RETRY));
             List<Integer> places = line.addedDownFrom(scripts.results().lastKey());

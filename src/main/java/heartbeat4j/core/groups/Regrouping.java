@@ -184,6 +184,7 @@ final class Regrouping {
             revision++;
         }
         Group wanted = new Group(line.name(), order, now.isEmpty() ? line.resources() : now);
+        runner.setTruncated(why.isPresent());
         runner.redefine(wanted, policy.limits(), monitors.getOrDefault(line.name(), List.of()));
     }
 

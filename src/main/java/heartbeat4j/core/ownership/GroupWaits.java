@@ -42,7 +42,7 @@ final class GroupWaits {
         return Wait.atMostUntil(
                 Moment.NEVER,
                 "Resources are not started",
-                node + " is unreachable and may run them by a different haresources");
+                node + " may run them under a different haresources, and has not answered");
     }
 
     private Optional<Wait> of(Candidacy candidacy) {
