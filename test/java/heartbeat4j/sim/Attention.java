@@ -26,6 +26,7 @@ final class Attention {
     private final Map<String, Long> startedAt = new TreeMap<>();
     private final Map<String, Intervals> busy = new TreeMap<>();
     private final Map<String, Long> lastStop = new TreeMap<>();
+    private final Map<String, Long> firstStop = new TreeMap<>();
     private final Map<Integer, Set<Place>> orphans = new TreeMap<>();
 
     Attention(World world) {
@@ -67,7 +68,11 @@ final class Attention {
                 orphans(machine).removeIf(it -> it.group().equals(group));
                 startedAt.put(machine.name() + " " + place.id(), world.now());
             }
-            case STOP -> lastStop.put(key, world.now());
+            case STOP -> {
+                if (lastStop.put(key, world.now()) == null) {
+                    firstStop.put(key, world.now());
+                }
+            }
             case STATUS -> {}
         }
     }
@@ -144,16 +149,47 @@ final class Attention {
                         group ->
                                 lastStop.getOrDefault(Acquisitions.key(machine, group), -1L)
                                                 >= startedAt(machine, place)
-                                        || (wasBusy(machine, group, world.now(), world.now())
-                                                && !machine.scripts().starts(group)));
+                                        || waitsForScript(machine, world.group(group)));
+    }
+
+    /** By that time the stop had begun, or had to wait for a script or for the daemon. */
+    boolean beganStopBy(Machine machine, Place place, long due) {
+        long voteTimeout = MajoritySafety.voteTimeout(world.timing());
+        return orphan(machine, place)
+                || wasAway(machine, due - voteTimeout / 2, world.now())
+                || groupsOf(place)
+                        .map(world::group)
+                        .flatMap(Attention::places)
+                        .flatMap(this::groupsOf)
+                        .anyMatch(
+                                it ->
+                                        wasBusy(machine, it, due, due)
+                                                || (stopping(machine, it)
+                                                        && firstStop.get(
+                                                                        Acquisitions.key(
+                                                                                machine, it))
+                                                                <= due));
+    }
+
+    /** Calls of a shared resource run one at a time, so the script may be another line's. */
+    private boolean waitsForScript(Machine machine, Group line) {
+        return places(line)
+                .flatMap(this::groupsOf)
+                .anyMatch(
+                        it ->
+                                wasBusy(machine, it, world.now(), world.now())
+                                        && !machine.scripts().starts(it));
+    }
+
+    private static Stream<Place> places(Group line) {
+        return IntStream.range(0, line.resources().size()).mapToObj(i -> new Place(line, i));
     }
 
     /**
      * All that runs of the line is being stopped, is an orphan, or had a script running since then.
      */
     boolean releases(Machine machine, Group line, long since) {
-        return IntStream.range(0, line.resources().size())
-                .mapToObj(i -> new Place(line, i))
+        return places(line)
                 .filter(machine.scripts()::runs)
                 .allMatch(
                         place ->

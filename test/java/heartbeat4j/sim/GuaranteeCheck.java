@@ -161,10 +161,16 @@ final class GuaranteeCheck {
         return attention.wasFrozen(machine, world.now() - voteTimeout / 2);
     }
 
-    /** An owner that sends no heartbeats while it stops is not unreachable, only mute. */
+    /**
+     * An owner that sends no heartbeats while it stops is not unreachable, only mute. Voters must
+     * have left it half a vote timeout for the stop.
+     */
     private boolean stillStopping(Machine owner, Place place) {
 
-        return attention.stops(owner, place) && (reception.sends(owner) || world.bySides());
+        long due = world.now() - voteTimeout / 2 + keepalive;
+        return attention.stops(owner, place)
+                && (!world.cast().council() || attention.beganStopBy(owner, place, due))
+                && (reception.sends(owner) || world.bySides());
     }
 
     private boolean bothReachTiebreaker() {

@@ -106,6 +106,16 @@ class VerifierTest {
     }
 
     @Test
+    void startJustAfterTheOwnersStopBeganIsFound() {
+        passes(7, bob, carol);
+        launches(alice, Verb.STOP);
+        passes(2, bob, carol);
+        world.verifier().sent(alice, ++beats);
+
+        found("while it is active on alice", () -> acquires(bob));
+    }
+
+    @Test
     void startWhileAStoppingOwnerSendsNoHeartbeatsIsFound() {
         launches(alice, Verb.STOP);
         passes(9, bob, carol);
