@@ -31,7 +31,7 @@ class SabotageTest {
                     Sabotage.RESTART_FORGETS_WHAT_IT_PROMISED,
                     408L,
                     Sabotage.SIGNATURE_IS_NOT_CHECKED,
-                    174L,
+                    207L,
                     Sabotage.FENCING_IS_CONFIRMED_EARLY,
                     41L,
                     Sabotage.VOTE_IS_GIVEN_TWICE,

@@ -124,6 +124,11 @@ class SimulationTest {
         1001798174827875L, // as 1001798174229536, an acknowledgement for its former life
         1001798174830640L, // the verifier looked at the very moment of a failback that was held
         1001798175384909L, // as 1001798170880763, when a failed start was tried again
+        8000000000000034L, // an isolated owner sent no heartbeats during a slow stop
+        8000000000000172L, // the rollback of one line stopped a disk that another line used
+        8000000007500114L, // as 8000000000000172, with an address
+        8000000007500118L, // started a disk that a reload had split from a line on another node
+        8000000007500364L, // after a stall it retransmitted a heartbeat that claimed its groups
     };
 
     private static final int FIXED = 300;

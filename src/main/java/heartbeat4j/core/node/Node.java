@@ -380,7 +380,10 @@ public final class Node implements ClusterView {
         switch (message.body()) {
             case Body.Ack(long sequence) -> peer.acknowledge(sequence, transmitter.lastSent());
             case Body.Retransmit request -> {
-                transmitter.repeat(now, peer, request);
+                // Its earlier messages claim groups that other nodes may own by now.
+                if (!takeover.phase().rejoins()) {
+                    transmitter.repeat(now, peer, request);
+                }
                 tellRules(peer, message);
             }
             case Body.CannotRetransmit(long sequence, _) -> peer.window().giveUp(sequence);
