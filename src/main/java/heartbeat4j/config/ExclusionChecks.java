@@ -38,7 +38,9 @@ final class ExclusionChecks {
         Map<NodeName, Line> earlier = uses.computeIfAbsent(identity, _ -> new LinkedHashMap<>());
         Line sameNode = earlier.get(line.group().preferred());
         if (sameNode != null) {
-            if (identity.kind() != Kind.ADDRESS && !sameNode.group().equals(line.group())) {
+            if (identity.kind() != Kind.ADDRESS
+                    && identity.kind() != Kind.STATELESS
+                    && !sameNode.group().equals(line.group())) {
                 shared(line, sameNode, shown);
             }
         } else if (identity.kind() == Kind.STORAGE) {

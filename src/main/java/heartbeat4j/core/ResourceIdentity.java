@@ -15,11 +15,14 @@ public record ResourceIdentity(Kind kind, String name) {
         /** Loses data if it is active on two nodes. */
         STORAGE,
         /** May run once on each node. */
-        SERVICE
+        SERVICE,
+        /** Acts on every call, and holds nothing that another line could depend on. */
+        STATELESS
     }
 
     private static final List<String> ADDRESSES =
             List.of("IPaddr", "IPaddr2", "IPv6addr", "floatip");
+    private static final List<String> STATELESS = List.of("MailTo", "Delay", "SendArp");
     private static final List<String> STORAGE =
             List.of("Filesystem", "drbddisk", "drbd", "LVM", "LVM-activate", "Raid1");
 
@@ -49,6 +52,9 @@ public record ResourceIdentity(Kind kind, String name) {
         if (ADDRESSES.contains(agent)) {
             return Kind.ADDRESS;
         }
+        if (STATELESS.contains(agent)) {
+            return Kind.STATELESS;
+        }
         return STORAGE.contains(agent) ? Kind.STORAGE : Kind.SERVICE;
     }
 
@@ -59,6 +65,7 @@ public record ResourceIdentity(Kind kind, String name) {
     public static List<String> exclusiveKeys(Group line) {
         return line.resources().stream()
                 .map(ResourceIdentity::of)
+                .filter(it -> it.kind != Kind.STATELESS)
                 .map(it -> it.kind == Kind.ADDRESS ? it.name : line.preferred() + " " + it.name)
                 .distinct()
                 .toList();

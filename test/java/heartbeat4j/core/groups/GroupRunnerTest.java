@@ -98,6 +98,34 @@ class GroupRunnerTest {
     }
 
     @Test
+    void aRunningResourceOfAnotherLineDoesNotMakeTheRestActive() {
+        runner.setFirstShared(true);
+        running.add("ip");
+        exitCodes.putAll(Map.of("stop web", 127, "status web", 127));
+
+        releaseWithAllRetries();
+
+        assertEquals(GroupState.STOPPED, runner.state());
+    }
+
+    @Test
+    void storageWhoseProbeStopAndStatusFailIsNotReleased() {
+        runner.redefine(Fixture.group(ALICE, "drbddisk::r0"), Fixture.LIMITS, List.of());
+        exitCodes.putAll(Map.of("stop drbddisk::r0", 255, "status drbddisk::r0", 255));
+
+        releaseWithAllRetries();
+
+        assertEquals(GroupState.BLOCKED, runner.state());
+    }
+
+    private void releaseWithAllRetries() {
+        for (int i = 0; i <= Fixture.LIMITS.stopRetries(); i++) {
+            work(Wish.UNWANTED);
+            now = now.plus(Fixture.LIMITS.stopRetryDelay());
+        }
+    }
+
+    @Test
     void whatRunsAlreadyIsNotStarted() {
         running.add("ip");
         work(Wish.WANTED);

@@ -134,6 +134,33 @@ class SharedResourceTest {
         assertOn(hosts.places().getOrDefault("disk::", "nowhere"), "disk", "web", "mail");
     }
 
+    @Test
+    void changedMountOptionsWaitForTheOldMount() {
+        String mount = "Filesystem::/dev/sdb::/data::ext4";
+        start("alice " + mount);
+        hosts.scripts();
+
+        hosts.host("bob").reload("bob " + mount + "::noatime");
+        hosts.run(40);
+        assertEquals(List.of(), hosts.scripts());
+
+        reload("bob " + mount + "::noatime");
+        assertEquals(
+                List.of("stop", "start"),
+                hosts.scripts().stream().map(call -> call.split(" ")[1]).toList());
+    }
+
+    @Test
+    void renamedLineKeepsTheDiskWhenTheOtherIsRemoved() {
+        start(WEB, MAIL);
+        String renamed = WEB.replace("192", "IPaddr2::192");
+        reload(renamed, MAIL);
+
+        reload(renamed);
+
+        assertOn("alice", "disk", "web");
+    }
+
     private void start(String... lines) {
         hosts = new ReloadedHosts(1, Failback.OFF, Optional.of(moves), nodes, lines);
         hosts.run(20);

@@ -14,6 +14,7 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Outbox;
 import heartbeat4j.core.Policy;
 import heartbeat4j.core.Resource;
+import heartbeat4j.core.ResourceIdentity;
 import heartbeat4j.core.Voice;
 import heartbeat4j.core.membership.Peer;
 
@@ -30,6 +31,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Whether the nodes have read the same haresources, and what of ours must wait while they have not.
@@ -68,7 +70,7 @@ public final class Accord {
     private final Set<String> theirs = new TreeSet<>();
     private final Map<String, Long> toldFrom = new LinkedHashMap<>();
     private final Map<GroupName, String> lines = new LinkedHashMap<>();
-    private final Map<String, String> known = new LinkedHashMap<>();
+    private final Map<String, List<String>> known = new LinkedHashMap<>();
     private List<String> told = List.of();
     private long lastBeat;
     private long changedAfter;
@@ -240,14 +242,33 @@ public final class Accord {
                 && !any(peer -> said(peer).flatMap(word -> word.files().held()).isPresent());
     }
 
-    private String sum(Resource resource) {
-        return known.computeIfAbsent(resource.key().what(), FileSums::sum);
+    /**
+     * Storage has a second checksum, of its device alone: other mount options make no other disk.
+     */
+    private List<String> checksums(Resource resource) {
+        return known.computeIfAbsent(
+                resource.key().what(),
+                what -> {
+                    ResourceIdentity identity = ResourceIdentity.of(resource);
+                    String device =
+                            identity.kind() == ResourceIdentity.Kind.STORAGE
+                                    ? identity.name()
+                                    : what;
+                    return Stream.of(what, device).distinct().map(FileSums::sum).toList();
+                });
     }
 
     /** Why that resource must not be started here now, a clause. */
     Optional<String> elsewhere(Resource resource) {
-        String sum = sum(resource);
-        return others().stream().flatMap(peer -> elsewhere(peer, sum).stream()).findFirst();
+        for (Peer peer : others()) {
+            for (String sum : checksums(resource)) {
+                Optional<String> why = elsewhere(peer, sum);
+                if (why.isPresent()) {
+                    return why;
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private Optional<String> elsewhere(Peer peer, String sum) {
@@ -305,7 +326,7 @@ public final class Accord {
 
     private SortedSet<String> sums(List<Resource> resources) {
         SortedSet<String> sums = new TreeSet<>();
-        resources.forEach(resource -> sums.add(sum(resource)));
+        resources.forEach(resource -> sums.addAll(checksums(resource)));
         return sums;
     }
 

@@ -12,6 +12,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.Monitor;
 import heartbeat4j.core.Outbox;
 import heartbeat4j.core.Resource;
+import heartbeat4j.core.ResourceIdentity;
 import heartbeat4j.core.ResourceStatus;
 import heartbeat4j.core.ScriptLimits;
 import heartbeat4j.core.ScriptResult;
@@ -77,6 +78,12 @@ public final class GroupRunner {
      * The whole line has run since this node acquired the group, so more is a reload's addition.
      */
     private boolean established = true;
+
+    /** The resources that have run together here without the group being given up since. */
+    private List<Resource> ran = List.of();
+
+    /** Another line names its first resource too, so that one says nothing about the others. */
+    private boolean firstShared;
 
     private Moment recheckAt = Moment.LONG_AGO;
 
@@ -182,6 +189,19 @@ public final class GroupRunner {
         truncated = heldBack;
     }
 
+    void setFirstShared(boolean shared) {
+        firstShared = shared;
+    }
+
+    /** See {@link ResourceTable#proven}. */
+    boolean proven() {
+        return line.wanted().resources().stream().allMatch(it -> ran.stream().anyMatch(it::same));
+    }
+
+    boolean aborted() {
+        return scripts.aborted();
+    }
+
     GroupChange change() {
         return change;
     }
@@ -200,6 +220,11 @@ public final class GroupRunner {
     /** Starts the next script, if one is due. */
     void settle(Moment now) {
         services.settle(now, mayRun());
+        if (!wanted() || standing.is(GroupState.FAILED) || (truncated && !mayRun())) {
+            ran = List.of();
+        } else if (standing.is(GroupState.RUNNING) && standing.complete()) {
+            ran = group().resources();
+        }
         if (busy()) {
             return;
         }
@@ -353,9 +378,13 @@ public final class GroupRunner {
         ScriptResult result = only().getValue();
         boolean running = StatusText.running(result);
         boolean failed = scripts.status(0) == ResourceStatus.FAILED && !result.setupError();
-        if (running) {
+        if (running && !firstShared) {
             group().resources().forEach(scripts.states()::assumeActive);
             outbox.add(new Action.GroupHeld(group()));
+        }
+        Resource first = group().resources().getFirst();
+        if (failed && ResourceIdentity.of(first).kind() == ResourceIdentity.Kind.STORAGE) {
+            scripts.states().assumeActive(first);
         }
         standing.probed(leftRunning, running || failed);
     }

@@ -6,6 +6,7 @@ import heartbeat4j.core.Monitor;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Policy;
 import heartbeat4j.core.Resource;
+import heartbeat4j.core.ResourceIdentity;
 import heartbeat4j.core.ResourceKey;
 import heartbeat4j.core.Status.GroupState;
 
@@ -29,6 +30,7 @@ final class Regrouping {
 
     private final Map<GroupName, GroupRunner> runners;
     private final Accord accord;
+    private final SharedResources shared;
     private final Map<GroupName, Group> lines = new LinkedHashMap<>();
     private final Map<ResourceKey, GroupName> homes = new LinkedHashMap<>();
     private final Set<GroupName> moving = new TreeSet<>();
@@ -42,10 +44,15 @@ final class Regrouping {
     private boolean keeps;
     private long revision;
 
-    Regrouping(Policy policy, Map<GroupName, GroupRunner> runners, Accord accord) {
+    Regrouping(
+            Policy policy,
+            Map<GroupName, GroupRunner> runners,
+            Accord accord,
+            SharedResources shared) {
         this.policy = policy;
         this.runners = runners;
         this.accord = accord;
+        this.shared = shared;
     }
 
     void setPolicy(Policy changed) {
@@ -57,11 +64,23 @@ final class Regrouping {
             lines.put(group.name(), group);
             group.resources().forEach(each -> homes.putIfAbsent(each.key(), group.name()));
         }
+        markSharedFirstResources();
         monitors.clear();
         for (Monitor monitor : changed.health().monitors()) {
             monitors.computeIfAbsent(monitor.group(), _ -> new ArrayList<>()).add(monitor);
         }
         regroup();
+    }
+
+    private void markSharedFirstResources() {
+        Map<ResourceKey, Integer> uses = new LinkedHashMap<>();
+        for (Group line : lines.values()) {
+            line.resources().forEach(each -> uses.merge(each.key(), 1, Integer::sum));
+        }
+        lines.forEach(
+                (name, line) ->
+                        runners.get(name)
+                                .setFirstShared(uses.get(line.resources().getFirst().key()) > 1));
     }
 
     /** A resource of that group waits for the scripts of its old or its new one. */
@@ -133,6 +152,7 @@ final class Regrouping {
             GroupRunner to = runners.get(home);
             if (from.change().atRest() && to.change().atRest()) {
                 to.change().receive(resource, from.change());
+                shared.addUser(resource, home);
                 moved.add(resource);
             } else {
                 receiving.add(home);
@@ -199,7 +219,7 @@ final class Regrouping {
     }
 
     private Optional<String> obstacle(GroupName group, Resource resource) {
-        if (leaving.contains(resource.key().what())) {
+        if (!leaving.isEmpty() && leaving.contains(ResourceIdentity.of(resource).name())) {
             return Optional.of(resource + " has to stop first as part of another group");
         }
         boolean waits = heldBack.containsKey(group) && accord.occupied(group);
@@ -219,7 +239,7 @@ final class Regrouping {
                                 each ->
                                         !lines.containsKey(name)
                                                 || !GroupLine.names(lines.get(name), each))
-                        .forEach(each -> leaving.add(each.key().what()));
+                        .forEach(each -> leaving.add(ResourceIdentity.of(each).name()));
             }
         }
     }

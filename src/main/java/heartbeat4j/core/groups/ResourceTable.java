@@ -51,8 +51,8 @@ public final class ResourceTable {
     public ResourceTable(Policy policy, List<Group> leftRunning, Accord accord, Outbox outbox) {
         this.policy = policy;
         this.outbox = outbox;
-        this.shared = new SharedResources(outbox, this::uses);
-        this.regrouping = new Regrouping(policy, runners, accord);
+        this.shared = new SharedResources(outbox, this::uses, name -> runners.get(name).aborted());
+        this.regrouping = new Regrouping(policy, runners, accord, shared);
         leftRunning.forEach(group -> add(group, true));
         setPolicy(policy);
     }
@@ -361,6 +361,11 @@ public final class ResourceTable {
     /** It was not given up, though it may have to wait. */
     public boolean wanted(GroupName name) {
         return find(name).filter(GroupRunner::wanted).isPresent();
+    }
+
+    /** Its whole line has run here since it was acquired, so a start only repairs it. */
+    public boolean proven(GroupName name) {
+        return find(name).filter(GroupRunner::proven).isPresent();
     }
 
     /** Its last start failed. */

@@ -7,6 +7,7 @@ import heartbeat4j.core.JobId;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.Outbox;
 import heartbeat4j.core.Resource;
+import heartbeat4j.core.ResourceIdentity;
 import heartbeat4j.core.ResourceKey;
 import heartbeat4j.core.ResourceStatus;
 import heartbeat4j.core.ScriptResult;
@@ -15,20 +16,18 @@ import heartbeat4j.core.Verb;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /**
  * Reference counting for resources that several groups on this node use. Calls for one resource run
  * one at a time, so only the first group starts it, and only the last group stops it.
  */
 final class SharedResources {
-    /** These act on every call and hold nothing that another group could depend on. */
-    private static final List<String> STATELESS = List.of("MailTo", "Delay", "SendArp");
 
     private static final class Usage {
         final TreeSet<GroupName> users = new TreeSet<>();
@@ -44,6 +43,7 @@ final class SharedResources {
 
     private final Outbox outbox;
     private final BiPredicate<GroupName, Resource> holds;
+    private final Predicate<GroupName> aborted;
     private final Map<ResourceKey, Usage> usages = new LinkedHashMap<>();
     private final Map<JobId, Action.RunScript> running = new TreeMap<>();
     private final Map<JobId, Action.RunScript> addressStops = new TreeMap<>();
@@ -53,10 +53,13 @@ final class SharedResources {
      * Starts without users.
      *
      * @param holds whether a group is active here and will stop the resource when it is released
+     * @param aborted whether the current calls of a group have been aborted
      */
-    SharedResources(Outbox outbox, BiPredicate<GroupName, Resource> holds) {
+    SharedResources(
+            Outbox outbox, BiPredicate<GroupName, Resource> holds, Predicate<GroupName> aborted) {
         this.outbox = outbox;
         this.holds = holds;
+        this.aborted = aborted;
     }
 
     /** Runs the call, queues it, or skips it; see {@link #nextSkipped}. */
@@ -67,7 +70,7 @@ final class SharedResources {
         if (address && call.verb() == Verb.STOP) {
             addressStops.put(call.job(), call);
         }
-        if (address || STATELESS.contains(resource.script())) {
+        if (address || ResourceIdentity.of(resource).kind() == ResourceIdentity.Kind.STATELESS) {
             outbox.add(call);
             return;
         }
@@ -80,6 +83,10 @@ final class SharedResources {
     }
 
     private void dispatch(Action.RunScript call, Usage usage) {
+        if (aborted.test(call.group())) {
+            skipped.add(call.job());
+            return;
+        }
         if (call.verb() == Verb.STOP) {
             usage.users.removeIf(it -> it.equals(call.group()) || !holds.test(it, call.resource()));
             if (usage.healthy && !usage.users.isEmpty()) {
@@ -134,12 +141,17 @@ final class SharedResources {
         }
     }
 
+    /** A reload has moved the running resource into this group. */
+    void addUser(Resource resource, GroupName group) {
+        Optional.ofNullable(usages.get(resource.key())).ifPresent(it -> it.users.add(group));
+    }
+
     /** Returns the call of a finished job once, if it was the stop of an address. */
     Optional<Action.RunScript> takeAddressStop(JobId job) {
         return Optional.ofNullable(addressStops.remove(job));
     }
 
-    /** A stop that was left to another group, and that its own group may count as successful. */
+    /** A call that was not run: a stop left to another group, or one aborted while queued. */
     Optional<JobId> nextSkipped() {
         return Optional.ofNullable(skipped.poll());
     }

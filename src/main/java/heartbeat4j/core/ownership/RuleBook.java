@@ -485,8 +485,8 @@ public final class RuleBook implements Takeover {
                     .forEach(each -> each.renamed(now));
             boolean free = electorate.relay().unreachableHolder(now).isEmpty();
             Predicate<GroupName> ready = mayStart.and(sides.stoppedByPeer(now, policy.moves()));
-            resources.wantEach(
-                    group -> of(group).orElseThrow().wish(group, free && ready.test(group)));
+            Predicate<GroupName> allowed = free ? ready : ready.and(resources::proven);
+            resources.wantEach(group -> of(group).orElseThrow().wish(group, allowed.test(group)));
         }
     }
 
