@@ -166,6 +166,11 @@ final class Electorate {
                 members.values().stream().map(member -> member.standing(now)).toList());
     }
 
+    /** All live nodes have the same haresources. */
+    boolean sameFiles() {
+        return agreed;
+    }
+
     boolean willing() {
         return willing;
     }

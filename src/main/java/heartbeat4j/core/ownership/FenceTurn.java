@@ -31,6 +31,7 @@ final class FenceTurn {
     private Duration asked = Duration.ZERO;
     private Duration askedBefore = Duration.ZERO;
     private Moment shortenedAt = Moment.NEVER;
+    private boolean sameFiles = true;
 
     /**
      * Begins with this life.
@@ -46,6 +47,11 @@ final class FenceTurn {
     /** This node says in its heartbeat from now on that it holds something else than before. */
     void tellsAnew(Moment now) {
         since = now;
+    }
+
+    /** With different haresources, each node can count more groups for itself than for its peer. */
+    void setSameFiles(boolean same) {
+        sameFiles = same;
     }
 
     /** This node says in its heartbeat from now on that it is to be judged after such a silence. */
@@ -86,7 +92,7 @@ final class FenceTurn {
     }
 
     private int place(OnlyPeer other, int ours, int theirs) {
-        boolean known = other.hasTold() && other.heardUsSince(since);
+        boolean known = sameFiles && other.hasTold() && other.heardUsSince(since);
         if (!known) {
             return first ? 2 : 3;
         }

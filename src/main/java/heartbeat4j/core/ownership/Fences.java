@@ -149,6 +149,9 @@ public final class Fences {
     void settle(Moment now, boolean undecided) {
         for (PeerVoice member : electorate.members()) {
             learn(member);
+            if (turn.isPresent() && member.peer().alive()) {
+                turn.get().setSameFiles(electorate.sameFiles());
+            }
             boolean fenceable = fenceable(member);
             member.setFenceable(fenceable);
             boolean needed = fenceable && needsFence(member);
