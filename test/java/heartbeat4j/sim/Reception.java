@@ -57,7 +57,8 @@ final class Reception {
         if (age <= deadtime()) {
             path.heardAt = world.now();
         }
-        boolean fresh = age <= Math.min(LATE, deadtime());
+        // One from the sender's previous generation is rejected once the new one is known.
+        boolean fresh = age <= Math.min(LATE, deadtime()) && world.now() - age > from.bornAt();
         path.aliveAt = Math.max(path.aliveAt, fresh ? world.now() : world.now() - age);
     }
 

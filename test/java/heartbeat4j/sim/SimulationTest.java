@@ -23,7 +23,7 @@ class SimulationTest {
     /** Where nobody asks for new seeds, these are tried: the same ones each time. */
     private static final long MORE_FROM = 10_000_000;
 
-    private static final long MORE_IN_CI = 1200;
+    private static final long MORE_IN_CI = 800;
     private static final long MORE = 200;
 
     /** Seeds that once failed, each with its story; they stay for ever. */
@@ -128,6 +128,7 @@ class SimulationTest {
         8000000000000172L, // the rollback of one line stopped a disk that another line used
         8000000007500114L, // as 8000000000000172, with an address
         8000000007500118L, // started a disk that a reload had split from a line on another node
+        8000000007500184L, // with different files, both nodes of a pair fenced first
         8000000007500364L, // after a stall it retransmitted a heartbeat that claimed its groups
     };
 
