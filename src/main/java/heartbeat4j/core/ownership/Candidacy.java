@@ -229,10 +229,14 @@ final class Candidacy {
 
     /**
      * After a partition both may own it: nothing more is started before the other one has ended.
-     * For that its word is enough even before it is believed.
+     * For that its word is enough even before it is believed. A start also waits for the first
+     * report of a restarted peer.
      */
     private boolean contested(Moment now) {
-        return electorate.any(each -> each.present() && each.stance(now, name()).occupies());
+        return electorate.any(
+                each ->
+                        (each.present() && each.stance(now, name()).occupies())
+                                || (each.probing() && !running()));
     }
 
     /**

@@ -141,6 +141,15 @@ final class PeerVoice implements OnlyPeer {
         return peer.alive() && !left && !off;
     }
 
+    /** Its new daemon has yet to report what the previous one left running. */
+    boolean probing() {
+        return present()
+                && voice.isEmpty()
+                && !translated()
+                && !plain
+                && !peer.state().equals(Peer.ACTIVE);
+    }
+
     /** Where no majority decides, a group is taken only with its vote. */
     boolean mustAgree() {
         return present() && !abstains;
