@@ -4,7 +4,6 @@ import heartbeat4j.core.Check;
 import heartbeat4j.core.CheckName;
 import heartbeat4j.core.Failback;
 import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupMoves;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.HealthRules;
 import heartbeat4j.core.NodeName;
@@ -17,7 +16,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /**
  * What the machines of a world watch, and how that goes bad and well again; when all else is well,
@@ -236,10 +234,8 @@ final class HealthChaos {
 
     /** In a pair the groups of one node move together, so the worst of them counts. */
     private int points(Machine machine, Group group) {
-        Predicate<Group> unplugged =
-                each -> failOverTogether(each, group) && world.checks().unplugged(machine, each);
         return world.groups().stream()
-                .filter(each -> each.equals(group) || together(each, group) || unplugged.test(each))
+                .filter(each -> each.equals(group) || together(each, group))
                 .mapToInt(each -> world.checks().points(machine, each))
                 .max()
                 .orElseThrow();
@@ -249,13 +245,6 @@ final class HealthChaos {
         return !world.cast().council()
                 && !world.groupwise()
                 && one.preferred().equals(other.preferred());
-    }
-
-    /** A failed interface of one takes the other along; a check with groups= does not. */
-    private boolean failOverTogether(Group one, Group other) {
-        return world.cast().moves() != GroupMoves.ALONE
-                && !GroupMoves.onlyAddresses(world.groups())
-                && world.order(one).equals(world.order(other));
     }
 
     private String words() {

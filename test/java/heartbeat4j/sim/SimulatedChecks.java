@@ -3,6 +3,7 @@ package heartbeat4j.sim;
 import heartbeat4j.core.Check;
 import heartbeat4j.core.CheckName;
 import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupMoves;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.HealthRules;
 import heartbeat4j.core.Monitor;
@@ -66,8 +67,15 @@ final class SimulatedChecks {
         begin();
     }
 
+    /** A failed interface of one takes the other along; a check with groups= does not. */
+    private boolean failOverTogether(Group one, Group other) {
+        return world.cast().moves() != GroupMoves.ALONE
+                && !GroupMoves.onlyAddresses(world.groups())
+                && world.order(one).equals(world.order(other));
+    }
+
     /** The interface of the group's addresses is down on that machine. */
-    boolean unplugged(Machine machine, Group group) {
+    private boolean unplugged(Machine machine, Group group) {
         return interfaces.stream()
                 .anyMatch(check -> check.concerns(group.name()) && !good(machine, check.name()));
     }
@@ -152,6 +160,10 @@ final class SimulatedChecks {
     int points(Machine machine, Group group) {
         if (world.kind(machine.index()) == Program.Kind.C) {
             return 0;
+        }
+        if (world.groups().stream()
+                .anyMatch(each -> unplugged(machine, each) && failOverTogether(each, group))) {
+            return UNFIT;
         }
         return checks().stream()
                 .filter(check -> check.groups().isEmpty() || check.groups().contains(group.name()))
