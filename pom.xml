@@ -409,6 +409,10 @@
           <skipITs>${skipLab}</skipITs>
           <trimStackTrace>false</trimStackTrace>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+          <environmentVariables>
+            <!-- Compiling at startup takes seconds of CPU time for each of some hundred daemons. -->
+            <HEARTBEAT_LAZY_JIT>1</HEARTBEAT_LAZY_JIT>
+          </environmentVariables>
           <systemPropertyVariables>
             <heartbeat.home>${project.build.directory}/heartbeat</heartbeat.home>
             <!-- @Disabled and its relatives would skip a live test unnoticed by LiveTestPolicy. -->
@@ -755,7 +759,7 @@
         <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
         <failsafe.failOnFlakeCount>4</failsafe.failOnFlakeCount>
         <!-- Seconds: what no test's own limit ends fails by name, too. -->
-        <surefire.timeout>1500</surefire.timeout>
+        <surefire.timeout>2100</surefire.timeout>
         <failsafe.timeout>3600</failsafe.timeout>
       </properties>
     </profile>

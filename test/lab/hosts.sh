@@ -137,7 +137,8 @@ inside() { # inside HOST CMD...: all namespaces, a clean environment
     pid=$(init_of "$host") || fail "host $host is off (power_on $host) or unknown (lab $LAB)"
     nsenter -t "$pid" -m -u -i -n -p -- env -i \
         PATH="$(cat "$lab/path"):/usr/sbin:/usr/bin:/sbin:/bin" \
-        HOME=/root LANG=C.UTF-8 TERM="${TERM:-dumb}" HA_REBOOT="$reboot" ${JAVA_HOME:+JAVA_HOME="$JAVA_HOME"} "$@"
+        HOME=/root LANG=C.UTF-8 TERM="${TERM:-dumb}" HA_REBOOT="$reboot" ${JAVA_HOME:+JAVA_HOME="$JAVA_HOME"} \
+        ${HEARTBEAT_LAZY_JIT:+HEARTBEAT_LAZY_JIT=1} "$@"
 }
 
 net_of() { # net_of HOST CMD...: the network only; used for wiring

@@ -31,6 +31,7 @@ class HandlersIT {
                     "HA_auth",
                     // What Heartbeat was given by whoever started it.
                     "HA_REBOOT",
+                    "HEARTBEAT_LAZY_JIT",
                     "LANG",
                     "LANGUAGE",
                     "HOME",
