@@ -79,6 +79,7 @@ class AddressMachineTest implements ClusterView {
     private final Map<String, ProbeResult> network = new TreeMap<>();
     private Moment now = START;
     private boolean wanted = true;
+    private boolean onHold;
     private boolean kernelRenews = true;
     private long jobs;
 
@@ -92,6 +93,21 @@ class AddressMachineTest implements ClusterView {
         assertEquals(1, all(AddressAction.Probe.class).size());
         assertEquals(1, all(AddressAction.Add.class).size());
         assertEquals(List.of(FIRST, SECOND), added());
+    }
+
+    @Test
+    void livePeerThatStillStopsTheGroupIsWaitedFor() {
+        heartbeat(THEIRS, 1, 20, BOBS_MAC);
+        network.put(FIRST, reply(BOBS_MAC));
+        start(FIRST);
+        onHold = true;
+
+        pass(seconds(4));
+        assertEquals(List.of(), added());
+
+        network.clear();
+        pass(seconds(1));
+        assertEquals(List.of(FIRST), added());
     }
 
     @Test
@@ -359,6 +375,11 @@ class AddressMachineTest implements ClusterView {
     @Override
     public List<Peer> peers() {
         return node.peers();
+    }
+
+    @Override
+    public boolean onHold(GroupName group) {
+        return onHold;
     }
 
     @Override

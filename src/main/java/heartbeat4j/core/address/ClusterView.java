@@ -13,5 +13,8 @@ public interface ClusterView {
     /** False once this node has given the group up. */
     boolean wants(GroupName group);
 
+    /** The group may start nothing more for now, as while a live peer is still stopping it. */
+    boolean onHold(GroupName group);
+
     List<Status.GroupView> groups();
 }

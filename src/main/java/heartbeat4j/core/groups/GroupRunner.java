@@ -165,6 +165,10 @@ public final class GroupRunner {
         return wish != Wish.UNWANTED;
     }
 
+    boolean onHold() {
+        return wish == Wish.UNDECIDED;
+    }
+
     void wish(Wish next) {
         if (wish != next) {
             standing.retryNow();

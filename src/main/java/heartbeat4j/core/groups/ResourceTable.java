@@ -368,6 +368,11 @@ public final class ResourceTable {
         return find(name).filter(GroupRunner::proven).isPresent();
     }
 
+    /** Nothing of it is to be started or stopped for now. */
+    public boolean onHold(GroupName name) {
+        return find(name).filter(GroupRunner::onHold).isPresent();
+    }
+
     /** Its last start failed. */
     public boolean failedHere(GroupName name) {
         return in(name, GroupState.FAILED);

@@ -607,6 +607,11 @@ public final class Node implements ClusterView {
         return resources.wanted(group);
     }
 
+    @Override
+    public boolean onHold(GroupName group) {
+        return resources.onHold(group);
+    }
+
     /** What the scripts have achieved here: far less work than a whole status. */
     @Override
     public List<Status.GroupView> groups() {
