@@ -93,7 +93,7 @@ final class Guard {
 
     // ---- fed with each heartbeat ----
 
-    /** A heartbeat of ours has gone through the loop. */
+    /** Called when the event loop has sent a heartbeat. */
     void feed() {
         if (starved || watchdog.isEmpty()) {
             return;

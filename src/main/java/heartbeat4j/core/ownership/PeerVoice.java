@@ -596,7 +596,7 @@ final class PeerVoice implements OnlyPeer {
         return believed && stance(now, group).occupies();
     }
 
-    /** Its heartbeats show that it has received none of ours for too long to be a delay. */
+    /** It reports no heartbeats from this node, for too long to be a network delay. */
     boolean deaf(Moment now) {
         return believed && peer.deafFor(now, policy.timing().keepalives(Peer.DEAF_BEATS));
     }
