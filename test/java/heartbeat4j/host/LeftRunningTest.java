@@ -67,6 +67,19 @@ class LeftRunningTest {
         assertFalse(ProcessGroup.lives(leader.pid()));
     }
 
+    /** timeout(1) moves the command into a process group of its own. */
+    @Test
+    void commandThatLeftTheProcessGroupOfAStartIsEndedToo() throws Exception {
+        Process daemon = daemon(script("timeout 600 sh -c 'echo $$ >child; exec sleep 600'; true"));
+        ProcessHandle child = process("child");
+        kill(daemon);
+
+        List<ScriptRunner.Ended> ended = nextDaemon().endedAtStart();
+
+        assertEquals(List.of(true), ended.stream().map(ScriptRunner.Ended::gone).toList());
+        assertTrue(gone(child.pid()));
+    }
+
     /** The script ends after its daemon is dead, and leaves a service in its own group. */
     @Test
     void serviceOfAScriptThatHasEndedIsLeftAlone() throws Exception {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
 import java.util.Optional;
 
 class UndyingTest {
@@ -17,7 +18,7 @@ class UndyingTest {
             while (!ProcessGroup.lives(held.pid())) {
                 Thread.onSpinWait();
             }
-            undying.remember("/bin/look", held.pid());
+            undying.remember("/bin/look", List.of(held.pid()));
 
             String why = undying.against("/bin/look").orElseThrow();
             assertTrue(why.startsWith("not run: the last run (pid " + held.pid() + ")"), why);

@@ -7,37 +7,67 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Ends the scripts that a killed daemon has left running: such a start may finish long after its
  * group was given to another node. What a script had started before it ended is not touched.
  */
 final class LeftRunning {
-    /** After KILL only the kernel itself can hold a process (a dead disk, a lost file server). */
-    private static final Duration AFTER_KILL_MAX = Duration.ofSeconds(5);
-
-    private static final Duration GROUP_POLL = Duration.ofMillis(20);
-
     private LeftRunning() {}
 
-    /** Blocks for at most the grace and some seconds, however many scripts there are. */
-    static List<ScriptRunner.Ended> end(Path folder, Duration grace) {
-        List<RunRecord> running = new ArrayList<>();
+    /**
+     * Blocks for at most the grace and some seconds, however many scripts there are.
+     *
+     * @param undying learns of each start that survives
+     */
+    static List<ScriptRunner.Ended> end(Path folder, Duration grace, Undying undying) {
+        Map<RunRecord, List<Long>> running = new LinkedHashMap<>();
         for (Path file : records(folder)) {
-            RunRecord.read(file).filter(RunRecord::scriptRuns).ifPresent(running::add);
+            RunRecord.read(file)
+                    .filter(RunRecord::scriptRuns)
+                    .ifPresent(run -> running.put(run, groupsOf(run)));
         }
-        signal(running, Libc.SIGTERM);
-        awaitGone(running, grace);
-        signal(running, Libc.SIGKILL);
-        awaitGone(running, AFTER_KILL_MAX);
-        List<ScriptRunner.Ended> ended =
-                running.stream()
-                        .map(r -> new ScriptRunner.Ended(r.script(), r.group(), !lives(r)))
-                        .toList();
+        List<Long> survivors = end(running.values().stream().flatMap(List::stream).toList(), grace);
+        List<Path> obsolete = new ArrayList<>(records(folder));
+        List<ScriptRunner.Ended> ended = new ArrayList<>();
+        running.forEach(
+                (run, groups) -> {
+                    List<Long> alive = groups.stream().filter(survivors::contains).toList();
+                    if (run.isStart() && !alive.isEmpty()) {
+                        undying.remember(RunRecord.withoutVerb(run.script()), alive);
+                        obsolete.remove(run.file());
+                    }
+                    ended.add(
+                            new ScriptRunner.Ended(
+                                    run.abbreviated(), run.group(), alive.isEmpty()));
+                });
         // Last: should this daemon be killed too, the next one goes on from here.
-        records(folder).forEach(LeftRunning::delete);
+        obsolete.forEach(RunRecord::forget);
         return ended;
+    }
+
+    /** Returns the groups that survive. */
+    private static List<Long> end(List<Long> groups, Duration grace) {
+        for (long group : groups) {
+            boolean unused = Libc.signalGroup(group, Libc.SIGTERM);
+        }
+        try {
+            return ProcessGroup.kill(ProcessGroup.await(groups, grace));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return groups;
+        }
+    }
+
+    private static List<Long> groupsOf(RunRecord run) {
+        List<Long> groups = new ArrayList<>(List.of(run.group()));
+        if (run.isStart()) {
+            groups.addAll(ProcessGroup.groupsBelow(run.group()));
+        }
+        return groups;
     }
 
     private static List<Path> records(Path folder) {
@@ -50,39 +80,5 @@ final class LeftRunning {
             return List.of();
         }
         return files;
-    }
-
-    private static void signal(List<RunRecord> running, int signal) {
-        for (RunRecord run : running) {
-            if (lives(run)) {
-                boolean unused = Libc.signalGroup(run.group(), signal);
-            }
-        }
-    }
-
-    private static boolean lives(RunRecord run) {
-        return ProcessGroup.lives(run.group());
-    }
-
-    private static void awaitGone(List<RunRecord> running, Duration limit) {
-        long start = System.nanoTime();
-        while (running.stream().anyMatch(LeftRunning::lives)
-                && System.nanoTime() - start < limit.toNanos()) {
-            try {
-                Thread.sleep(GROUP_POLL);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return;
-            }
-        }
-    }
-
-    private static void delete(Path file) {
-        try {
-            Files.deleteIfExists(file);
-        } catch (IOException e) {
-            // It names a process that is gone; the next daemon sees that too.
-            return;
-        }
     }
 }

@@ -6,6 +6,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** A program and all that it has started: tells whether anything of it lives, and ends it. */
@@ -41,13 +42,55 @@ final class ProcessGroup {
         return gone(leader, AFTER_KILL_MAX);
     }
 
-    /** As {@link #end}, with those of its children that have made a session of their own. */
-    static boolean endWithChildren(Process leader, Duration grace) throws InterruptedException {
-        // Looked up first: the children of the dead are nobody's.
-        List<ProcessHandle> children = leader.descendants().toList();
+    /**
+     * As {@link #end}, with those of its descendants that have left the group.
+     *
+     * @return the groups that the kernel still holds
+     */
+    static List<Long> endWithChildren(Process leader, Duration grace) throws InterruptedException {
+        List<Long> others = groupsBelow(leader.pid());
         boolean gone = end(leader, grace);
-        children.forEach(ProcessHandle::destroyForcibly);
-        return gone;
+        List<Long> survivors = new ArrayList<>(gone ? List.of() : List.of(leader.pid()));
+        survivors.addAll(kill(others));
+        return survivors;
+    }
+
+    /**
+     * The other groups that descendants of this leader are in, as under timeout(1), su or sudo. Ask
+     * before the leader ends: afterwards they are nobody's descendants.
+     */
+    static List<Long> groupsBelow(long leader) {
+        long ownGroup =
+                RunRecord.ProcessStat.of(ProcessHandle.current().pid())
+                        .map(RunRecord.ProcessStat::group)
+                        .orElse(leader);
+        return ProcessHandle.of(leader).stream()
+                .flatMap(ProcessHandle::descendants)
+                .flatMap(child -> RunRecord.ProcessStat.of(child.pid()).stream())
+                .map(RunRecord.ProcessStat::group)
+                .filter(group -> group != leader && group != ownGroup)
+                .distinct()
+                .toList();
+    }
+
+    /** Sends KILL and waits; returns the groups that the kernel still holds. */
+    static List<Long> kill(List<Long> groups) throws InterruptedException {
+        for (long group : groups) {
+            boolean unused = Libc.signalGroup(group, Libc.SIGKILL);
+        }
+        return await(groups, AFTER_KILL_MAX);
+    }
+
+    /** Returns the groups that are still alive after the limit. */
+    static List<Long> await(List<Long> groups, Duration limit) throws InterruptedException {
+        long start = System.nanoTime();
+        List<Long> alive = new ArrayList<>(groups);
+        alive.removeIf(group -> !lives(group));
+        while (!alive.isEmpty() && System.nanoTime() - start < limit.toNanos()) {
+            Thread.sleep(POLL);
+            alive.removeIf(group -> !lives(group));
+        }
+        return alive;
     }
 
     private static boolean gone(Process leader, Duration limit) throws InterruptedException {

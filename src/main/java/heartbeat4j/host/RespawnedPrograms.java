@@ -111,7 +111,7 @@ public final class RespawnedPrograms implements AutoCloseable {
                         new AtomicBoolean(),
                         log,
                         rebooter);
-        this.leftRunning = LeftRunning.end(this.folder, ScriptRunner.KILL_GRACE);
+        this.leftRunning = LeftRunning.end(this.folder, ScriptRunner.KILL_GRACE, new Undying());
     }
 
     /** What a former daemon had left running. */

@@ -1,5 +1,7 @@
 package heartbeat4j.host;
 
+import heartbeat4j.core.Verb;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,12 +37,25 @@ record RunRecord(Path file, String boot, long group, long startTicks, String scr
                 return Optional.empty();
             }
             Optional<ProcessStat> stat = ProcessStat.parse(lines[1]);
-            String script = lines[2].substring(0, Math.min(lines[2].length(), SCRIPT_MAX));
             return stat.map(
-                    s -> new RunRecord(file, lines[0], s.process(), s.startTicks(), script));
+                    s -> new RunRecord(file, lines[0], s.process(), s.startTicks(), lines[2]));
         } catch (IOException e) {
             return Optional.empty();
         }
+    }
+
+    /** The script with its arguments, cut to a length that fits a log line. */
+    String abbreviated() {
+        return script.substring(0, Math.min(script.length(), SCRIPT_MAX));
+    }
+
+    boolean isStart() {
+        return script.endsWith(" " + Verb.START.word());
+    }
+
+    /** What identifies the resource in a call of its script. */
+    static String withoutVerb(String call) {
+        return call.substring(0, call.lastIndexOf(' '));
     }
 
     /**

@@ -127,7 +127,7 @@ final class ScriptRun {
         List<String> arguments = job.arguments();
         return job.user().isPresent() || arguments.isEmpty()
                 ? job.command()
-                : job.command() + arguments.subList(0, arguments.size() - 1);
+                : RunRecord.withoutVerb(job.command() + " " + String.join(" ", arguments));
     }
 
     private boolean is(Verb verb) {
@@ -253,21 +253,15 @@ final class ScriptRun {
         if (leader.isEmpty()) {
             return true;
         }
-        boolean gone = end(leader.get());
+        Duration grace = aborted.get() ? ABORT_GRACE : place.killGrace();
+        if (job.user().isEmpty() && !is(Verb.START)) {
+            return ProcessGroup.end(leader.get(), grace);
+        }
         // A start that survives KILL, such as a mount in disk wait, may still take effect. Until
         // it is gone, no stop or status may report the resource as stopped.
-        if (!gone && (job.user().isPresent() || is(Verb.START))) {
-            place.undying().remember(subject(), leader.get().pid());
-        }
-        return gone;
-    }
-
-    private boolean end(Process leader) throws InterruptedException {
-        Duration grace = aborted.get() ? ABORT_GRACE : place.killGrace();
-        // timeout(1), su and sudo leave the process group, and would finish a start after its stop.
-        return (job.user().isPresent() || is(Verb.START))
-                ? ProcessGroup.endWithChildren(leader, grace)
-                : ProcessGroup.end(leader, grace);
+        List<Long> survivors = ProcessGroup.endWithChildren(leader.get(), grace);
+        place.undying().remember(subject(), survivors);
+        return survivors.isEmpty();
     }
 
     private Optional<Process> leader() throws InterruptedException {

@@ -83,7 +83,7 @@ public final class ScriptRunner {
         this.jobsMax = jobsMax;
         this.turns = new Turns(runsMax);
         this.turnsOfStops = new Turns(runsMax);
-        this.ended = LeftRunning.end(this.outputFolder, killGrace);
+        this.ended = LeftRunning.end(this.outputFolder, killGrace, place.undying());
         this.leftovers = new Leftovers(this.outputFolder);
         leftovers.start();
     }

@@ -1,5 +1,6 @@
 package heartbeat4j.host;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,23 +11,23 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class Undying {
     // One entry for each resource and each command of ha.cf at most.
-    private final Map<String, Long> groups = new ConcurrentHashMap<>();
+    private final Map<String, List<Long>> groups = new ConcurrentHashMap<>();
 
-    void remember(String command, long group) {
-        groups.put(command, group);
+    void remember(String command, List<Long> survivors) {
+        if (!survivors.isEmpty()) {
+            groups.put(command, List.copyOf(survivors));
+        }
     }
 
     /** Why that command is not run now, while its last run is still there. */
     Optional<String> against(String command) {
-        Long group = groups.get(command);
-        if (group == null) {
-            return Optional.empty();
-        }
-        if (ProcessGroup.lives(group)) {
-            return Optional.of(
-                    "not run: the last run (pid %d) was killed and does not die (see its state in"
-                                    .formatted(group)
-                            + " ps: D = disk wait)");
+        for (long group : groups.getOrDefault(command, List.of())) {
+            if (ProcessGroup.lives(group)) {
+                return Optional.of(
+                        "not run: the last run (pid %d) was killed and does not die (see its"
+                                        .formatted(group)
+                                + " state in ps: D = disk wait)");
+            }
         }
         groups.remove(command);
         return Optional.empty();
