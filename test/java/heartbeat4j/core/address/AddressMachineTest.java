@@ -107,6 +107,11 @@ class AddressMachineTest implements ClusterView {
 
         network.clear();
         pass(seconds(1));
+        assertEquals(List.of(), added());
+
+        onHold = false;
+        settle();
+        pass(seconds(1));
         assertEquals(List.of(FIRST), added());
     }
 

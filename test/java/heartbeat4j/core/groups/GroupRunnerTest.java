@@ -454,6 +454,20 @@ class GroupRunnerTest {
     }
 
     @Test
+    void dependentResourceThatDidNotRestartIsRetried() {
+        whatStoppedWithAChangedAddressIsStartedAgain("start route");
+        calls.clear();
+        failing.clear();
+        assertEquals(now.plus(GroupRunner.RETRY), runner.wakeAt());
+
+        now = now.plus(GroupRunner.RETRY);
+        work(Wish.WANTED);
+
+        assertEquals(List.of("start route"), calls);
+        assertEquals(Moment.NEVER, runner.wakeAt());
+    }
+
+    @Test
     void aGroupThatReturnsIsMarkedAgain() {
         work(Wish.WANTED);
         work(Wish.UNWANTED);

@@ -132,11 +132,15 @@ public final class AddressMachine {
 
     /** A silent peer may still run the group: its address shows that before a disk is mounted. */
     private Optional<Vip> sentinel(Moment now, RunScript job) {
-        return !context.rules.anyFamily()
-                        && context.resources(job.group()).indexOf(job.resource()) == 0
-                        && conflicts.anyPeerSilent(now)
-                ? context.toAdd(job.group()).stream().findFirst()
-                : Optional.empty();
+        if (context.rules.anyFamily() || !conflicts.anyPeerSilent(now)) {
+            return Optional.empty();
+        }
+        // Not only the first resource: that one may be running already, as a shared service.
+        boolean leftOfAddresses =
+                context.resources(job.group()).stream()
+                        .takeWhile(it -> context.vip(it).isEmpty())
+                        .anyMatch(job.resource()::equals);
+        return leftOfAddresses ? context.toAdd(job.group()).stream().findFirst() : Optional.empty();
     }
 
     /** Fails a start that still waits; any other job is aborted by the shell. */
@@ -290,7 +294,7 @@ public final class AddressMachine {
             start.jobs.forEach(this::giveUp);
             return true;
         }
-        if (waitsForHook(now, group, start)) {
+        if (context.cluster.onHold(group) || waitsForHook(now, group, start)) {
             return false;
         }
         if (!now.reached(start.notBefore)) {

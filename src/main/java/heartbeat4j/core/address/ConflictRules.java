@@ -130,12 +130,6 @@ final class ConflictRules {
         if (renewed && !context.rules.takeOnConflict()) {
             return leave(used + ": its daemon lives, though it is not heard");
         }
-        // A peer that came back during the wait will stop the address, or lose it with its lease.
-        if (context.cluster.onHold(it.group())
-                && peer.addressesGone().isPresent()
-                && !context.rules.takeOnConflict()) {
-            return await(it, expiry, used);
-        }
         double waited = it.now().since(waitingSince.get(it.group())).toMillis() / 1000.0;
         return take(
                 WARN,

@@ -7,6 +7,7 @@ import heartbeat4j.core.Body;
 import heartbeat4j.core.Files;
 import heartbeat4j.core.Files.Held;
 import heartbeat4j.core.Generation;
+import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupMoves;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Message;
@@ -167,7 +168,8 @@ public final class Accord {
                 .filter(word -> word.life().equals(peer.generation()));
     }
 
-    private boolean differs(Peer peer) {
+    /** Its last heartbeat reports another haresources. */
+    public boolean differs(Peer peer) {
         return said(peer)
                 .filter(word -> !word.alike())
                 .map(word -> word.files().sums())
@@ -309,6 +311,37 @@ public final class Accord {
         return busy
                 ? Optional.of("%s has it by its own haresources".formatted(peer.name()))
                 : Optional.empty();
+    }
+
+    /** Its haresources differs, and it has yet to notice that and list its resources. */
+    public boolean owesResources(Peer peer) {
+        return differs(peer) && said(peer).orElseThrow().files().held().isEmpty();
+    }
+
+    /** One of these resources that is meant for one node, and that the peer lists as active. */
+    public Optional<Resource> alsoActiveOn(Peer peer, List<Resource> resources) {
+        Set<String> active =
+                said(peer)
+                        .flatMap(word -> word.files().held())
+                        .map(Held::runs)
+                        .orElseGet(TreeSet::new);
+        return resources.stream()
+                .filter(it -> checksums(it).stream().anyMatch(active::contains) && exclusive(it))
+                .findFirst();
+    }
+
+    private boolean exclusive(Resource resource) {
+        return switch (ResourceIdentity.of(resource).kind()) {
+            case ADDRESS -> true;
+            case STATELESS -> false;
+            case STORAGE, SERVICE ->
+                    policy.groups().stream()
+                                    .filter(line -> GroupLine.names(line, resource))
+                                    .map(Group::preferred)
+                                    .distinct()
+                                    .count()
+                            <= 1;
+        };
     }
 
     // ---- what this node says ----

@@ -91,7 +91,8 @@ final class GroupChange {
         boolean alone = !standing.mayRun();
         scripts.states().assumeActive(resource);
         line.receive(resource, from.line.here().order(), alone);
-        standing.complete(from.standing.complete() && (standing.complete() || alone));
+        boolean started = from.standing.complete() && !from.line.unstarted(resource);
+        standing.complete(started && (standing.complete() || alone));
         if (alone) {
             standing.enter(GroupState.RUNNING, "its resources ran here as part of another group");
         }

@@ -7,8 +7,11 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Resource;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The members of one group that may run here, as they were written when they were started, beside
@@ -24,6 +27,9 @@ final class GroupLine {
     private Group wanted;
     private List<Resource> added = List.of();
     private boolean changed;
+
+    /** Members of {@link #here} whose start failed or was held back while the rest runs on. */
+    private final Set<Resource> unstarted = new LinkedHashSet<>();
 
     /** Running resources may have lost an address, and with it their routes. */
     private boolean addressRemoved;
@@ -60,6 +66,7 @@ final class GroupLine {
         if (free) {
             here = line;
             added = List.of();
+            unstarted.clear();
         } else if (!here.order().equals(line.order())) {
             // The node to which it belongs may change while it runs.
             here = new Group(here.name(), line.order(), here.resources());
@@ -74,7 +81,7 @@ final class GroupLine {
         for (int i = 0; same && i < now.size(); i++) {
             same = now.get(i).same(then.get(i));
         }
-        changed = !same;
+        changed = !same || !unstarted.isEmpty();
     }
 
     static boolean names(Group line, Resource resource) {
@@ -101,6 +108,26 @@ final class GroupLine {
         startFrom = from;
     }
 
+    /** The next {@link #grow} starts it like a resource that was added. */
+    void notStarted(Resource resource) {
+        unstarted.add(resource);
+        compare();
+    }
+
+    /** Leaves what was being added to the next {@link #grow}; returns false if nothing was. */
+    boolean postpone() {
+        boolean wasGrowing = growing();
+        unstarted.addAll(added);
+        added = List.of();
+        compare();
+        return wasGrowing;
+    }
+
+    /** It is a member, but may not have been started. */
+    boolean unstarted(Resource resource) {
+        return unstarted.contains(resource);
+    }
+
     /** When a failed change is due again. */
     Moment wakeAt() {
         Moment stop = changed && !surplus().isEmpty() ? stopFrom : Moment.NEVER;
@@ -124,7 +151,10 @@ final class GroupLine {
     }
 
     private List<Resource> missing() {
-        return wanted.resources().stream().filter(resource -> !names(here, resource)).toList();
+        return Stream.concat(
+                        wanted.resources().stream().filter(it -> !names(here, it)),
+                        unstarted.stream().filter(it -> names(wanted, it)))
+                .toList();
     }
 
     /** Takes the wanted order, and what is missing with it; returns whether something is. */
@@ -133,6 +163,7 @@ final class GroupLine {
             return false;
         }
         added = missing();
+        unstarted.removeAll(added);
         List<Resource> next = new ArrayList<>();
         for (Resource resource : wanted.resources()) {
             next.add(here.resources().stream().filter(resource::same).findFirst().orElse(resource));
@@ -200,6 +231,8 @@ final class GroupLine {
         rest.removeAll(gone);
         addressRemoved |= gone.stream().anyMatch(GroupLine::isAddress);
         rest.removeIf(resource -> added.contains(resource) && !stuck.contains(resource));
+        unstarted.addAll(added);
+        unstarted.retainAll(rest);
         added = List.of();
         here = rest.isEmpty() ? wanted : new Group(here.name(), here.order(), rest);
         compare();

@@ -6,7 +6,9 @@ import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
 import heartbeat4j.core.Action;
+import heartbeat4j.core.AddressArgument;
 import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupName;
 import heartbeat4j.core.JobId;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Monitor;
@@ -24,6 +26,7 @@ import heartbeat4j.core.groups.GroupScripts.Work;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -144,12 +147,34 @@ public final class GroupRunner {
 
     /** Put back as soon as it may be, with whatever else of the group does not run any more. */
     void lost(String address, String how) {
-        if (standing.is(GroupState.STARTING) || standing.is(GroupState.RUNNING)) {
+        lost("Address", address, how);
+    }
+
+    private void lost(String kind, String name, String how) {
+        boolean staysUp = standing.is(GroupState.STOPPING) && stops.kind() == GroupStops.Kind.PART;
+        if (staysUp || standing.is(GroupState.STARTING) || standing.is(GroupState.RUNNING)) {
             lost = true;
+            standing.complete(false);
             starts.again();
-            standing.because("its address %s is gone: %s".formatted(address, how));
-            outbox.decide(WARN, "Address %s is gone".formatted(address), how);
+            standing.because(
+                    "its %s %s is gone: %s".formatted(kind.toLowerCase(Locale.ROOT), name, how));
+            outbox.decide(WARN, "%s %s is gone".formatted(kind, name), how);
         }
+    }
+
+    /** Another group has stopped a resource that this one needs too. */
+    void stoppedWith(GroupName other, Resource resource) {
+        String how = "it was stopped with group " + other;
+        if (AddressArgument.of(resource).isPresent()) {
+            lost(resource.key().what(), how);
+        } else {
+            lost("Resource", resource.text(), how);
+        }
+    }
+
+    /** From now on only a successful stop or status proves that this resource is inactive. */
+    void assumeActive(Resource resource) {
+        group().resources().stream().filter(resource::same).forEach(scripts.states()::assumeActive);
     }
 
     /** A failed start is due at once where it is still wanted. */
@@ -163,10 +188,6 @@ public final class GroupRunner {
     /** It is, or would be if nothing spoke against it. */
     boolean wanted() {
         return wish != Wish.UNWANTED;
-    }
-
-    boolean onHold() {
-        return wish == Wish.UNDECIDED;
     }
 
     void wish(Wish next) {
@@ -419,9 +440,15 @@ public final class GroupRunner {
         switch (progress) {
             case GOING_ON -> {}
             case HELD_BACK -> {
+                standing.complete(line.postpone());
                 // What was running before is not proved stopped by a status that may lie.
-                GroupState before = standing.knownToRun() ? GroupState.RUNNING : GroupState.STOPPED;
-                standing.enter(before, "the other node may hold it; nothing of it is started here");
+                boolean active =
+                        standing.knownToRun()
+                                || group().resources().stream()
+                                        .anyMatch(scripts.states()::possiblyActive);
+                standing.enter(
+                        active ? GroupState.RUNNING : GroupState.STOPPED,
+                        "another node may run it; no further resource is started here");
             }
             case DONE -> {
                 standing.complete(true);
@@ -440,13 +467,15 @@ public final class GroupRunner {
             Resource resource = group().resources().get(failed.get().getKey());
             String why = failed.get().getValue().explained(Verb.START);
             outbox.announce(ERROR, why + " from " + resource.script() + " start");
-            // A dependent resource that cannot be restored does not cost the group its new address.
             if (!line.unchanged(failed.get().getKey())) {
                 outbox.decide(
                         CRIT, "Giving up resources due to failure of " + resource.text(), why);
                 giveUp(now, "start of %s: %s".formatted(resource, why));
                 return;
             }
+            // A dependent resource that cannot be restored does not cost the group its new address.
+            line.notStarted(resource);
+            line.startAgain(now.plus(RETRY));
         }
         if (wish == Wish.UNWANTED) {
             beginStopping(GroupState.STOPPED, "it is not wanted here any more");
@@ -459,7 +488,7 @@ public final class GroupRunner {
     /** A slip in a changed line must not end what runs: only what was added is given up. */
     private void giveUp(Moment now, String because) {
         if (line.growing() && established) {
-            standing.complete(true);
+            standing.complete(!lost);
             line.startAgain(now.plus(RETRY));
             List<Integer> places = line.addedDownFrom(scripts.results().lastKey());
             beginStops(GroupStops.Kind.PART, GroupState.RUNNING, places, because);

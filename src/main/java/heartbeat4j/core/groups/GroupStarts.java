@@ -24,7 +24,7 @@ final class GroupStarts {
         GOING_ON,
         /** All run. */
         DONE,
-        /** The first of them does not run, and must not be started now. */
+        /** The next of them does not run, and must not be started now. */
         HELD_BACK
     }
 
@@ -98,7 +98,7 @@ final class GroupStarts {
         if (missing.isEmpty() || again) {
             return next();
         }
-        if (!mayStart && missing.getFirst() == line.next(0)) {
+        if (!mayStart) {
             return Progress.HELD_BACK;
         }
         if (skipUnproven

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Compares what runs here with what haresources wants: after a reload, and after a restart with
@@ -39,6 +40,10 @@ final class Regrouping {
     private final Set<GroupName> receiving = new TreeSet<>();
     private final Set<GroupName> barred = new TreeSet<>();
     private final Set<String> leaving = new TreeSet<>();
+
+    /** Groups with active resources that this node has not been voted the owner of. */
+    private final Set<GroupName> unconfirmed = new TreeSet<>();
+
     private Policy policy;
     private boolean unfinished;
     private boolean keeps;
@@ -95,7 +100,24 @@ final class Regrouping {
 
     /** What runs is not yet divided into groups as haresources says, or not yet stopped. */
     boolean changing() {
+        return regroups() || !unconfirmed.isEmpty();
+    }
+
+    private boolean regroups() {
         return keeps || !moving.isEmpty() || !leaving.isEmpty();
+    }
+
+    /** Another node may own this group already, so votes do not protect what runs of it here. */
+    void inherit(GroupName group) {
+        unconfirmed.add(group);
+    }
+
+    void confirmOwnership(Predicate<GroupName> owned) {
+        unconfirmed.removeIf(
+                it ->
+                        !runners.containsKey(it)
+                                || !runners.get(it).change().holds()
+                                || owned.test(it));
     }
 
     /** A resource is about to come to that group from another one. */
@@ -132,7 +154,7 @@ final class Regrouping {
         findLeaving();
         barred.clear();
         keeps = false;
-        unfinished = changing();
+        unfinished = regroups();
         for (Group group : policy.groups()) {
             if (!moving.contains(group.name())) {
                 redefine(runners.get(group.name()), group);
@@ -153,6 +175,7 @@ final class Regrouping {
             if (from.change().atRest() && to.change().atRest()) {
                 to.change().receive(resource, from.change());
                 shared.addUser(resource, home);
+                inherit(home);
                 moved.add(resource);
             } else {
                 receiving.add(home);
@@ -202,6 +225,9 @@ final class Regrouping {
         List<NodeName> order = stays ? runner.group().order() : line.order();
         if (!order.equals(runner.group().order())) {
             revision++;
+            if (runner.change().holds()) {
+                inherit(line.name());
+            }
         }
         Group wanted = new Group(line.name(), order, now.isEmpty() ? line.resources() : now);
         runner.setTruncated(why.isPresent());

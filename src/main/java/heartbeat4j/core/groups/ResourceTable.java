@@ -33,6 +33,7 @@ public final class ResourceTable {
     private final Map<GroupName, GroupRunner> runners = new LinkedHashMap<>();
     private final Regrouping regrouping;
     private final TreeSet<GroupName> vanished = new TreeSet<>();
+    private final TreeSet<GroupName> onHold = new TreeSet<>();
     private final Outbox outbox;
     private final SharedResources shared;
     private Policy policy;
@@ -51,9 +52,12 @@ public final class ResourceTable {
     public ResourceTable(Policy policy, List<Group> leftRunning, Accord accord, Outbox outbox) {
         this.policy = policy;
         this.outbox = outbox;
-        this.shared = new SharedResources(outbox, this::uses, name -> runners.get(name).aborted());
+        this.shared = new SharedResources(outbox, new Users());
         this.regrouping = new Regrouping(policy, runners, accord, shared);
-        leftRunning.forEach(group -> add(group, true));
+        for (Group group : leftRunning) {
+            add(group, true);
+            regrouping.inherit(group.name());
+        }
         setPolicy(policy);
     }
 
@@ -70,10 +74,23 @@ public final class ResourceTable {
         runners.put(group.name(), runner);
     }
 
-    private boolean uses(GroupName group, Resource resource) {
-        return find(group)
-                .filter(it -> it.mayRun() && GroupLine.names(it.group(), resource))
-                .isPresent();
+    private final class Users implements SharedResources.Groups {
+        @Override
+        public boolean holds(GroupName group, Resource resource) {
+            return find(group)
+                    .filter(it -> it.mayRun() && GroupLine.names(it.group(), resource))
+                    .isPresent();
+        }
+
+        @Override
+        public boolean aborted(GroupName group) {
+            return runners.get(group).aborted();
+        }
+
+        @Override
+        public void inherits(GroupName group, Resource resource) {
+            runners.get(group).assumeActive(resource);
+        }
     }
 
     private JobId job(GroupName group) {
@@ -103,6 +120,11 @@ public final class ResourceTable {
     /** What runs is not yet divided into groups as haresources says. */
     boolean changing() {
         return regrouping.changing();
+    }
+
+    /** Peers are told of each resource that a reload or restart left in a group until then. */
+    public void confirmOwnership(Predicate<GroupName> owned) {
+        regrouping.confirmOwnership(owned);
     }
 
     /** The lines of haresources; one that goes to another node has its old one until then. */
@@ -154,10 +176,13 @@ public final class ResourceTable {
 
     /** Every group that haresources still names is wanted as that says. */
     public void wantEach(Function<GroupName, Wish> wishes) {
-
+        onHold.clear();
         for (GroupRunner runner : runners.values()) {
             GroupName name = runner.group().name();
             Wish wish = configured(runner) ? wishes.apply(name) : Wish.UNWANTED;
+            if (wish == Wish.UNDECIDED) {
+                onHold.add(name);
+            }
             if (wish != Wish.UNWANTED && cutOff.test(name)) {
                 wish = Wish.CUT_OFF;
             }
@@ -209,19 +234,19 @@ public final class ResourceTable {
 
     void finished(Moment now, JobId job, ScriptResult result) {
         check(job.number() <= lastJob, "job %d was never started", job.number());
-        shared.takeAddressStop(job).ifPresent(this::restoreForOtherGroups);
+        shared.takeStop(job).ifPresent(this::restoreForOtherGroups);
         shared.finished(job, result, () -> deliver(now, job, result));
         finishSkippedStops(now);
     }
 
     private void restoreForOtherGroups(Action.RunScript stop) {
-        String address = stop.resource().key().what();
+        String what = stop.resource().key().what();
         for (GroupRunner other : runners.values()) {
             if (other.wanted()
                     && !other.group().name().equals(stop.group())
                     && other.group().resources().stream()
-                            .anyMatch(it -> it.key().what().equals(address))) {
-                other.lost(address, "it was stopped with group " + stop.group());
+                            .anyMatch(it -> it.key().what().equals(what))) {
+                other.stoppedWith(stop.group(), stop.resource());
             }
         }
     }
@@ -358,6 +383,11 @@ public final class ResourceTable {
         return runner != null && runner.change().holds();
     }
 
+    /** The resources of this group that may be active here. */
+    public List<Resource> active(GroupName name) {
+        return holds(name) ? runners.get(name).group().resources() : List.of();
+    }
+
     /** It was not given up, though it may have to wait. */
     public boolean wanted(GroupName name) {
         return find(name).filter(GroupRunner::wanted).isPresent();
@@ -368,9 +398,9 @@ public final class ResourceTable {
         return find(name).filter(GroupRunner::proven).isPresent();
     }
 
-    /** Nothing of it is to be started or stopped for now. */
+    /** It is not given up, but another node may run it: nothing of it may start for now. */
     public boolean onHold(GroupName name) {
-        return find(name).filter(GroupRunner::onHold).isPresent();
+        return onHold.contains(name);
     }
 
     /** Its last start failed. */

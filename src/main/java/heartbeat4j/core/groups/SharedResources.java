@@ -20,14 +20,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiPredicate;
-import java.util.function.Predicate;
 
 /**
  * Reference counting for resources that several groups on this node use. Calls for one resource run
  * one at a time, so only the first group starts it, and only the last group stops it.
  */
 final class SharedResources {
+
+    /** The groups on this node. */
+    interface Groups {
+        /** It is active here, and will stop the resource when it is released. */
+        boolean holds(GroupName group, Resource resource);
+
+        /** Its current calls have been aborted. */
+        boolean aborted(GroupName group);
+
+        /** Another group has left the active resource to this one. */
+        void inherits(GroupName group, Resource resource);
+    }
 
     private static final class Usage {
         final TreeSet<GroupName> users = new TreeSet<>();
@@ -42,24 +52,15 @@ final class SharedResources {
     }
 
     private final Outbox outbox;
-    private final BiPredicate<GroupName, Resource> holds;
-    private final Predicate<GroupName> aborted;
+    private final Groups groups;
     private final Map<ResourceKey, Usage> usages = new LinkedHashMap<>();
     private final Map<JobId, Action.RunScript> running = new TreeMap<>();
-    private final Map<JobId, Action.RunScript> addressStops = new TreeMap<>();
+    private final Map<JobId, Action.RunScript> stops = new TreeMap<>();
     private final Deque<JobId> skipped = new ArrayDeque<>();
 
-    /**
-     * Starts without users.
-     *
-     * @param holds whether a group is active here and will stop the resource when it is released
-     * @param aborted whether the current calls of a group have been aborted
-     */
-    SharedResources(
-            Outbox outbox, BiPredicate<GroupName, Resource> holds, Predicate<GroupName> aborted) {
+    SharedResources(Outbox outbox, Groups groups) {
         this.outbox = outbox;
-        this.holds = holds;
-        this.aborted = aborted;
+        this.groups = groups;
     }
 
     /** Runs the call, queues it, or skips it; see {@link #nextSkipped}. */
@@ -68,7 +69,7 @@ final class SharedResources {
         // An address has one lease, of one group: it is really removed, and then restored.
         boolean address = AddressArgument.of(resource).isPresent();
         if (address && call.verb() == Verb.STOP) {
-            addressStops.put(call.job(), call);
+            stops.put(call.job(), call);
         }
         if (address || ResourceIdentity.of(resource).kind() == ResourceIdentity.Kind.STATELESS) {
             outbox.add(call);
@@ -83,20 +84,23 @@ final class SharedResources {
     }
 
     private void dispatch(Action.RunScript call, Usage usage) {
-        if (aborted.test(call.group())) {
+        if (groups.aborted(call.group())) {
             skipped.add(call.job());
             return;
         }
         if (call.verb() == Verb.STOP) {
-            usage.users.removeIf(it -> it.equals(call.group()) || !holds.test(it, call.resource()));
+            usage.users.removeIf(
+                    it -> it.equals(call.group()) || !groups.holds(it, call.resource()));
             if (usage.healthy && !usage.users.isEmpty()) {
                 outbox.decide(
                         Notice.Level.INFO,
                         "Not stopping %s with group %s".formatted(call.resource(), call.group()),
                         "group %s still uses it".formatted(usage.users.first()));
+                usage.users.forEach(it -> groups.inherits(it, call.resource()));
                 skipped.add(call.job());
                 return;
             }
+            stops.put(call.job(), call);
         }
         usage.busy = true;
         running.put(call.job(), call);
@@ -132,7 +136,7 @@ final class SharedResources {
             usage.users.add(call.group());
         }
         deliver.run();
-        usage.users.removeIf(user -> !holds.test(user, call.resource()));
+        usage.users.removeIf(user -> !groups.holds(user, call.resource()));
         while (!usage.busy && !usage.waiting.isEmpty()) {
             dispatch(usage.waiting.remove(), usage);
         }
@@ -146,9 +150,9 @@ final class SharedResources {
         Optional.ofNullable(usages.get(resource.key())).ifPresent(it -> it.users.add(group));
     }
 
-    /** Returns the call of a finished job once, if it was the stop of an address. */
-    Optional<Action.RunScript> takeAddressStop(JobId job) {
-        return Optional.ofNullable(addressStops.remove(job));
+    /** Returns the call of a finished job once, if it was a stop that was really run. */
+    Optional<Action.RunScript> takeStop(JobId job) {
+        return Optional.ofNullable(stops.remove(job));
     }
 
     /** A call that was not run: a stop left to another group, or one aborted while queued. */
