@@ -6,8 +6,8 @@ import java.util.List;
  * What a node advertises about the packets that it accepts. A node that advertises this also
  * reassembles segmented heartbeats; Heartbeat 3 and earlier releases do neither.
  *
- * @param absent the newest message accepted from each peer that is dead or has shut down; the
- *     sender rejects anything older as a replay
+ * @param absent the newest message accepted from each peer that is dead or has shut down, and any
+ *     generation that a live peer has used before; a peer that is not above it must rejoin
  */
 public record Reception(List<Voice.Echo> absent) {
     public Reception {

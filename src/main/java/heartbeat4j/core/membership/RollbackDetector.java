@@ -54,9 +54,13 @@ public final class RollbackDetector {
         startedAtSeconds = unixSeconds;
     }
 
-    /** What peers need to detect their own rollback; live ones are echoed anyway. */
-    public Reception reception(Collection<Peer> peers) {
-        List<Voice.Echo> absent = new ArrayList<>();
+    /**
+     * What peers need to detect their own rollback; live ones are echoed anyway.
+     *
+     * @param used generations of live peers that this node knows of but has not received itself
+     */
+    public Reception reception(Collection<Peer> peers, List<Voice.Echo> used) {
+        List<Voice.Echo> absent = new ArrayList<>(used);
         for (Peer peer : peers) {
             if (peer.generation().equals(shutDown.get(peer.name()))) {
                 // A generation that has shut down has no sequence numbers left.

@@ -26,6 +26,7 @@ import heartbeat4j.core.Outbox;
 import heartbeat4j.core.Policy;
 import heartbeat4j.core.RequestId;
 import heartbeat4j.core.Status;
+import heartbeat4j.core.Voice;
 import heartbeat4j.core.Wait;
 import heartbeat4j.core.Words;
 import heartbeat4j.core.address.ClusterView;
@@ -490,7 +491,9 @@ public final class Node implements ClusterView {
         lastBeat = Optional.of(beat);
         lastBeatAt = now;
         Body.Status shortened = accord.alike() ? shorthand.shorten(beat) : beat;
-        transmitter.beat(now, shortened.withReception(rollback.reception(membership.peers())));
+        List<Voice.Echo> used = takeover.fences().usedGenerations();
+        transmitter.beat(
+                now, shortened.withReception(rollback.reception(membership.peers(), used)));
         words.sent(policy);
         accord.sent(beat.files(), transmitter.lastSent());
         pulse.beatSent(now);

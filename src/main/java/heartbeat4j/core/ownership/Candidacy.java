@@ -10,6 +10,7 @@ import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Resource;
 import heartbeat4j.core.Status;
 import heartbeat4j.core.Voice.Handing;
 import heartbeat4j.core.Voice.Stance;
@@ -19,6 +20,7 @@ import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.groups.Wish;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -102,6 +104,21 @@ final class Candidacy {
     /** Nothing of it runs here. */
     boolean released() {
         return bundle.all(resources::released);
+    }
+
+    /** This node owns it, and has yet to start some of its resources for the first time. */
+    boolean incomplete() {
+        return stance == Stance.OWNING && !bundle.all(resources::proven);
+    }
+
+    /** Its resources that may be active here. */
+    List<Resource> activeResources() {
+        return bundle.names().stream().flatMap(it -> resources.active(it).stream()).toList();
+    }
+
+    /** A previous daemon left it running, and this one does not own it yet. */
+    boolean leftOver() {
+        return stance == Stance.FOUND && !regrouped;
     }
 
     /** It did not start here, just now or lately. */
@@ -229,14 +246,10 @@ final class Candidacy {
 
     /**
      * After a partition both may own it: nothing more is started before the other one has ended.
-     * For that its word is enough even before it is believed. A start also waits for the first
-     * report of a restarted peer.
+     * For that its word is enough even before it is believed.
      */
     private boolean contested(Moment now) {
-        return electorate.any(
-                each ->
-                        (each.present() && each.stance(now, name()).occupies())
-                                || (each.probing() && !running()));
+        return electorate.any(each -> each.stance(now, name()).occupies());
     }
 
     /**
@@ -459,10 +472,16 @@ final class Candidacy {
 
     private void settleFound(
             Moment now, boolean occupied, boolean majority, boolean ownVote, boolean ends) {
+        Optional<DualOwnership.Loss> loss = electorate.dualOwnership().resourceLoss(this);
         if (ends) {
             end(now);
         } else if (!regrouped && !electorate.mayOwn(electorate.self(), this)) {
             release(now, Optional.empty(), "this node may not own it");
+        } else if (regrouped && !electorate.quorate(now)) {
+            // A new name does not extend the votes that the group had under its old one.
+            lose(now);
+        } else if (loss.isPresent()) {
+            release(now, Optional.empty(), loss.get().because());
         } else if (majority && !occupied && objection(now).isEmpty()) {
             own(now, "it runs here" + voters());
         } else if (!majority && takenByOther(now)) {

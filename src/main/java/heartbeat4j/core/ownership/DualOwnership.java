@@ -2,7 +2,9 @@ package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Resource;
 import heartbeat4j.core.Voice.Stance;
+import heartbeat4j.core.groups.Accord;
 
 import java.util.Collection;
 import java.util.List;
@@ -10,32 +12,47 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Decides which node yields when two find that both own a group. */
+/**
+ * Decides which node yields when two find that both own a group, or that both run one resource
+ * under different haresources files.
+ */
 final class DualOwnership {
 
     /** This node gives the group up to that one; the reason is a sentence. */
     record Loss(NodeName to, String because) {}
 
     private final Electorate electorate;
+    private final Accord accord;
     private final SortedSet<NodeName> declaredDead = new TreeSet<>();
 
-    DualOwnership(Electorate electorate) {
+    DualOwnership(Electorate electorate, Accord accord) {
         this.electorate = electorate;
+        this.accord = accord;
     }
 
-    /** Remembers a peer's death until it is back and shares no group with this node. */
+    /** Remembers a peer's death until it is back and shares nothing with this node. */
     void settle(Moment now, Collection<Candidacy> candidacies) {
         for (PeerVoice member : electorate.members()) {
             if (member.peer().dead()) {
                 declaredDead.add(member.name());
             } else if (declaredDead.contains(member.name())
                     && member.informed()
-                    && candidacies.stream()
-                            .noneMatch(
-                                    it -> it.stance() == Stance.OWNING && owns(now, member, it))) {
+                    && !accord.owesResources(member.peer())
+                    && candidacies.stream().noneMatch(it -> shares(now, member, it))) {
                 declaredDead.remove(member.name());
             }
         }
+    }
+
+    private boolean shares(Moment now, PeerVoice member, Candidacy candidacy) {
+        return (candidacy.stance() == Stance.OWNING && owns(now, member, candidacy))
+                || sharedResource(member, candidacy).isPresent();
+    }
+
+    private Optional<Resource> sharedResource(PeerVoice member, Candidacy candidacy) {
+        return member.informed() && accord.differs(member.peer())
+                ? accord.alsoActiveOn(member.peer(), candidacy.activeResources())
+                : Optional.empty();
     }
 
     List<NodeName> declaredDead() {
@@ -51,7 +68,38 @@ final class DualOwnership {
                 return Optional.of(new Loss(member.name(), member.name() + " " + because.get()));
             }
         }
+        return resourceLoss(candidacy);
+    }
+
+    /**
+     * Group names cannot show the conflict while the files differ. Only a takeover or a daemon
+     * restart can have caused one; otherwise the peer runs the resource by design, or only probes
+     * it.
+     */
+    Optional<Loss> resourceLoss(Candidacy candidacy) {
+        for (PeerVoice member : electorate.members()) {
+            Optional<Resource> resource = sharedResource(member, candidacy);
+            if (resource.isPresent() && (candidacy.leftOver() || tookOver(member))) {
+                return Optional.of(
+                        new Loss(
+                                member.name(),
+                                "%s is also active on %s, which has a different haresources"
+                                        .formatted(resource.get(), member.name())));
+            }
+        }
         return Optional.empty();
+    }
+
+    /** If each node declared the other dead, the one with the lower name goes on. */
+    private boolean tookOver(PeerVoice other) {
+        return missedBy(other).orElse(false)
+                && (!declaredDead.contains(other.name())
+                        || other.name().compareTo(electorate.self()) < 0);
+    }
+
+    /** Whether that peer has declared this node dead; an earlier release does not report it. */
+    private Optional<Boolean> missedBy(PeerVoice other) {
+        return other.connectivity().map(it -> it.declaredDead().contains(electorate.self()));
     }
 
     private static boolean owns(Moment now, PeerVoice member, Candidacy candidacy) {
@@ -60,10 +108,7 @@ final class DualOwnership {
 
     private Optional<String> wins(Moment now, PeerVoice other, Candidacy candidacy) {
         boolean missedHere = declaredDead.contains(other.name());
-        boolean missedThere =
-                other.connectivity()
-                        .map(it -> it.declaredDead().contains(electorate.self()))
-                        .orElse(missedHere);
+        boolean missedThere = missedBy(other).orElse(missedHere);
         // A paused VM sees no gap, as its clock stopped too. The other node has the newer data.
         if (missedThere && !missedHere && other.informed()) {
             return Optional.of(

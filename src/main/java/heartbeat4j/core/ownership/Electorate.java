@@ -43,7 +43,7 @@ final class Electorate {
     private final VoteTerm term;
     private final Majority majority;
     private final ReportRelay relay;
-    private final DualOwnership dualOwnership = new DualOwnership(this);
+    private final DualOwnership dualOwnership;
     private final VoteRenewal renewal = new VoteRenewal();
     private Policy policy;
     private boolean tiebreakLost;
@@ -64,6 +64,7 @@ final class Electorate {
         this.condition = condition;
         this.accord = accord;
         this.relay = new ReportRelay(this, accord);
+        this.dualOwnership = new DualOwnership(this, accord);
         this.policy = policy;
         this.transmitter = transmitter;
         this.term = new VoteTerm(policy);
@@ -106,6 +107,7 @@ final class Electorate {
     void settle(Moment now, Tiebreak tiebreak, Collection<Candidacy> candidacies) {
         tiebreakLost = tiebreak.undecided(now);
         dualOwnership.settle(now, candidacies);
+        relay.settle(now);
         if (majority.decides()) {
             renewal.expiresAt(majority.quorateUntil(), patience());
         } else {

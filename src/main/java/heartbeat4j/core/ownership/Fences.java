@@ -14,6 +14,7 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Outbox;
 import heartbeat4j.core.Policy;
 import heartbeat4j.core.Status;
+import heartbeat4j.core.Voice;
 import heartbeat4j.core.Wait;
 import heartbeat4j.core.membership.LocalHealth;
 import heartbeat4j.core.membership.OwnPulse;
@@ -196,17 +197,21 @@ public final class Fences {
         if (member.off() || !(member.peer().dead() || member.asksForFence())) {
             return;
         }
-        Optional<Generation> known =
-                electorate.members().stream()
-                        .flatMap(teller -> teller.silent(member.name()).stream())
-                        .filter(FenceWords.Silent::off)
-                        .map(FenceWords.Silent::generation)
-                        .max(Comparator.naturalOrder());
+        Optional<Generation> known = reportedOff(member);
         if (known.filter(life -> !beyond(member.generation(), life)).isPresent()) {
             member.confirmOff(known.get());
             outbox.decide(
                     INFO, "Node %s is off".formatted(member.name()), "another node has reset it");
         }
+    }
+
+    /** The newest generation of it that another node reports as fenced or shut down. */
+    private Optional<Generation> reportedOff(PeerVoice member) {
+        return electorate.members().stream()
+                .flatMap(teller -> teller.silent(member.name()).stream())
+                .filter(FenceWords.Silent::off)
+                .map(FenceWords.Silent::generation)
+                .max(Comparator.naturalOrder());
     }
 
     private static boolean beyond(Generation one, Generation other) {
@@ -423,6 +428,31 @@ public final class Fences {
             }
         }
         return words;
+    }
+
+    /**
+     * Generations that a live peer has used before, according to this node's disk or to another
+     * node. A peer that was restored from a backup must rejoin above them: otherwise a report that
+     * such a generation is off would pass for the fencing of the present one.
+     */
+    public List<Voice.Echo> usedGenerations() {
+        List<Voice.Echo> used = new ArrayList<>();
+        for (PeerVoice member : electorate.members()) {
+            if (turn.isEmpty() && member.present()) {
+                Generation current = member.peer().generation();
+                if (beyond(member.generation(), current)) {
+                    used.add(new Voice.Echo(member.name(), member.generation(), 0));
+                }
+                reportedOff(member)
+                        .filter(off -> !beyond(current, off))
+                        .ifPresent(
+                                off ->
+                                        used.add(
+                                                new Voice.Echo(
+                                                        member.name(), off, Long.MAX_VALUE)));
+            }
+        }
+        return used;
     }
 
     /** Those that are waited for. */

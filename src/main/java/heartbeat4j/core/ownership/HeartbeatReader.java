@@ -37,7 +37,7 @@ record HeartbeatReader(
                             policy.self(),
                             context.transmitter());
             review.of(news);
-            if (!news.isEmpty()) {
+            if (!news.isEmpty() && !context.stage().phase().rejoins()) {
                 bundles.leftBehind(voice, policy.self()).forEach(moves::takeAlong);
             }
         }

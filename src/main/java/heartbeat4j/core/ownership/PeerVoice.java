@@ -141,13 +141,17 @@ final class PeerVoice implements OnlyPeer {
         return peer.alive() && !left && !off;
     }
 
-    /** Its new daemon has yet to report what the previous one left running. */
-    boolean probing() {
-        return present()
-                && voice.isEmpty()
-                && !translated()
-                && !plain
-                && !peer.state().equals(Peer.ACTIVE);
+    /**
+     * Its daemon has not reported what runs there, and it has not been fenced or waited out. So any
+     * resource may be active there, under any haresources. A Heartbeat 3 never reports its file.
+     */
+    boolean unreported(Moment now) {
+        return (translated() ? peer.dead() : !believed && !plain) && !gone(now);
+    }
+
+    /** Its present generation has been reporting for at least that long. */
+    boolean reportsFor(Moment now, Duration time) {
+        return !speaksSince.equals(Moment.NEVER) && now.reached(speaksSince.plus(time));
     }
 
     /** Where no majority decides, a group is taken only with its vote. */
@@ -465,10 +469,9 @@ final class PeerVoice implements OnlyPeer {
         Optional<Voice.Echo> echo =
                 said.echo(self).filter(it -> it.generation().equals(we.generation()));
         informed = echo.isPresent();
-        believed |= informed || speaksOn(peer.lastStatus());
+        believed |= speaksOn(peer.lastStatus()) || informed;
         peer.hears(peer.lastStatus(), informed);
         if (informed) {
-            knownOtherwise = Generation.UNKNOWN;
             heardBeat = echo.get().beat();
             Moment at = we.beatAt(heardBeat);
             heardUsAt = at.equals(Moment.NEVER) ? heardUsAt : Moment.later(heardUsAt, at);

@@ -8,6 +8,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.groups.Accord;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,10 +24,15 @@ import java.util.Optional;
 final class ReportRelay {
     private final Electorate electorate;
     private final Accord accord;
+    private String haresources;
+
+    /** Since a reload, or since a holder was known, no majority has vouched for absent peers. */
+    private boolean unverified;
 
     ReportRelay(Electorate electorate, Accord accord) {
         this.electorate = electorate;
         this.accord = accord;
+        this.haresources = accord.haresources();
     }
 
     /** Applies the reports in a peer's newest heartbeat; returns the groups that they change. */
@@ -75,19 +81,50 @@ final class ReportRelay {
         return holders;
     }
 
+    /** Comes before the groups are evaluated. */
+    void settle(Moment now) {
+        unverified |= !haresources.equals(accord.haresources());
+        haresources = accord.haresources();
+        unverified =
+                electorate.any(each -> holdsByOtherFile(now, each))
+                        || (unverified && !holderListsComplete(now));
+    }
+
     /**
-     * A node that may run any resource under another group name and cannot be asked; nothing starts
-     * here meanwhile. With a peer that can be asked, {@link Accord} compares each resource.
+     * A peer that has left lists nobody, and one that has restarted cannot list an owner that still
+     * relies on its previous generation's vote.
+     */
+    private boolean holderListsComplete(Moment now) {
+        Duration voteTimeout = electorate.longestPatience();
+        return !electorate.majority().decides()
+                || !electorate.any(each -> !each.informed())
+                || (electorate.quorate(now)
+                        && !electorate.any(
+                                each -> each.informed() && !each.reportsFor(now, voteTimeout)));
+    }
+
+    /**
+     * A node that may run any resource under another group name and cannot be asked; nothing new
+     * starts here meanwhile. With a peer that can be asked, {@link Accord} compares each resource.
      */
     Optional<NodeName> unreachableHolder(Moment now) {
         for (PeerVoice member : electorate.members()) {
-            if (!member.informed()
-                    && ((member.holdsByOtherFile(accord.haresources()) && !member.gone(now))
-                            || electorate.any(each -> listsAsHolder(each, member.name())))) {
+            if (member.unreported(now) || (unverified && holdsByOtherFile(now, member))) {
                 return Optional.of(member.name());
             }
         }
-        return Optional.empty();
+        return unverified
+                ? electorate.members().stream()
+                        .filter(each -> !each.informed())
+                        .map(PeerVoice::name)
+                        .findFirst()
+                : Optional.empty();
+    }
+
+    private boolean holdsByOtherFile(Moment now, PeerVoice member) {
+        return !member.informed()
+                && ((member.holdsByOtherFile(haresources) && !member.gone(now))
+                        || electorate.any(each -> listsAsHolder(each, member.name())));
     }
 
     private boolean listsAsHolder(PeerVoice sender, NodeName node) {
@@ -96,6 +133,6 @@ final class ReportRelay {
                         .anyMatch(
                                 it ->
                                         it.node().equals(node)
-                                                && !it.haresources().equals(accord.haresources()));
+                                                && !it.haresources().equals(haresources));
     }
 }

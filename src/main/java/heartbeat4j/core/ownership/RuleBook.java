@@ -483,6 +483,8 @@ public final class RuleBook implements Takeover {
             candidacies.values().stream()
                     .filter(each -> !leaving() && !policy.pair() && configured(each))
                     .forEach(each -> each.renamed(now));
+            resources.confirmOwnership(
+                    group -> of(group).filter(it -> it.stance() == Stance.OWNING).isPresent());
             boolean free = electorate.relay().unreachableHolder(now).isEmpty();
             Predicate<GroupName> ready = mayStart.and(sides.stoppedByPeer(now, policy.moves()));
             Predicate<GroupName> allowed = free ? ready : ready.and(resources::proven);

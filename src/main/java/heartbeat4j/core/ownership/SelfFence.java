@@ -52,6 +52,10 @@ public final class SelfFence {
     private final PeerWatchdogs peers;
     private Policy policy;
     private boolean active;
+
+    /** A reload has added the directive, and the device has not been fed since. */
+    private boolean arming;
+
     private int restartSeconds;
     private Optional<Advertised> wanted = Optional.empty();
     private Optional<Advertised> applied = Optional.empty();
@@ -83,6 +87,7 @@ public final class SelfFence {
         policy = changed;
         if (enabled() && !active) {
             active = true;
+            arming = true;
             held.adoptRunning();
         }
     }
@@ -97,6 +102,7 @@ public final class SelfFence {
     public void reported(Event.WatchdogReport report) {
         Optional<String> before = fault;
         boolean wasArmed = armed();
+        arming = false;
         switch (report) {
             case Event.WatchdogFailed(String reason) -> fault = Optional.of(reason);
             case Event.WatchdogFed(int requested, int actual) -> {
@@ -313,7 +319,7 @@ public final class SelfFence {
     // ---- what peers and the next daemon learn ----
 
     public SelfFenceState state() {
-        if (!policy.quorum().selfFence()) {
+        if (!policy.quorum().selfFence() || arming) {
             return SelfFenceState.OFF;
         }
         return enabled() && fault.isEmpty() ? SelfFenceState.ARMED : SelfFenceState.UNARMED;
