@@ -22,10 +22,20 @@ final class Haresources {
         this.owners = cast.names().subList(0, cast.size() - cast.witnesses());
     }
 
-    List<Group> drawn() {
+    /**
+     * A first file.
+     *
+     * @param addressOnTwoNodes lines of different nodes name one address
+     */
+    List<Group> drawn(boolean addressOnTwoNodes) {
         int first = random.nextInt(owners.size());
         String one = owners.get(first).text();
         String other = owners.get((first + 1) % owners.size()).text();
+        if (addressOnTwoNodes) {
+            return List.of(
+                    World.group(one, "192.0.2.10", DISK),
+                    World.group(other, "IPaddr::192.0.2.10", "web"));
+        }
         return switch (random.nextInt(8)) {
             case 0 -> List.of(World.group(one, DISK, "db"));
             case 1 -> List.of(World.group(one, "192.0.2.10", "192.0.2.11", "192.0.2.12", DISK));

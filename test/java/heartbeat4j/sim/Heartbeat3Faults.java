@@ -44,9 +44,11 @@ final class Heartbeat3Faults {
                 Math.max(heartbeat.startedAt(), acquisitions.startedAt(key(ours, group)))
                                 < declaredDead
                         && declaredDead < ours.startedAt();
-        boolean startsAfterRelease = ToldHeartbeat.brokeItsWord(heartbeat, group);
-        if (finishesTakeover || ignoresOurRestart || startsAfterRelease) {
+        if (finishesTakeover || ignoresOurRestart) {
             return true;
+        }
+        if (world.faults().harmless()) {
+            return ToldHeartbeat.brokeItsWord(heartbeat, group);
         }
 
         boolean runsUnreported = !ToldHeartbeat.holds(heartbeat, world.group(group));
@@ -57,6 +59,6 @@ final class Heartbeat3Faults {
         boolean legacyTakeover =
                 world.cast().failbacks().contains(Failback.LEGACY)
                         && acquisitions.began(key) >= declaredDead;
-        return !world.faults().harmless() && (runsUnreported || takesUnasked || legacyTakeover);
+        return runsUnreported || takesUnasked || legacyTakeover;
     }
 }

@@ -9,11 +9,19 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Reloads, slow and failing scripts, VM pauses and lasting one-way cuts, each in some of the runs.
+ * Reloads, slow and failing scripts, VM pauses, lasting one-way cuts, dropped fragments and a
+ * missing watchdog, each in some of the runs.
  */
 final class HostChaos {
+    /** The smallest MTU of IPv6. */
+    private static final int MTU = 1280;
+
     private final World world;
     private final Random random;
+
+    /** Separate, so that the other faults of a kept seed stay what they were. */
+    private final Random hardware;
+
     private final Haresources editor;
     private final ServiceChaos services;
     private final List<Machine> outdated = new ArrayList<>();
@@ -23,6 +31,7 @@ final class HostChaos {
         this.services = services;
         this.world = world;
         this.random = new Random(seed * 0x9E3779B97F4A7C15L + 21);
+        this.hardware = new Random(seed * 0x9E3779B97F4A7C15L + 32);
         this.editor = new Haresources(random, world.cast());
     }
 
@@ -32,6 +41,22 @@ final class HostChaos {
         plan(3, 6, this::failStopAndStatus);
         plan(3, 8, this::freeze);
         plan(6, 20, () -> OneWayFailure.cut(world, random));
+        if (hardware.nextInt(4) == 0) {
+            world.network().dropFragments(MTU);
+        }
+        if (hardware.nextInt(4) == 0 && Row.of(world) == Row.WATCHDOG) {
+            bootWithoutWatchdog(world.machines().get(hardware.nextInt(world.machines().size())));
+        }
+    }
+
+    /** The device appears later. One that fails under a running group is outside the guarantee. */
+    private void bootWithoutWatchdog(Machine machine) {
+        world.trace(machine.name(), "WATCHDOG IS MISSING");
+        machine.watchdog().setBroken(true);
+        world.agenda()
+                .in(
+                        hardware.nextLong(20 * world.timing().deadtime().toNanos()),
+                        () -> machine.watchdog().setBroken(false));
     }
 
     private void plan(int oneIn, int deadtimes, Runnable fault) {
@@ -48,6 +73,7 @@ final class HostChaos {
     void heal() {
         healed = true;
         world.machines().forEach(Machine::thaw);
+        world.machines().forEach(machine -> machine.watchdog().setBroken(false));
         while (!outdated.isEmpty()) {
             reloadOne();
         }

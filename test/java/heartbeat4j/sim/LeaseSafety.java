@@ -36,7 +36,7 @@ final class LeaseSafety {
         if (!address || !leased || owner.attentive() || world.lies(group)) {
             return;
         }
-        // The kernel's time stands still in a suspend, and nobody is left to drop it after that.
+        // The kernel's clock stops in a suspend or VM pause, and no daemon is left to drop it.
         if (!owner.daemonRuns() && owner.sleptAt() >= owner.leases().lastBeat()) {
             return;
         }

@@ -52,7 +52,7 @@ final class Machine {
     private long bornAt;
     private Consumer<Moment> whenLeft = _ -> {};
     private boolean frozen;
-    private long frozenSince;
+    private long frozenSince = Long.MIN_VALUE;
     private long frozenNanos;
     private final List<Runnable> afterThaw = new ArrayList<>();
     private List<Group> groups;
@@ -148,9 +148,9 @@ final class Machine {
         return daemon.isPresent();
     }
 
-    /** When it was suspended last, whether it still is or not. */
+    /** When it was last suspended or frozen, whether it still is or not. */
     long sleptAt() {
-        return suspendedSince;
+        return Math.max(suspendedSince, frozenSince);
     }
 
     boolean attentive() {

@@ -46,6 +46,30 @@ final class MajoritySafety {
                 machine.name(),
                 group);
         requireMajority(machine, group);
+        world.others(machine).forEach(other -> requireNoOtherOwner(machine, other, group));
+    }
+
+    /** Even where nothing runs twice, two daemons must not both count a group as their own. */
+    private void requireNoOtherOwner(Machine taker, Machine other, GroupName group) {
+        long since = world.now() - voteTimeout();
+        boolean allowed =
+                world.fences().isEmpty()
+                        && (!world.cast().quorum()
+                                || attention.wasFrozen(taker, since)
+                                || attention.wasFrozen(other, since));
+        require(
+                allowed || !other.attentive() || !claims(other, group),
+                "%s starts %s at %s s while %s claims it",
+                taker.name(),
+                group,
+                Time.text(world.now()),
+                other.name());
+    }
+
+    private static boolean claims(Machine machine, GroupName group) {
+        return machine.status().stream()
+                .flatMap(status -> status.groups().stream())
+                .anyMatch(view -> view.name().equals(group) && view.claimed());
     }
 
     private void requireMajority(Machine machine, GroupName group) {

@@ -190,7 +190,8 @@ final class Simulation {
 
     private static List<Group> groups(Random random, Cast cast, long seed) {
         if (seed >= Topology.SEEDS_FROM) {
-            return new Haresources(random, cast).drawn();
+            Random separate = new Random(seed * 0x9E3779B97F4A7C15L + 31);
+            return new Haresources(random, cast).drawn(separate.nextInt(12) == 0);
         }
         if (Cast.hasManyGroups(seed)) {
             return manyGroups();

@@ -130,6 +130,18 @@ class SimulationTest {
         8000000007500118L, // started a disk that a reload had split from a line on another node
         8000000007500184L, // with different files, both nodes of a pair fenced first
         8000000007500364L, // after a stall it retransmitted a heartbeat that claimed its groups
+        8000003750000112L, // a reload started the resource of a peer that was yet to be fenced
+        8000004500000730L, // after a VM pause and a reload, neither of two owners yielded
+        8000004500000798L, // never retried an added resource whose start and stop had failed
+        8000004500000989L, // a renamed group ran on for a vote timeout after quorum was lost
+        8000004500001458L, // went on with a start although the returned peer still had the disk
+        8000004500002211L, // as 8000004500001458, with a shared disk
+        8000004500002720L, // did not restart a shared service that another group had stopped
+        8000004500002724L, // a lost address counted as started after a reload had moved it
+        8000004500002731L, // requested a move while giving up everything after a stall
+        8000004500003457L, // started a resource that a reload had moved into its group elsewhere
+        8000004500003675L, // the verifier expected a lease to expire during a VM pause
+        1500000990, // a waiting start took an address although its previous owner had returned
     };
 
     private static final int FIXED = 300;

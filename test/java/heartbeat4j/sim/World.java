@@ -358,14 +358,32 @@ final class World {
         return allLines;
     }
 
-    /** Who may own it, best first: the nodes of its line, or the ring after the only one. */
-    List<Machine> order(Group group) {
+    /**
+     * Who may own it, best first: the nodes of its line, or the ring after the only one. Lines with
+     * a common address all follow the one whose node has the lowest name.
+     */
+    List<Machine> order(Group line) {
+        Group group = leader(line);
         List<Machine> order = new ArrayList<>(group.order().stream().map(this::machine).toList());
         for (int i = 1; i < machines.size() && group.order().size() == 1; i++) {
             order.add(machines.get((order.getFirst().index() + i) % machines.size()));
         }
         order.removeIf(machine -> cast.witness(machine.index()));
         return order;
+    }
+
+    private Group leader(Group line) {
+        return groups.stream()
+                .filter(it -> it.preferred().compareTo(line.preferred()) < 0)
+                .filter(it -> shareAnAddress(it, line))
+                .findFirst()
+                .orElse(line);
+    }
+
+    private static boolean shareAnAddress(Group one, Group other) {
+        return one.resources().stream()
+                .filter(it -> it.script().equals("IPaddr"))
+                .anyMatch(it -> other.resources().stream().anyMatch(it::same));
     }
 
     Group group(GroupName name) {
