@@ -157,8 +157,8 @@ final class Simulation {
         Optional<String> failure = Optional.empty();
         try {
             simulation.run();
-        } catch (Violation | IllegalStateException e) {
-            failure = Optional.of(e.getMessage());
+        } catch (RuntimeException e) {
+            failure = Optional.of(e instanceof Violation ? e.getMessage() : e.toString());
             transcript.accept("FAILED: " + e);
             for (StackTraceElement element : e.getStackTrace()) {
                 transcript.accept("    at " + element);

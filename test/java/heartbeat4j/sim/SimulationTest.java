@@ -142,6 +142,10 @@ class SimulationTest {
         8000004500003457L, // started a resource that a reload had moved into its group elsewhere
         8000004500003675L, // the verifier expected a lease to expire during a VM pause
         1500000990, // a waiting start took an address although its previous owner had returned
+        8000004500008062L, // a reload listed one address twice in a running group
+        8000004500008407L, // monitored by the positions of a line that had changed since
+        8000004500008664L, // began a start in the step between a peer's death and its fencing
+        -1500002823, // held a failback for ever after both nodes had regained their ping nodes
     };
 
     private static final int FIXED = 300;

@@ -44,6 +44,11 @@ final class GroupChange {
             standing.retryNow();
         }
         line.want(changed, !holds() && !scripts.busy());
+        alignMonitors();
+    }
+
+    /** A group that stops takes its wanted line, in which its resources have other positions. */
+    void alignMonitors() {
         services.setRules(line.here().resources(), monitors);
     }
 
@@ -52,7 +57,7 @@ final class GroupChange {
         List<Resource> before = line.here().resources();
         boolean more = line.grow(now);
         if (!line.here().resources().equals(before)) {
-            services.setRules(line.here().resources(), monitors);
+            alignMonitors();
         }
         return more;
     }
@@ -106,6 +111,6 @@ final class GroupChange {
             standing.enter(GroupState.STOPPED, because);
         }
         scripts.keep(line.here().resources());
-        services.setRules(line.here().resources(), monitors);
+        alignMonitors();
     }
 }

@@ -242,7 +242,9 @@ final class GroupLine {
     /** A resource that runs here has come from another line; alone, or beside what runs. */
     void receive(Resource resource, List<NodeName> order, boolean alone) {
         List<Resource> all = new ArrayList<>(alone ? List.of() : here.resources());
-        all.add(resource);
+        if (all.stream().noneMatch(resource::same)) {
+            all.add(resource);
+        }
         // A changed address in first position renames the group, and stops with the old one.
         addressRemoved = true;
         here = new Group(here.name(), alone ? order : here.order(), all);

@@ -353,6 +353,7 @@ public final class GroupRunner {
         lost = false;
         established &= mayRun();
         unaddressed = false;
+        change.alignMonitors();
         services.started();
         standing.enter(GroupState.STARTING, because);
         starts.begin(limits);

@@ -107,7 +107,6 @@ final class Electorate {
     void settle(Moment now, Tiebreak tiebreak, Collection<Candidacy> candidacies) {
         tiebreakLost = tiebreak.undecided(now);
         dualOwnership.settle(now, candidacies);
-        relay.settle(now);
         if (majority.decides()) {
             renewal.expiresAt(majority.quorateUntil(), patience());
         } else {

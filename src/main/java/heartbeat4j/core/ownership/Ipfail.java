@@ -65,6 +65,7 @@ public final class Ipfail {
     private long lastWord;
     private PingBalance balance = PingBalance.UNKNOWN;
     private boolean fellToBalance;
+    private int countedWhenMore;
     private OptionalInt otherCount = OptionalInt.empty();
     private Optional<GiveUp> giveUp = Optional.empty();
     private Optional<GiveUp> tried = Optional.empty();
@@ -159,7 +160,7 @@ public final class Ipfail {
         keepEverything();
         if (sent(message)) {
             otherCount = OptionalInt.empty();
-            balance = PingBalance.WE_REACH_MORE;
+            reachMore();
         }
     }
 
@@ -209,7 +210,7 @@ public final class Ipfail {
         fellToBalance &= !rose;
         otherCount = OptionalInt.of(answering);
         if (counted > answering) {
-            balance = PingBalance.WE_REACH_MORE;
+            reachMore();
             // Not even a failback that still waits: the other node is no better place any more.
             keepEverything();
             say(new IpfailWord.YouAreDead());
@@ -224,8 +225,15 @@ public final class Ipfail {
         }
     }
 
-    private void balanced(boolean otherRose) {
+    private void reachMore() {
+        balance = PingBalance.WE_REACH_MORE;
+        countedWhenMore = counted;
+    }
+
+    private void balanced(boolean reportedRise) {
         boolean wasMore = balance == PingBalance.WE_REACH_MORE;
+        // If the count here has not fallen, the peer's has risen, even if that message was lost.
+        boolean otherRose = reportedRise || (wasMore && counted >= countedWhenMore);
         fellToBalance = (fellToBalance || wasMore) && !otherRose;
         if (balance != PingBalance.SAME) {
             outbox.decide(INFO, "Ping node count is balanced.", counts());

@@ -81,7 +81,7 @@ final class ReportRelay {
         return holders;
     }
 
-    /** Comes before the groups are evaluated. */
+    /** Comes after {@link Fences#settle}: until then, a peer that has just died counts as gone. */
     void settle(Moment now) {
         unverified |= !haresources.equals(accord.haresources());
         haresources = accord.haresources();

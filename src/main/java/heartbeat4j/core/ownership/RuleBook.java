@@ -385,6 +385,7 @@ public final class RuleBook implements Takeover {
         electorate.lookAtSelf(willing());
         settleTiebreak();
         fences.settle(now, tiebreak.undecided(now));
+        electorate.relay().settle(now);
         Optional<PeerVoice> partner = electorate.onlyPeer().filter(_ -> phase().stable());
         partner.ifPresent(other -> sides.tellLoss(now, other));
         tellQuorum();
