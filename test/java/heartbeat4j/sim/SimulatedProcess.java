@@ -51,6 +51,11 @@ final class SimulatedProcess extends Told implements CHost {
      */
     private static final int WAKES_MAX = 30_000;
 
+    /** For so long a new daemon advertises a deadtime of at least {@link #WARM_UP_DEADTIME}. */
+    private static final long WARM_UP = 3 * Time.SECOND;
+
+    private static final long WARM_UP_DEADTIME = 250 * Time.MILLISECOND;
+
     private static final BuiltIn BUILT_IN = new BuiltIn(List.of("IPaddr"), List.of());
 
     private final World world;
@@ -194,7 +199,9 @@ final class SimulatedProcess extends Told implements CHost {
     private boolean awayTooLong() {
         long away = machine.endAbsence();
         Timing timing = world.timing();
-        return away > timing.deadtime().plus(timing.keepalive()).toNanos() * 1.01;
+        boolean warmingUp = world.now() - away < machine.startedAt() + WARM_UP;
+        long deadtime = Math.max(timing.deadtime().toNanos(), warmingUp ? WARM_UP_DEADTIME : 0);
+        return away > (deadtime + timing.keepalive().toNanos()) * 1.01;
     }
 
     private void planWake() {

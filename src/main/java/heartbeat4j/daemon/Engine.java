@@ -93,7 +93,7 @@ public final class Engine implements EventLoop.Driven {
                         generation,
                         leftRunning,
                         FormerLife.stored(effects.storedTakeoverWait()));
-        node.daemonStartedAt(effects.wallSeconds());
+        node.daemonStartedAt(now, effects.wallSeconds());
         node.restore(effects.storedPeerGenerations());
         return new Engine(setup, effects, node);
     }

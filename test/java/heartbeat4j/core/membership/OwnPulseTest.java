@@ -15,6 +15,8 @@ import heartbeat4j.core.membership.OwnPulse.Lateness;
 
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
+
 class OwnPulseTest {
     private static final Policy POLICY = Fixture.policy(Failback.ON);
 
@@ -32,10 +34,13 @@ class OwnPulseTest {
     void ofAShorterLeaseAThirdIsAllowed() {
         Policy leased = Fixture.policy(Failback.ON, new AddressLease.Fixed(3));
 
-        assertEquals(seconds(1), OwnPulse.harmless(leased));
+        Duration deadtime = Fixture.TIMING.deadtime();
+
+        assertEquals(seconds(1), OwnPulse.harmless(leased, deadtime));
         assertEquals(
-                Fixture.TIMING.deadtime().dividedBy(3),
-                OwnPulse.harmless(Fixture.policy(Failback.ON, new AddressLease.Fixed(8))));
+                deadtime.dividedBy(3),
+                OwnPulse.harmless(
+                        Fixture.policy(Failback.ON, new AddressLease.Fixed(8)), deadtime));
     }
 
     @Test

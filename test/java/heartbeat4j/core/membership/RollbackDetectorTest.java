@@ -73,7 +73,7 @@ class RollbackDetectorTest {
 
     @Test
     void nodeThatHeartbeat3IgnoresRejoinsAboveThePeersClock() {
-        node.daemonStartedAt(CLOCK);
+        node.daemonStartedAt(START, CLOCK);
 
         hearForAWhile(CLOCK, OF_HEARTBEAT_3);
 
@@ -83,7 +83,7 @@ class RollbackDetectorTest {
 
     @Test
     void heartbeatsRecordedBeforeTheStartOnlyCauseAWarning() {
-        node.daemonStartedAt(CLOCK);
+        node.daemonStartedAt(START, CLOCK);
 
         hearForAWhile(CLOCK - 1000, OF_HEARTBEAT_3);
 
@@ -93,7 +93,7 @@ class RollbackDetectorTest {
 
     @Test
     void peerThatHasRespondedOnceRaisesNoSuspicion() {
-        node.daemonStartedAt(CLOCK);
+        node.daemonStartedAt(START, CLOCK);
         arrive(0, CLOCK, new Body.Ack(1));
 
         hearForAWhile(CLOCK, OF_HEARTBEAT_3);
@@ -103,7 +103,7 @@ class RollbackDetectorTest {
 
     @Test
     void peerThatWouldReportARollbackRaisesNoSuspicion() {
-        node.daemonStartedAt(CLOCK);
+        node.daemonStartedAt(START, CLOCK);
 
         hearForAWhile(CLOCK, OF_HEARTBEAT_3.withReception(new Reception(List.of())));
 

@@ -29,6 +29,12 @@ public final class LocalHealth {
 
     private static final Duration CLEAN_MIN = Duration.ofSeconds(10);
 
+    /** So long after its start, the JVM may still stall the event loop to load and compile code. */
+    static final Duration WARM_UP = Duration.ofSeconds(3);
+
+    /** The shortest deadtime during {@link #WARM_UP}. */
+    static final Duration WARM_UP_DEADTIME = Duration.ofMillis(250);
+
     private final TreeSet<LinkName> withoutCarrier = new TreeSet<>();
     private boolean unplugged;
     private int steps;
@@ -36,6 +42,17 @@ public final class LocalHealth {
     private Moment since = Moment.NEVER;
     private Moment signAt = Moment.LONG_AGO;
     private String sign = "";
+    private Optional<Moment> warmAt = Optional.empty();
+
+    /** Call for a daemon's first generation only. */
+    public void processStarted(Moment now) {
+        warmAt = Optional.of(now.plus(WARM_UP));
+    }
+
+    /** The deadtime that this node advertises, and by which it evaluates its own delays. */
+    public Duration deadtime(Duration configured) {
+        return warmAt.isPresent() ? Durations.longer(configured, WARM_UP_DEADTIME) : configured;
+    }
 
     // ---- signs ----
 
@@ -75,6 +92,9 @@ public final class LocalHealth {
 
     /** Time passes without a sign. */
     public void settle(Moment now, Timing timing) {
+        if (warmAt.isPresent() && now.reached(warmAt.get())) {
+            warmAt = Optional.empty();
+        }
         while (steps > 0 && now.reached(since.plus(clean(timing)))) {
             steps--;
             since = since.plus(clean(timing));
@@ -114,7 +134,7 @@ public final class LocalHealth {
 
     /** After so much silence others are judged. */
     Duration widened(Duration limit) {
-        return widened(limit, widening());
+        return widened(deadtime(limit), widening());
     }
 
     private static Duration widened(Duration limit, int steps) {

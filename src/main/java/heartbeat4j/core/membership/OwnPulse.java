@@ -62,7 +62,8 @@ public final class OwnPulse {
         }
         Duration delay = now.since(expected);
         expected = Moment.NEVER;
-        if (delay.compareTo(harmless(policy)) <= 0) {
+        Duration deadtime = health.deadtime(policy.timing().deadtime());
+        if (delay.compareTo(harmless(policy, deadtime)) <= 0) {
             return Lateness.PUNCTUAL;
         }
         late = delay;
@@ -75,17 +76,16 @@ public final class OwnPulse {
         punctualSince = now;
         // The others count from what they heard last, not from what we wanted to say next.
         Duration silence = lastBeat.equals(Moment.NEVER) ? late : now.since(lastBeat);
-        return silence.compareTo(timing.deadtime()) >= 0 ? Lateness.AWAY : Lateness.STALLED;
+        return silence.compareTo(deadtime) >= 0 ? Lateness.AWAY : Lateness.STALLED;
     }
 
     /** Keepalive has no say in it: who sends a hundred heartbeats a second can miss some. */
-    static Duration harmless(Policy policy) {
-        Timing timing = policy.timing();
-        OptionalInt lease = policy.lease().seconds(timing);
+    static Duration harmless(Policy policy, Duration deadtime) {
+        OptionalInt lease = policy.lease().seconds(policy.timing());
         Duration limit =
                 lease.isPresent()
-                        ? Durations.shorter(timing.deadtime(), Duration.ofSeconds(lease.getAsInt()))
-                        : timing.deadtime();
+                        ? Durations.shorter(deadtime, Duration.ofSeconds(lease.getAsInt()))
+                        : deadtime;
         return Durations.part(limit, PART);
     }
 

@@ -551,8 +551,9 @@ public final class Node implements ClusterView {
         return uuid;
     }
 
-    /** Call for a daemon's first generation only, so that it acts on a suspected rollback once. */
-    public void daemonStartedAt(long unixSeconds) {
+    /** Call for a daemon's first generation only: it acts on a suspected rollback, and warms up. */
+    public void daemonStartedAt(Moment now, long unixSeconds) {
+        pulse.health().processStarted(now);
         rollback.daemonStartedAt(unixSeconds);
     }
 

@@ -49,6 +49,7 @@ final class OwnWords {
 
     Body.Status heartbeat(Moment now, Policy policy, String state) {
         int health = condition.health().score();
+        Duration deadtime = condition.health().deadtime(policy.timing().deadtime());
         Checks checks = condition.checks();
         Fitness alone =
                 new Fitness(
@@ -59,7 +60,7 @@ final class OwnWords {
                         checks.undecided(now));
         Body.Status beat =
                 restart.announce(
-                        takeover.heartbeat(state, policy.timing().deadtime())
+                        takeover.heartbeat(state, deadtime)
                                 .withAddresses(
                                         new AddressWords(
                                                 longer(lease, ordered(policy)), policy.asks()))

@@ -1,0 +1,92 @@
+package heartbeat4j.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.auth.Method;
+import heartbeat4j.core.Failback;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Timing;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+
+/** A pair with a deadtime of 36 ms, which is shorter than the stalls of a JVM that is starting. */
+class WarmUpTest {
+    private static final Timing TIMING =
+            new Timing(
+                    Duration.ofMillis(10),
+                    Duration.ofMillis(20),
+                    Duration.ofMillis(36),
+                    Duration.ofSeconds(10),
+                    Duration.ofMillis(250));
+    private static final GroupName WEB = new GroupName("web");
+
+    private final List<String> log = new ArrayList<>();
+    private final World world =
+            new World(
+                    new Random(1),
+                    Faults.NONE,
+                    TIMING,
+                    Cast.ours(Failback.OFF),
+                    List.of(World.group("alice", "web")),
+                    Sabotage.NONE,
+                    Method.CRC,
+                    log::add);
+    private final Machine alice = world.machines().getFirst();
+    private final Machine bob = world.machines().getLast();
+
+    @BeforeEach
+    void bothStart() {
+        world.machines().forEach(Machine::start);
+        pass(500);
+        assertTrue(alice.scripts().runsAll(WEB));
+    }
+
+    @Test
+    void stallOfAStartingDaemonIsNoDeath() {
+        stallAlice(100);
+
+        assertEquals(List.of(), deaths());
+        assertTrue(alice.scripts().runsAll(WEB));
+    }
+
+    @Test
+    void startingDaemonThatDiesIsReplacedAfterTheLongerDeadtime() {
+        alice.powerCut();
+        pass(300);
+
+        assertTrue(bob.scripts().runsAll(WEB));
+    }
+
+    @Test
+    void afterTheWarmUpTheConfiguredDeadtimeApplies() {
+        pass(3000);
+        stallAlice(100);
+
+        assertEquals(2, deaths().size(), deaths()::toString);
+        assertTrue(bob.scripts().runsAll(WEB));
+    }
+
+    private void stallAlice(long millis) {
+        alice.pause();
+        pass(millis);
+        alice.resume();
+        pass(500);
+    }
+
+    private List<String> deaths() {
+        return log.stream()
+                .filter(it -> it.contains(": is dead") || it.contains("No local heartbeat"))
+                .toList();
+    }
+
+    private void pass(long millis) {
+        world.agenda().runUntil(world.now() + millis * Time.MILLISECOND);
+    }
+}
