@@ -18,6 +18,7 @@ final class Chaos {
     private boolean ending;
     private long restarts;
     private List<Machine> off = List.of();
+    private long timedMovesEnd;
 
     Chaos(World world, Random chaos) {
         this.world = world;
@@ -28,6 +29,11 @@ final class Chaos {
     /** How many daemons were started. */
     long restarts() {
         return restarts;
+    }
+
+    /** When the last move with a time limit is over, if it was carried out at once. */
+    long timedMovesEnd() {
+        return timedMovesEnd;
     }
 
     void begin() {
@@ -220,6 +226,7 @@ final class Chaos {
         NodeName to = any().name();
         Duration left = Duration.ofSeconds(chaos.nextBoolean() ? 0 : 1 + chaos.nextInt(90));
         world.trace(asked.name(), "OPERATOR moves %s to %s for %s".formatted(group, to, left));
+        timedMovesEnd = Math.max(timedMovesEnd, world.now() + left.toNanos());
         asked.order(new Event.Order.Move(group, to, left, "simulated"));
     }
 }

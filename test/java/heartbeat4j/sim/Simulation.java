@@ -244,6 +244,7 @@ final class Simulation {
         heal();
         pingChaos.settleCounts();
         serviceChaos.awaitForgotten();
+        world.agenda().runUntil(chaos.timedMovesEnd());
         leftOut.ifPresent(this::awaitMajority);
         awaitLiveness();
         if (topology.isPresent()) {

@@ -146,6 +146,9 @@ class SimulationTest {
         8000004500008407L, // monitored by the positions of a line that had changed since
         8000004500008664L, // began a start in the step between a peer's death and its fencing
         -1500002823, // held a failback for ever after both nodes had regained their ping nodes
+        8000004500010703L, // the verifier expected rest before a move with a time limit was over
+        8000004500011537L, // a witness took a new line whose first status call had timed out
+        8000004500012160L, // the order of two lines with one address decided who was preferred
     };
 
     private static final int FIXED = 300;

@@ -112,6 +112,10 @@ final class Regrouping {
         unconfirmed.add(group);
     }
 
+    boolean inherited(GroupName group) {
+        return unconfirmed.contains(group);
+    }
+
     void confirmOwnership(Predicate<GroupName> owned) {
         unconfirmed.removeIf(
                 it ->

@@ -383,6 +383,11 @@ public final class ResourceTable {
         return runner != null && runner.change().holds();
     }
 
+    /** A reload or restart has left active resources in it, and this node does not own it yet. */
+    public boolean inherited(GroupName name) {
+        return regrouping.inherited(name);
+    }
+
     /** The resources of this group that may be active here. */
     public List<Resource> active(GroupName name) {
         return holds(name) ? runners.get(name).group().resources() : List.of();

@@ -53,9 +53,7 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
                         bundles.add(
                                 new Bundle(
                                         List.of(name),
-                                        policy.pair()
-                                                ? side(policy, groups.getFirst().preferred())
-                                                : policy.candidates(groups.getFirst()),
+                                        order(policy, groups),
                                         turns.getOrDefault(name, OptionalInt.empty()),
                                         groups)));
         for (NodeName node : policy.nodes()) {
@@ -68,6 +66,12 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
             }
         }
         return bundles;
+    }
+
+    /** Lines of both nodes have one name if they begin with the same address. */
+    private static List<NodeName> order(Policy policy, List<Group> lines) {
+        Group leader = Collections.min(lines, Comparator.comparing(Group::preferred));
+        return policy.pair() ? side(policy, leader.preferred()) : policy.candidates(leader);
     }
 
     /** Independent of the order of lines. Nodes that may run every line are preferred. */

@@ -475,7 +475,7 @@ final class Candidacy {
         Optional<DualOwnership.Loss> loss = electorate.dualOwnership().resourceLoss(this);
         if (ends) {
             end(now);
-        } else if (!regrouped && !electorate.mayOwn(electorate.self(), this)) {
+        } else if (!ranUnderAnotherName() && !electorate.mayOwn(electorate.self(), this)) {
             release(now, Optional.empty(), "this node may not own it");
         } else if (regrouped && !electorate.quorate(now)) {
             // A new name does not extend the votes that the group had under its old one.
@@ -494,6 +494,11 @@ final class Candidacy {
                 own(now, "it runs here, and no other node has it");
             }
         }
+    }
+
+    /** As opposed to a new line whose first status call found something, or failed. */
+    private boolean ranUnderAnotherName() {
+        return regrouped && bundle.any(resources::inherited);
     }
 
     /** Where both of two nodes have found it, or parts of a changed line, its own one goes on. */
