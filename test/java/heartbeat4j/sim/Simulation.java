@@ -191,7 +191,9 @@ final class Simulation {
     private static List<Group> groups(Random random, Cast cast, long seed) {
         if (seed >= Topology.SEEDS_FROM) {
             Random separate = new Random(seed * 0x9E3779B97F4A7C15L + 31);
-            return new Haresources(random, cast).drawn(separate.nextInt(12) == 0);
+            // Heartbeat 3 takes its own lines whatever its peer holds, so the manual excludes that.
+            boolean tied = cast.moves() != GroupMoves.AS_HEARTBEAT && separate.nextInt(12) == 0;
+            return new Haresources(random, cast).drawn(tied);
         }
         if (Cast.hasManyGroups(seed)) {
             return manyGroups();
