@@ -149,6 +149,7 @@ class SimulationTest {
         8000004500010703L, // the verifier expected rest before a move with a time limit was over
         8000004500011537L, // a witness took a new line whose first status call had timed out
         8000004500012160L, // the order of two lines with one address decided who was preferred
+        8001348668894316L, // added a resource on top of one that may never have been started
     };
 
     private static final int FIXED = 300;

@@ -318,16 +318,18 @@ public final class Accord {
         return differs(peer) && said(peer).orElseThrow().files().held().isEmpty();
     }
 
-    /** One of these resources that is meant for one node, and that the peer lists as active. */
-    public Optional<Resource> alsoActiveOn(Peer peer, List<Resource> resources) {
-        Set<String> active =
-                said(peer)
-                        .flatMap(word -> word.files().held())
-                        .map(Held::runs)
-                        .orElseGet(TreeSet::new);
+    /** Those of these resources that are meant for one node, and that the peer runs and keeps. */
+    public List<Resource> alsoActiveOn(Peer peer, List<Resource> resources) {
+        Optional<Held> held = said(peer).flatMap(word -> word.files().held());
         return resources.stream()
-                .filter(it -> checksums(it).stream().anyMatch(active::contains) && exclusive(it))
-                .findFirst();
+                .filter(it -> held.isPresent() && keeps(held.get(), it) && exclusive(it))
+                .toList();
+    }
+
+    /** A resource that is only being probed or stopped is not wanted. */
+    private boolean keeps(Held held, Resource resource) {
+        return checksums(resource).stream()
+                .anyMatch(sum -> held.runs().contains(sum) && held.wants().contains(sum));
     }
 
     private boolean exclusive(Resource resource) {
@@ -347,14 +349,18 @@ public final class Accord {
     // ---- what this node says ----
 
     public Files words(ResourceTable resources) {
-        boolean changing = resources.changing();
-        boolean differ = changing || any(this::differs);
-        return new Files(sums, differ ? Optional.of(held(resources)) : Optional.empty());
+        if (resources.changing() || any(this::differs)) {
+            return files(resources.running(), resources.wanted());
+        }
+        List<Resource> unconfirmed = resources.unconfirmed();
+        return unconfirmed.isEmpty()
+                ? new Files(sums, Optional.empty())
+                : files(unconfirmed, List.of());
     }
 
-    private Held held(ResourceTable resources) {
-        return new Held(
-                sums(resources.running()), sums(resources.wanted()), new TreeSet<>(lines.values()));
+    private Files files(List<Resource> active, List<Resource> wanted) {
+        Held held = new Held(sums(active), sums(wanted), new TreeSet<>(lines.values()));
+        return new Files(sums, Optional.of(held));
     }
 
     private SortedSet<String> sums(List<Resource> resources) {

@@ -55,7 +55,7 @@ final class GroupChange {
     /** Takes the wanted line, if that is due; returns whether something of it is to be started. */
     boolean grow(Moment now) {
         List<Resource> before = line.here().resources();
-        boolean more = line.grow(now);
+        boolean more = line.grow(now, scripts.states().unproven());
         if (!line.here().resources().equals(before)) {
             alignMonitors();
         }

@@ -123,6 +123,15 @@ final class GroupLine {
         return wasGrowing;
     }
 
+    /** The members that have been started, now or before. */
+    List<Resource> started(List<Resource> before) {
+        return unstarted.isEmpty()
+                ? here.resources()
+                : here.resources().stream()
+                        .filter(it -> !unstarted.contains(it) || before.contains(it))
+                        .toList();
+    }
+
     /** It is a member, but may not have been started. */
     boolean unstarted(Resource resource) {
         return unstarted.contains(resource);
@@ -157,12 +166,20 @@ final class GroupLine {
                 .toList();
     }
 
-    /** Takes the wanted order, and what is missing with it; returns whether something is. */
-    boolean grow(Moment now) {
+    /**
+     * Takes the wanted order, and what is missing with it; returns whether something is.
+     *
+     * @param unproven members that may never have been started: nothing is added on top of them
+     */
+    boolean grow(Moment now, List<Resource> unproven) {
         if (!changed || !now.reached(startFrom)) {
             return false;
         }
-        added = missing();
+        List<Resource> missing = missing();
+        added =
+                missing.isEmpty()
+                        ? missing
+                        : Stream.concat(missing.stream(), unproven.stream()).toList();
         unstarted.removeAll(added);
         List<Resource> next = new ArrayList<>();
         for (Resource resource : wanted.resources()) {

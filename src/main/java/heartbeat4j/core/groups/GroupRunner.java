@@ -248,7 +248,7 @@ public final class GroupRunner {
         if (!wanted() || standing.is(GroupState.FAILED) || (truncated && !mayRun())) {
             ran = List.of();
         } else if (standing.is(GroupState.RUNNING) && standing.complete()) {
-            ran = group().resources();
+            ran = line.started(ran);
         }
         if (busy()) {
             return;

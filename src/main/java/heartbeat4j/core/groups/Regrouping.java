@@ -100,10 +100,6 @@ final class Regrouping {
 
     /** What runs is not yet divided into groups as haresources says, or not yet stopped. */
     boolean changing() {
-        return regroups() || !unconfirmed.isEmpty();
-    }
-
-    private boolean regroups() {
         return keeps || !moving.isEmpty() || !leaving.isEmpty();
     }
 
@@ -112,8 +108,8 @@ final class Regrouping {
         unconfirmed.add(group);
     }
 
-    boolean inherited(GroupName group) {
-        return unconfirmed.contains(group);
+    Set<GroupName> unconfirmed() {
+        return unconfirmed;
     }
 
     void confirmOwnership(Predicate<GroupName> owned) {
@@ -158,7 +154,7 @@ final class Regrouping {
         findLeaving();
         barred.clear();
         keeps = false;
-        unfinished = regroups();
+        unfinished = changing();
         for (Group group : policy.groups()) {
             if (!moving.contains(group.name())) {
                 redefine(runners.get(group.name()), group);

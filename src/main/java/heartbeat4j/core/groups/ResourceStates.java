@@ -111,6 +111,13 @@ final class ResourceStates {
                 : unknown.stream().filter(this::possiblyActive).toList();
     }
 
+    /** Those of {@link #unknown} of which no start or status has ever shown that they run. */
+    List<Resource> unproven() {
+        return unknown.isEmpty()
+                ? List.of()
+                : unknown().stream().filter(it -> !started(it)).toList();
+    }
+
     /** Forgets all other resources. */
     void retain(List<Resource> resources) {
         states.keySet().retainAll(resources);

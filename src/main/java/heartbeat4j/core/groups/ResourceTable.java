@@ -56,7 +56,10 @@ public final class ResourceTable {
         this.regrouping = new Regrouping(policy, runners, accord, shared);
         for (Group group : leftRunning) {
             add(group, true);
-            regrouping.inherit(group.name());
+            // A reload may have put it there. Only with fencing are reports of groups relayed.
+            if (policy.quorum().selfFence()) {
+                regrouping.inherit(group.name());
+            }
         }
         setPolicy(policy);
     }
@@ -150,6 +153,13 @@ public final class ResourceTable {
                 .filter(runner -> runner.change().holds() || runner.state() == GroupState.UNKNOWN)
                 .flatMap(runner -> runner.group().resources().stream())
                 .toList();
+    }
+
+    /** What may be running here in groups that are {@link #inherited}. */
+    List<Resource> unconfirmed() {
+        List<Resource> active = new ArrayList<>();
+        regrouping.unconfirmed().forEach(name -> active.addAll(active(name)));
+        return active;
     }
 
     /** What is or would be started here. */
@@ -385,7 +395,7 @@ public final class ResourceTable {
 
     /** A reload or restart has left active resources in it, and this node does not own it yet. */
     public boolean inherited(GroupName name) {
-        return regrouping.inherited(name);
+        return regrouping.unconfirmed().contains(name);
     }
 
     /** The resources of this group that may be active here. */

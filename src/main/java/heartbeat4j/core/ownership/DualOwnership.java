@@ -3,6 +3,7 @@ package heartbeat4j.core.ownership;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Resource;
+import heartbeat4j.core.ResourceIdentity;
 import heartbeat4j.core.Voice.Stance;
 import heartbeat4j.core.groups.Accord;
 
@@ -46,13 +47,13 @@ final class DualOwnership {
 
     private boolean shares(Moment now, PeerVoice member, Candidacy candidacy) {
         return (candidacy.stance() == Stance.OWNING && owns(now, member, candidacy))
-                || sharedResource(member, candidacy).isPresent();
+                || !sharedResources(member, candidacy).isEmpty();
     }
 
-    private Optional<Resource> sharedResource(PeerVoice member, Candidacy candidacy) {
+    private List<Resource> sharedResources(PeerVoice member, Candidacy candidacy) {
         return member.informed() && accord.differs(member.peer())
                 ? accord.alsoActiveOn(member.peer(), candidacy.activeResources())
-                : Optional.empty();
+                : List.of();
     }
 
     List<NodeName> declaredDead() {
@@ -72,19 +73,21 @@ final class DualOwnership {
     }
 
     /**
-     * Group names cannot show the conflict while the files differ. Only a takeover or a daemon
-     * restart can have caused one; otherwise the peer runs the resource by design, or only probes
-     * it.
+     * Group names cannot show the conflict while the files differ. A service may run on both nodes
+     * by the peer's file, so it counts only after a takeover.
      */
     Optional<Loss> resourceLoss(Candidacy candidacy) {
         for (PeerVoice member : electorate.members()) {
-            Optional<Resource> resource = sharedResource(member, candidacy);
-            if (resource.isPresent() && (candidacy.leftOver() || tookOver(member))) {
-                return Optional.of(
-                        new Loss(
-                                member.name(),
-                                "%s is also active on %s, which has a different haresources"
-                                        .formatted(resource.get(), member.name())));
+            for (Resource resource : sharedResources(member, candidacy)) {
+                boolean service =
+                        ResourceIdentity.of(resource).kind() == ResourceIdentity.Kind.SERVICE;
+                if (tookOver(member) || (candidacy.leftOver() && !service)) {
+                    return Optional.of(
+                            new Loss(
+                                    member.name(),
+                                    "%s is also active on %s, which has a different haresources"
+                                            .formatted(resource, member.name())));
+                }
             }
         }
         return Optional.empty();

@@ -8,7 +8,6 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.groups.Accord;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +27,9 @@ final class ReportRelay {
 
     /** Since a reload, or since a holder was known, no majority has vouched for absent peers. */
     private boolean unverified;
+
+    /** The first heartbeat with the present haresources. */
+    private long reloadedFrom;
 
     ReportRelay(Electorate electorate, Accord accord) {
         this.electorate = electorate;
@@ -83,24 +85,30 @@ final class ReportRelay {
 
     /** Comes after {@link Fences#settle}: until then, a peer that has just died counts as gone. */
     void settle(Moment now) {
-        unverified |= !haresources.equals(accord.haresources());
-        haresources = accord.haresources();
+        if (!haresources.equals(accord.haresources())) {
+            haresources = accord.haresources();
+            reloadedFrom = electorate.nextBeat();
+            unverified = true;
+        }
         unverified =
                 electorate.any(each -> holdsByOtherFile(now, each))
                         || (unverified && !holderListsComplete(now));
     }
 
-    /**
-     * A peer that has left lists nobody, and one that has restarted cannot list an owner that still
-     * relies on its previous generation's vote.
-     */
     private boolean holderListsComplete(Moment now) {
-        Duration voteTimeout = electorate.longestPatience();
         return !electorate.majority().decides()
                 || !electorate.any(each -> !each.informed())
                 || (electorate.quorate(now)
-                        && !electorate.any(
-                                each -> each.informed() && !each.reportsFor(now, voteTimeout)));
+                        && !electorate.any(each -> each.informed() && !listsAll(now, each)));
+    }
+
+    /**
+     * A peer lists holders only once it knows this node's file. After a restart it cannot list an
+     * owner that still relies on its previous generation's vote.
+     */
+    private boolean listsAll(Moment now, PeerVoice peer) {
+        return peer.heardBeat() >= reloadedFrom
+                && peer.reportsFor(now, electorate.longestPatience());
     }
 
     /**
