@@ -110,7 +110,7 @@ final class Attention {
         long length =
                 world.timing().keepalive().toNanos()
                         + (long) (world.timing().deadtime().toNanos() * LATE);
-        return !wasFrozen(machine, from) && of(away, machine).lasted(length, from, world.now());
+        return of(away, machine).lasted(length, from, world.now(), of(frozen, machine));
     }
 
     /** A script of the group was under way, and nothing can be stopped before it ends. */

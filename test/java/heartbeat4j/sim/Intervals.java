@@ -33,10 +33,25 @@ final class Intervals {
         return !kept.isEmpty() && kept.getLast().to() == OPEN;
     }
 
-    /** It went on for longer than that, up to now at most, and not only before that time. */
-    boolean lasted(long length, long from, long now) {
+    /**
+     * It went on for longer than that, up to now at most, and not only before that time.
+     *
+     * @param except these times do not count
+     */
+    boolean lasted(long length, long from, long now, Intervals except) {
+        for (Interval it : kept) {
+            long end = Math.min(it.to(), now);
+            if (it.to() >= from && end - it.from() - except.within(it.from(), end) > length) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private long within(long from, long to) {
         return kept.stream()
-                .anyMatch(it -> it.to() >= from && Math.min(it.to(), now) - it.from() > length);
+                .mapToLong(it -> Math.max(0, Math.min(it.to(), to) - Math.max(it.from(), from)))
+                .sum();
     }
 
     /** It went on at some time from the one to the other. */

@@ -150,6 +150,10 @@ class SimulationTest {
         8000004500011537L, // a witness took a new line whose first status call had timed out
         8000004500012160L, // the order of two lines with one address decided who was preferred
         8001348668894316L, // added a resource on top of one that may never have been started
+        8001348669379439L, // sent a heartbeat of its old generation after one of the new
+        6000449556460061L, // as 8001348669379439
+        8001348669379059L, // the verifier expected a notification for a line of another file
+        8001348669380180L, // the verifier took a VM pause within a suspend for noticeable
     };
 
     private static final int FIXED = 300;

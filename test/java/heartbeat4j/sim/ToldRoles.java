@@ -42,7 +42,7 @@ final class ToldRoles {
 
     /** The daemon ends in order; whoever was told anything knows that. */
     void ended(Machine machine) {
-        for (Group group : world.groups()) {
+        for (Group group : machine.groups()) {
             Optional<Role> last = of(machine, group.name());
             require(
                     last.isEmpty() || last.get() == Role.STOP,

@@ -51,6 +51,7 @@ import heartbeat4j.core.ownership.FenceLog;
 import heartbeat4j.core.ownership.Ipfail;
 import heartbeat4j.core.ownership.Motive;
 import heartbeat4j.core.ownership.OwnCondition;
+import heartbeat4j.core.ownership.Phase;
 import heartbeat4j.core.ownership.RuleBook;
 import heartbeat4j.core.ownership.RuleContext;
 import heartbeat4j.core.ownership.Shorthand;
@@ -461,7 +462,9 @@ public final class Node implements ClusterView {
 
     /** Sends the heartbeat when it is due, and at once when what it says has changed. */
     private void beat(Moment now) {
-        if (takeover.silent() || outbox.ending()) {
+        // After a rejoin, peers would log this generation's heartbeat as a replay attack.
+        boolean replaced = takeover.phase() instanceof Phase.Left left && left.rejoins();
+        if (takeover.silent() || outbox.ending() || replaced) {
             return;
         }
         if (!announced) {
