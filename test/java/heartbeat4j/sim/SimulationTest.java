@@ -154,6 +154,8 @@ class SimulationTest {
         6000449556460061L, // as 8001348669379439
         8001348669379059L, // the verifier expected a notification for a line of another file
         8001348669380180L, // the verifier took a VM pause within a suspend for noticeable
+        8001348670060368L, // fenced a node as dead that had returned and asked to be fenced
+        8001348670060636L, // without quorum, two restarted nodes each believed the other fenced
     };
 
     private static final int FIXED = 300;

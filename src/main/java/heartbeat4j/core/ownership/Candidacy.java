@@ -14,7 +14,6 @@ import heartbeat4j.core.Resource;
 import heartbeat4j.core.Status;
 import heartbeat4j.core.Voice.Handing;
 import heartbeat4j.core.Voice.Stance;
-import heartbeat4j.core.Words;
 import heartbeat4j.core.groups.GroupRunner;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.groups.Wish;
@@ -24,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -187,7 +185,7 @@ final class Candidacy {
         }
     }
 
-    private long promises() {
+    long promises() {
         return electorate.members().stream().filter(this::promised).count();
     }
 
@@ -364,12 +362,13 @@ final class Candidacy {
         }
     }
 
-    private Optional<String> objection(Moment now) {
+    Optional<String> objection(Moment now) {
         return electorate.selfFence().objection(now, electorate, this);
     }
 
     private String whyHere(Moment now) {
-        return wanted(now)
+        return explanation()
+                .wanted(now)
                 .filter(it -> it.node().equals(electorate.self()))
                 .map(Status.Wanted::because)
                 .orElse("no better node has taken it");
@@ -663,43 +662,7 @@ final class Candidacy {
         return (stance == Stance.FOUND && foundByOrder) || preemption.staysByOrder();
     }
 
-    /** Adds to what operators see of its groups who owns them, where they belong, and why. */
-    UnaryOperator<Status.GroupView> explanation(Moment now) {
-        String words = words(now);
-        var standing = Optional.of(new Status.Standing(electorate.owners(now, this), words));
-        Optional<Status.Wanted> wanted = wanted(now);
-        return view -> view.because(Words.clauses(view.reason(), words)).placed(standing, wanted);
-    }
-
-    private Optional<Status.Wanted> wanted(Moment now) {
-        return electorate
-                .handing(this)
-                .map(it -> new Status.Wanted(it.to(), "it is being handed over"))
-                .or(
-                        () ->
-                                electorate
-                                        .verdict(now, this, preemption::whyAway)
-                                        .map(Placement.Verdict::wanted));
-    }
-
-    /** For operators: a sentence; empty when there is nothing to say. */
-    String words(Moment now) {
-        return switch (stance) {
-            case IDLE ->
-                    Words.clauses(
-                            electorate.selfFence().unarmed().orElse(""),
-                            electorate.against(this),
-                            electorate.votesInTheWay(now, this),
-                            preemption.heldWords(now));
-            case OWNING -> preemption.words(now);
-            case ASKING ->
-                    Words.clauses(
-                            "asks for it: %d of %d votes"
-                                    .formatted(promises() + 1, electorate.majority().votesNeeded()),
-                            objection(now).orElse(""));
-            case FOUND -> "found running here; asks for it";
-            case RELEASING -> "gives it up" + handing.map(it -> ", to " + it.to()).orElse("");
-            case UNFIT -> "it did not start here";
-        };
+    CandidacyExplanation explanation() {
+        return new CandidacyExplanation(this, electorate, preemption);
     }
 }

@@ -296,7 +296,7 @@ final class Electorate {
     }
 
     /** Resets alone keep two nodes from one group here, so that all must know who is off. */
-    private boolean reliesOnFences() {
+    boolean reliesOnFences() {
         return !majority.decides() && policy.fence().isPresent();
     }
 
@@ -334,7 +334,7 @@ final class Electorate {
                 .findFirst();
     }
 
-    private boolean mayFence(Moment now, NodeName node) {
+    boolean mayFence(Moment now, NodeName node) {
         if (node.equals(self())) {
             return willing && quorate(now) && policy.fence().isPresent();
         }

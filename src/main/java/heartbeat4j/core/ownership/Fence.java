@@ -103,6 +103,11 @@ public final class Fence {
         ordered = true;
     }
 
+    /** The next attempt still goes by the victim's silence. */
+    boolean dueForSilence() {
+        return state instanceof State.Due && !provenOtherwise;
+    }
+
     /** An operator ordered it, so that nothing else ends it. */
     public boolean ordered() {
         return ordered;

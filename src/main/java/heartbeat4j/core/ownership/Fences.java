@@ -157,7 +157,11 @@ public final class Fences {
             member.setFenceable(fenceable);
             boolean needed = fenceable && needsFence(member);
             member.awaitFence(needed && member.peer().dead());
-            boolean ours = needed && electorate.fencer(now, member).equals(ours());
+            boolean ours =
+                    needed
+                            && (needsOwnProof(member)
+                                    ? electorate.mayFence(now, policy.self())
+                                    : electorate.fencer(now, member).equals(ours()));
             settle(now, member, ours, undecided);
             if (turn.isEmpty() && (fenceable || member.peer().fence().able())) {
                 store(member);
@@ -184,6 +188,14 @@ public final class Fences {
                                                 && each.peer().fence().able()));
     }
 
+    /**
+     * Without quorum, only fencing that is newer than this generation counts. Otherwise two nodes
+     * that have restarted behind a cut could each trust a report that the other is off.
+     */
+    private boolean needsOwnProof(PeerVoice member) {
+        return electorate.reliesOnFences() && !member.peer().heard();
+    }
+
     private Optional<NodeName> ours() {
         return Optional.of(policy.self());
     }
@@ -194,7 +206,9 @@ public final class Fences {
             member.returnedElsewhere();
             return;
         }
-        if (member.off() || !(member.peer().dead() || member.asksForFence())) {
+        if (member.off()
+                || needsOwnProof(member)
+                || !(member.peer().dead() || member.asksForFence())) {
             return;
         }
         Optional<Generation> known = reportedOff(member);
@@ -265,7 +279,8 @@ public final class Fences {
     private void settle(Moment now, PeerVoice member, boolean ours, boolean undecided) {
         Fence fence = fences.get(member.name());
         boolean pending = fence != null && fence.pending();
-        if (ours && !pending) {
+        // A node that returns and asks to be fenced is fenced for that reason, without a delay.
+        if (ours && (!pending || (member.asksForFence() && fence.dueForSilence()))) {
             fence = of(member.name());
             begin(now, member, fence);
             pending = true;

@@ -51,7 +51,9 @@ final class GroupWaits {
         return switch (candidacy.stance()) {
             case IDLE -> next(candidacy) ? awaitedDead(candidacy, what) : Optional.empty();
             case ASKING, FOUND ->
-                    Optional.of(Wait.atMostUntil(Moment.NEVER, what, candidacy.words(now)));
+                    Optional.of(
+                            Wait.atMostUntil(
+                                    Moment.NEVER, what, candidacy.explanation().text(now)));
             case OWNING, RELEASING, UNFIT -> Optional.empty();
         };
     }

@@ -661,7 +661,7 @@ public final class RuleBook implements Takeover {
     @Override
     public List<Status.GroupView> explained(List<Status.GroupView> views) {
         Map<GroupName, UnaryOperator<Status.GroupView>> words = new LinkedHashMap<>();
-        candidacies.forEach((name, each) -> words.put(name, each.explanation(now)));
+        candidacies.forEach((name, each) -> words.put(name, each.explanation().annotation(now)));
         return views.stream()
                 .map(
                         it ->

@@ -1,0 +1,55 @@
+package heartbeat4j.core.ownership;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Status;
+import heartbeat4j.core.Words;
+
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** Explains a {@link Candidacy} to operators: who owns its groups, where they belong, and why. */
+record CandidacyExplanation(Candidacy candidacy, Electorate electorate, Preemption preemption) {
+
+    /** Adds the explanation to the status of one of its groups. */
+    UnaryOperator<Status.GroupView> annotation(Moment now) {
+        String text = text(now);
+        var standing = Optional.of(new Status.Standing(electorate.owners(now, candidacy), text));
+        Optional<Status.Wanted> wanted = wanted(now);
+        return view -> view.because(Words.clauses(view.reason(), text)).placed(standing, wanted);
+    }
+
+    Optional<Status.Wanted> wanted(Moment now) {
+        return electorate
+                .handing(candidacy)
+                .map(it -> new Status.Wanted(it.to(), "it is being handed over"))
+                .or(
+                        () ->
+                                electorate
+                                        .verdict(now, candidacy, preemption::whyAway)
+                                        .map(Placement.Verdict::wanted));
+    }
+
+    /** A sentence; empty when there is nothing to say. */
+    String text(Moment now) {
+        return switch (candidacy.stance()) {
+            case IDLE ->
+                    Words.clauses(
+                            electorate.selfFence().unarmed().orElse(""),
+                            electorate.against(candidacy),
+                            electorate.votesInTheWay(now, candidacy),
+                            preemption.heldWords(now));
+            case OWNING -> preemption.words(now);
+            case ASKING ->
+                    Words.clauses(
+                            "asks for it: %d of %d votes"
+                                    .formatted(
+                                            candidacy.promises() + 1,
+                                            electorate.majority().votesNeeded()),
+                            candidacy.objection(now).orElse(""));
+            case FOUND -> "found running here; asks for it";
+            case RELEASING ->
+                    "gives it up" + candidacy.handing().map(it -> ", to " + it.to()).orElse("");
+            case UNFIT -> "it did not start here";
+        };
+    }
+}
