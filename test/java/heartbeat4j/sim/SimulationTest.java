@@ -156,6 +156,7 @@ class SimulationTest {
         8001348669380180L, // the verifier took a VM pause within a suspend for noticeable
         8001348670060368L, // fenced a node as dead that had returned and asked to be fenced
         8001348670060636L, // without quorum, two restarted nodes each believed the other fenced
+        8001348670060745L, // a lost address of unknown status still counted as started
     };
 
     private static final int FIXED = 300;

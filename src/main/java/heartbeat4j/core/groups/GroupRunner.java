@@ -147,10 +147,13 @@ public final class GroupRunner {
 
     /** Put back as soon as it may be, with whatever else of the group does not run any more. */
     void lost(String address, String how) {
-        lost("Address", address, how);
+        lost("Address", address, address, how);
     }
 
-    private void lost(String kind, String name, String how) {
+    private void lost(String kind, String name, String key, String how) {
+        group().resources().stream()
+                .filter(it -> it.key().what().equals(key))
+                .forEach(scripts.states()::lost);
         boolean staysUp = standing.is(GroupState.STOPPING) && stops.kind() == GroupStops.Kind.PART;
         if (staysUp || standing.is(GroupState.STARTING) || standing.is(GroupState.RUNNING)) {
             lost = true;
@@ -168,7 +171,7 @@ public final class GroupRunner {
         if (AddressArgument.of(resource).isPresent()) {
             lost(resource.key().what(), how);
         } else {
-            lost("Resource", resource.text(), how);
+            lost("Resource", resource.text(), resource.key().what(), how);
         }
     }
 

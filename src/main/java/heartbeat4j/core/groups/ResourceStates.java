@@ -44,6 +44,11 @@ final class ResourceStates {
         states.putIfAbsent(resource, new State.PossiblyActive());
     }
 
+    /** It has gone without this group's stop, so its start no longer shows that it runs. */
+    void lost(Resource resource) {
+        states.replace(resource, new State.PossiblyActive());
+    }
+
     void stopped(Resource resource) {
         states.remove(resource);
         unknown.remove(resource);
