@@ -157,6 +157,7 @@ class SimulationTest {
         8001348670060368L, // fenced a node as dead that had returned and asked to be fenced
         8001348670060636L, // without quorum, two restarted nodes each believed the other fenced
         8001348670060745L, // a lost address of unknown status still counted as started
+        8001348670061507L, // the hanging start of a renamed group was not aborted
     };
 
     private static final int FIXED = 300;

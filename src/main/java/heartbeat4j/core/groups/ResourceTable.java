@@ -217,6 +217,20 @@ public final class ResourceTable {
      */
     public void abort(GroupName name, String because) {
         find(name).ifPresent(runner -> runner.abort(because));
+        for (GroupName removed : vanished) {
+            GroupRunner runner = runners.get(removed);
+            if (policy.groups().stream()
+                    .anyMatch(line -> line.name().equals(name) && movesWith(runner, line))) {
+                runner.abort(because);
+            }
+        }
+    }
+
+    /** Whether a group that a reload has renamed or removed changes owner with that line. */
+    private boolean movesWith(GroupRunner removed, Group line) {
+        Group group = removed.group();
+        return (policy.pair() && group.preferred().equals(line.preferred()))
+                || group.resources().stream().anyMatch(it -> GroupLine.names(line, it));
     }
 
     /** As {@link #abort}, for all groups. */
