@@ -55,8 +55,11 @@ class NetworkMonitorIT {
         network = new LabNetwork(host);
     }
 
+    /** Waits for the initial snapshot: an earlier change is part of it, and causes no event. */
     private NetlinkMonitor monitor() {
-        return host.inNetwork(() -> NetlinkMonitor.start(events::add));
+        NetlinkMonitor monitor = host.inNetwork(() -> NetlinkMonitor.start(events::add));
+        Await.until("the initial snapshot", events::toString, () -> !events.isEmpty());
+        return monitor;
     }
 
     /** Takes events until one is such; all others before it are other facts, in their order. */
@@ -159,7 +162,6 @@ class NetworkMonitorIT {
         have("bob");
         host.addIpv6();
         try (NetlinkMonitor _ = monitor()) {
-            await(NetworkEvent.LookAgain.class, _ -> true);
             ip("link", "set", "eth0", "down");
 
             await(NetworkEvent.InterfaceDown.class, e -> !e.state().up());
@@ -174,7 +176,6 @@ class NetworkMonitorIT {
     void aPulledCableIsHeard() {
         have("carol");
         try (NetlinkMonitor _ = monitor()) {
-            await(NetworkEvent.LookAgain.class, _ -> true);
             host.cut("eth0", "both");
             NetworkEvent.InterfaceDown down = await(NetworkEvent.InterfaceDown.class, _ -> true);
             assertTrue(down.state().up());
@@ -188,7 +189,6 @@ class NetworkMonitorIT {
     void anInterfaceThatIsRenamedOrGetsAnotherMacIsHeard() {
         have("dave");
         try (NetlinkMonitor _ = monitor()) {
-            await(NetworkEvent.LookAgain.class, _ -> true);
             ip("link", "set", "eth0", "down");
             ip("link", "set", "eth0", "name", "lan0");
 
