@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** A program and all that it has started: tells whether anything of it lives, and ends it. */
 final class ProcessGroup {
@@ -83,19 +84,23 @@ final class ProcessGroup {
 
     /** Returns the groups that are still alive after the limit. */
     static List<Long> await(List<Long> groups, Duration limit) throws InterruptedException {
-        long start = System.nanoTime();
         List<Long> alive = new ArrayList<>(groups);
-        alive.removeIf(group -> !lives(group));
-        while (!alive.isEmpty() && System.nanoTime() - start < limit.toNanos()) {
-            Thread.sleep(POLL);
-            alive.removeIf(group -> !lives(group));
-        }
-        return alive;
+        BooleanSupplier allGone =
+                () -> {
+                    alive.removeIf(group -> !lives(group));
+                    return alive.isEmpty();
+                };
+        return poll(allGone, limit) ? List.of() : alive;
     }
 
     private static boolean gone(Process leader, Duration limit) throws InterruptedException {
+        return poll(() -> !leader.isAlive() && !lives(leader.pid()), limit);
+    }
+
+    /** Returns false when the limit passes first. */
+    private static boolean poll(BooleanSupplier done, Duration limit) throws InterruptedException {
         long start = System.nanoTime();
-        while (leader.isAlive() || lives(leader.pid())) {
+        while (!done.getAsBoolean()) {
             if (System.nanoTime() - start >= limit.toNanos()) {
                 return false;
             }
