@@ -83,7 +83,9 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
         Comparator<NodeName> byLinesExcluded =
                 Comparator.comparingLong(
                         node -> all.stream().filter(it -> !it.order.contains(node)).count());
-        boolean spread = all.stream().allMatch(it -> it.turn.isPresent());
+        // A spread bundle fails back to one node only, so lines of several nodes are not spread.
+        NodeName home = all.getFirst().home();
+        boolean spread = all.stream().allMatch(it -> it.turn.isPresent() && it.home().equals(home));
         return new Bundle(
                 all.stream().map(Bundle::name).toList(),
                 all.stream()
