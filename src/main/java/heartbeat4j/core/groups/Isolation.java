@@ -1,6 +1,8 @@
 package heartbeat4j.core.groups;
 
+import heartbeat4j.core.AddressArgument;
 import heartbeat4j.core.Failback;
+import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Policy;
@@ -10,7 +12,9 @@ import heartbeat4j.core.membership.Peer;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Knows of which groups an address is of no use here and may be taken by another node: no client
@@ -33,7 +37,28 @@ public final class Isolation {
      */
     public Predicate<GroupName> at(Moment now, Policy policy, boolean bySides) {
         boolean told = !bySides || policy.failback() != Failback.LEGACY;
-        return told && alone(now, policy.timing()) ? checks::unreachable : _ -> false;
+        return told && alone(now, policy.timing()) ? unreachable(policy) : _ -> false;
+    }
+
+    /** A line that shares an address with an unreachable one would add that address again. */
+    private Predicate<GroupName> unreachable(Policy policy) {
+        Set<String> addresses =
+                policy.groups().stream()
+                        .filter(line -> checks.unreachable(line.name()))
+                        .flatMap(line -> line.resources().stream())
+                        .filter(it -> AddressArgument.of(it).isPresent())
+                        .map(it -> it.key().what())
+                        .collect(Collectors.toSet());
+        Set<GroupName> sharing =
+                policy.groups().stream()
+                        .filter(
+                                line ->
+                                        line.resources().stream()
+                                                .anyMatch(
+                                                        it -> addresses.contains(it.key().what())))
+                        .map(Group::name)
+                        .collect(Collectors.toSet());
+        return group -> checks.unreachable(group) || sharing.contains(group);
     }
 
     /** All others have been silent for so long that they may be about to take what runs here. */
