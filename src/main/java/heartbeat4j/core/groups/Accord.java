@@ -326,6 +326,14 @@ public final class Accord {
                 .toList();
     }
 
+    /** The resource is meant for one node, and a live peer reports that it may run it. */
+    boolean activeOnPeer(Resource resource) {
+        Predicate<Held> runs =
+                held -> checksums(resource).stream().anyMatch(sum -> Held.names(held.runs(), sum));
+        return any(peer -> said(peer).flatMap(it -> it.files().held()).filter(runs).isPresent())
+                && exclusive(resource);
+    }
+
     /** A resource that is only being probed or stopped is not wanted. */
     private boolean keeps(Held held, Resource resource) {
         return checksums(resource).stream()

@@ -223,7 +223,13 @@ public final class GroupRunner {
 
     /** See {@link ResourceTable#proven}. */
     boolean proven() {
-        return line.wanted().resources().stream().allMatch(it -> ran.stream().anyMatch(it::same));
+        return !anyNotYetRun(_ -> true);
+    }
+
+    /** Whether the rule holds for a wanted resource that has not run since it was acquired. */
+    boolean anyNotYetRun(Predicate<Resource> rule) {
+        return line.wanted().resources().stream()
+                .anyMatch(it -> ran.stream().noneMatch(it::same) && rule.test(it));
     }
 
     boolean aborted() {

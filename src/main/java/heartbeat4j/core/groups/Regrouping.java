@@ -98,6 +98,14 @@ final class Regrouping {
         return barred.contains(group);
     }
 
+    /**
+     * A peer reports a resource as active that this group has yet to start. Unlike {@link #barred},
+     * this also holds back a start that began while the peer was dead.
+     */
+    boolean conflictsWithPeer(GroupRunner runner) {
+        return !accord.complete() && runner.anyNotYetRun(accord::activeOnPeer);
+    }
+
     /** What runs is not yet divided into groups as haresources says, or not yet stopped. */
     boolean changing() {
         return keeps || !moving.isEmpty() || !leaving.isEmpty();

@@ -190,6 +190,9 @@ public final class ResourceTable {
         for (GroupRunner runner : runners.values()) {
             GroupName name = runner.group().name();
             Wish wish = configured(runner) ? wishes.apply(name) : Wish.UNWANTED;
+            if (wish == Wish.WANTED && regrouping.conflictsWithPeer(runner)) {
+                wish = Wish.UNDECIDED;
+            }
             if (wish == Wish.UNDECIDED) {
                 onHold.add(name);
             }
