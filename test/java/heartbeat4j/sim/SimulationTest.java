@@ -158,6 +158,10 @@ class SimulationTest {
         8001348670060636L, // without quorum, two restarted nodes each believed the other fenced
         8001348670060745L, // a lost address of unknown status still counted as started
         8001348670061507L, // the hanging start of a renamed group was not aborted
+        9148744261639968L, // a fenced pair's owner withdrew its claim, then retried its start
+        9148744261639643L, // a pending start went on while the returned peer stopped the address
+        9148744261637585L, // tied lines of two nodes did not fail back to the second one
+        12155374745064135L, // a second line added the address of a dead interface again
     };
 
     private static final int FIXED = 300;

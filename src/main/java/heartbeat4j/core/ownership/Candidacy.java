@@ -529,6 +529,7 @@ final class Candidacy {
             handing = Optional.empty();
             leftToOthers = false;
             enter(now, Stance.OWNING);
+            preemption.stopFailed(now);
         }
     }
 
@@ -584,7 +585,10 @@ final class Candidacy {
             // A reload has moved running resources into it; peers must never see them as stopped.
             return together || stance == Stance.UNFIT ? Stance.RELEASING : Stance.FOUND;
         }
-        return unstarted() && !electorate.any(PeerVoice::present) ? Stance.UNFIT : stance;
+        // An owner retries a failed start without a new vote, so with fencing it keeps its claim.
+        boolean withdrawn =
+                unstarted() && !electorate.any(PeerVoice::present) && !electorate.reliesOnFences();
+        return withdrawn ? Stance.UNFIT : stance;
     }
 
     Wish wish(GroupName group, boolean mayStart) {

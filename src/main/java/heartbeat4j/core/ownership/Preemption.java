@@ -5,6 +5,7 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Points;
 import heartbeat4j.core.Voice.Handing;
 import heartbeat4j.core.groups.FlapDamping;
+import heartbeat4j.core.groups.GroupRunner;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -27,6 +28,7 @@ final class Preemption {
     private Optional<NodeName> home = Optional.empty();
     private Moment homeWellSince = Moment.NEVER;
     private String keptFor = "";
+    private Moment retryAt = Moment.LONG_AGO;
 
     Preemption(Candidacy candidacy, Electorate electorate) {
         this.candidacy = candidacy;
@@ -44,6 +46,11 @@ final class Preemption {
         boolean ordered = given.filter(Handing::moved).isPresent();
         stay.begin(now, ordered, given.map(Handing::left).orElse(Duration.ZERO));
         borne = ordered ? lead(now) : 0;
+    }
+
+    /** A hand-over has failed at a stop: the group is restarted here before the next attempt. */
+    void stopFailed(Moment now) {
+        retryAt = now.plus(GroupRunner.RETRY);
     }
 
     /** It does not run here any more. */
@@ -108,6 +115,9 @@ final class Preemption {
         int lead = lead(now);
         borne = Math.min(borne, lead);
         Optional<Move> move = lead > borne ? toTheFittest(now, lead) : home(now);
+        if (keptFor.isEmpty() && move.isPresent() && !now.reached(retryAt)) {
+            keptFor = "its last stop failed";
+        }
         if (move.isPresent() && !keptFor.isEmpty()) {
             if (keptBefore.isEmpty()) {
                 candidacy.tell(
@@ -185,6 +195,9 @@ final class Preemption {
         Moment wake = damping.wakeAt(now, electorate.flaps());
         if (!occupied) {
             return wake;
+        }
+        if (!now.reached(retryAt)) {
+            wake = Moment.earlier(wake, retryAt);
         }
         Moment well = electorate.homecoming().wakeAt(now, homeWellSince);
         return Moment.earlier(Moment.earlier(wake, well), stay.wakeAt(now));
