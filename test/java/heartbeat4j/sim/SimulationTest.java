@@ -162,6 +162,7 @@ class SimulationTest {
         9148744261639643L, // a pending start went on while the returned peer stopped the address
         9148744261637585L, // tied lines of two nodes did not fail back to the second one
         12155374745064135L, // a second line added the address of a dead interface again
+        12421967143187976L, // addresses added on both sides of a script were started together
     };
 
     private static final int FIXED = 300;

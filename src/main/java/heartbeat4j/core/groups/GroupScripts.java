@@ -97,13 +97,19 @@ final class GroupScripts {
         return results;
     }
 
-    /** How many of them, from the first one on, can have their turn together. */
+    /** How many of them, from the first one on, are built-in addresses with no script between. */
     int together(Group group, List<Integer> places) {
-        int count = 0;
-        while (count < places.size() && builtIn.test(group.resources().get(places.get(count)))) {
+        int count = 1;
+        while (count < places.size()
+                && allBuiltIn(group, places.get(count - 1), places.get(count))) {
             count++;
         }
-        return Math.max(1, count);
+        return count;
+    }
+
+    private boolean allBuiltIn(Group group, int one, int other) {
+        return group.resources().subList(Math.min(one, other), Math.max(one, other) + 1).stream()
+                .allMatch(builtIn);
     }
 
     void run(Group group, Work next, int at, Duration limit) {

@@ -13,6 +13,7 @@ import heartbeat4j.core.membership.Peer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -48,7 +49,7 @@ public final class Isolation {
                         .flatMap(line -> line.resources().stream())
                         .filter(it -> AddressArgument.of(it).isPresent())
                         .map(it -> it.key().what())
-                        .collect(Collectors.toSet());
+                        .collect(Collectors.toCollection(TreeSet::new));
         Set<GroupName> sharing =
                 policy.groups().stream()
                         .filter(
@@ -57,7 +58,7 @@ public final class Isolation {
                                                 .anyMatch(
                                                         it -> addresses.contains(it.key().what())))
                         .map(Group::name)
-                        .collect(Collectors.toSet());
+                        .collect(Collectors.toCollection(TreeSet::new));
         return group -> checks.unreachable(group) || sharing.contains(group);
     }
 
