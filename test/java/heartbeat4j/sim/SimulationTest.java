@@ -163,6 +163,7 @@ class SimulationTest {
         9148744261637585L, // tied lines of two nodes did not fail back to the second one
         12155374745064135L, // a second line added the address of a dead interface again
         12421967143187976L, // addresses added on both sides of a script were started together
+        13670219194444350L, // a restarted owner lost quorum and kept its group
     };
 
     private static final int FIXED = 300;

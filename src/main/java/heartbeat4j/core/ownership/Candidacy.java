@@ -476,8 +476,8 @@ final class Candidacy {
             end(now);
         } else if (!ranUnderAnotherName() && !electorate.mayOwn(electorate.self(), this)) {
             release(now, Optional.empty(), "this node may not own it");
-        } else if (regrouped && !electorate.quorate(now)) {
-            // A new name does not extend the votes that the group had under its old one.
+        } else if (regrouped ? !electorate.quorate(now) : electorate.majority().expired(now)) {
+            // Neither a new name nor a new daemon extends the votes that the group had.
             lose(now);
         } else if (loss.isPresent()) {
             release(now, Optional.empty(), loss.get().because());

@@ -108,7 +108,7 @@ final class Electorate {
         tiebreakLost = tiebreak.undecided(now);
         dualOwnership.settle(now, candidacies);
         if (majority.decides()) {
-            renewal.expiresAt(majority.quorateUntil(), patience());
+            renewal.expiresAt(majority.recordQuorum(now), patience());
         } else {
             renewal.expiresAt(tiebreak.isolatedFrom(), patience());
             members.values()

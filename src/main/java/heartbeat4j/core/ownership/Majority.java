@@ -20,6 +20,7 @@ final class Majority {
     private final Collection<PeerVoice> members;
     private final VoteTerm term;
     private Policy policy;
+    private Moment lastQuorumUntil = Moment.NEVER;
 
     Majority(Policy policy, Collection<PeerVoice> members, VoteTerm term) {
         this.policy = policy;
@@ -78,6 +79,20 @@ final class Majority {
             }
         }
         return last(hearing);
+    }
+
+    /** As {@link #quorateUntil}, and remembers it for {@link #expired}. */
+    Moment recordQuorum(Moment now) {
+        Moment until = quorateUntil();
+        if (!now.reached(until)) {
+            lastQuorumUntil = until;
+        }
+        return until;
+    }
+
+    /** This daemon had quorum, and for so long not any more that an owner would stop. */
+    boolean expired(Moment now) {
+        return decides() && now.reached(lastQuorumUntil);
     }
 
     private Moment last(List<Moment> moments) {

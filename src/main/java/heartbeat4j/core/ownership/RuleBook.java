@@ -384,6 +384,11 @@ public final class RuleBook implements Takeover {
         settlePhase(communicationUp);
         electorate.lookAtSelf(willing());
         settleTiebreak();
+        if (phase() instanceof Phase.Init
+                && electorate.majority().expired(now)
+                && resources.held() != Holdings.NONE) {
+            assumeTakenOver("this node has lost quorum while it was starting");
+        }
         fences.settle(now, tiebreak.undecided(now));
         electorate.relay().settle(now);
         Optional<PeerVoice> partner = electorate.onlyPeer().filter(_ -> phase().stable());
