@@ -70,6 +70,9 @@ set_archive() {
     fi
 }
 
+# By default an archive holds machine code for the CPU that wrote it, which kills the JVM on an older one.
+portable_archive="-XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching"
+
 # What the JVM itself may say, on standard error: errors, but nothing of class archives.
 jvm_log="-Xlog:all=error,cds*=off,aot*=off:stderr"
 
@@ -82,7 +85,8 @@ run_tool() {
     terminal_err=false
     [ -t 1 ] && terminal_out=true
     [ -t 2 ] && terminal_err=true
-    exec "$java" "$archive" -Xlog:disable "$jvm_log" \
+    # shellcheck disable=SC2086 # Several options.
+    exec "$java" $portable_archive "$archive" -Xlog:disable "$jvm_log" \
         -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -Xmx64m --enable-native-access=ALL-UNNAMED \
         -Dheartbeat.command="$0" -Dheartbeat.home="$home" \
         -Dheartbeat.terminal="$terminal_out" -Dheartbeat.terminal.err="$terminal_err" \
