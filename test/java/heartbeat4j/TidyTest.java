@@ -110,7 +110,8 @@ class TidyTest {
                     Map.entry("migrate", "java\\.nio\\.charset\\..*|java\\.net\\..*"),
                     Map.entry(
                             "daemon",
-                            "java\\.(io|nio|net)\\..*|org\\.slf4j\\..*|com\\.google\\.gson\\..*"),
+                            "java\\.(io|nio|net)\\..*|org\\.slf4j\\..*|com\\.google\\.gson\\..*"
+                                    + "|javax\\.xml\\.stream\\..*"),
                     Map.entry(
                             "cli",
                             "picocli\\..*|java\\.(io|nio|net)\\..*|com\\.google\\.gson\\..*"));

@@ -31,6 +31,9 @@ final class FakeSurroundings implements Surroundings {
     final Map<String, Inet4Address> hosts = new HashMap<>();
     final Map<String, FileKind> files = new HashMap<>();
 
+    /** By the path of an agent. */
+    final Map<String, List<AgentParameter>> metadata = new HashMap<>();
+
     /** Where who may change what matters. */
     final Map<String, Entry> entries = new HashMap<>();
 
@@ -59,6 +62,7 @@ final class FakeSurroundings implements Surroundings {
         entries.put("/tmp/fence", entry(0100757, "root", "root"));
         List.of("pidof", "killall", "logger", "sh", "python3", "timeout")
                 .forEach(name -> files.put("/usr/bin/" + name, FileKind.EXECUTABLE));
+        files.put("/usr/sbin/fence_ipmilan", FileKind.EXECUTABLE);
         files.put("/usr/sbin/stonith", FileKind.EXECUTABLE);
         files.put("/usr/lib/stonith/plugins/", FileKind.DIRECTORY);
         files.put("/usr/lib/stonith/plugins/external/ipmi", FileKind.EXECUTABLE);
@@ -185,6 +189,11 @@ final class FakeSurroundings implements Surroundings {
         return scripts.contains(name)
                 ? Optional.of(name.equals("Delay") ? text.replace("status) tell;; ", "") : text)
                 : Optional.empty();
+    }
+
+    @Override
+    public List<AgentParameter> agentParameters(String agent, List<String> arguments) {
+        return metadata.getOrDefault(agent, List.of());
     }
 
     @Override

@@ -9,6 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.core.Resource;
+import heartbeat4j.core.ResourceStatus;
+import heartbeat4j.core.ScriptResult;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +49,7 @@ class ResourceScriptsTest {
         List<String> command = new ArrayList<>(List.of("shellcheck", "-s", "sh"));
         command.addAll(scripts().map(Path::toString).toList());
         command.add("test/lab/lsb-test.sh");
+        command.add("src/main/scripts/systemd-resource");
 
         ScriptCall call = ScriptCall.run(folder, Map.of(), command);
 
@@ -157,6 +162,58 @@ class ResourceScriptsTest {
                 Files.readAllLines(folder.resolve("agent.log")));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"name", "action", "type", "agent", "file", "instance", "provider"})
+    void ocfParameterArrivesUnchangedWhateverItsName(String name) throws Exception {
+        Path root = agent("own", "echo \"$1 $OCF_RESKEY_" + name + " $OCF_RESOURCE_TYPE\"");
+        parameters(name + "=block\n");
+
+        ScriptCall call = script(folder, environment(root), "OCF", "thing", "data", "start");
+
+        assertEquals(new ScriptCall(0, "start block thing\n"), call);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0,RUNNING",
+        "8,RUNNING",
+        "190,RUNNING",
+        "191,RUNNING",
+        "7,STOPPED",
+        "1,FAILED",
+        "2,FAILED",
+        "3,FAILED",
+        "5,FAILED",
+        "6,FAILED",
+        "9,FAILED"
+    })
+    void ocfExitCodeHasTheSameMeaningUnderAnyScriptName(int code, ResourceStatus expected)
+            throws Exception {
+        Map<String, String> environment = environment(agent("heartbeat", "exit $OCF_RESKEY_code"));
+        parameters("code=" + code + "\n");
+
+        ScriptCall named = script(folder, environment, "OCF", "thing", "data", "status");
+        ScriptCall adapted =
+                script(
+                        folder,
+                        environment,
+                        "OCF",
+                        "--parameters",
+                        "thing",
+                        "x",
+                        "code=" + code,
+                        "status");
+
+        assertEquals(expected, status("OCF::thing::data", named));
+        assertEquals(expected, status("LVM::data", adapted));
+    }
+
+    private static ResourceStatus status(String resource, ScriptCall call) {
+        return ResourceStatus.of(
+                Resource.parse(resource),
+                new ScriptResult(call.exitCode(), false, call.output(), ""));
+    }
+
     @Test
     void ocfAgentThatIsMissingIsExplained() throws Exception {
         Path root = agent("own");
@@ -190,10 +247,12 @@ class ResourceScriptsTest {
     }
 
     private Path agent(String provider) throws IOException {
+        return agent(provider, AGENT.formatted(folder, folder));
+    }
+
+    private Path agent(String provider, String body) throws IOException {
         Path root = folder.resolve("ocf");
-        ScriptCall.executable(
-                root.resolve("resource.d").resolve(provider).resolve("thing"),
-                AGENT.formatted(folder, folder));
+        ScriptCall.executable(root.resolve("resource.d").resolve(provider).resolve("thing"), body);
         return root;
     }
 

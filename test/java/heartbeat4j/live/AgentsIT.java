@@ -1,7 +1,10 @@
 package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -9,8 +12,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
-/** The agents of Debian's resource-agents, by way of the scripts of Heartbeat's resource.d. */
+/** The agents of Debian's resource-agents, with and without the scripts of Heartbeat's package. */
 @LabTest
 class AgentsIT {
     /** Of the secondary, as tcpdump shows a sender. */
@@ -66,6 +70,48 @@ class AgentsIT {
                                             && !mounted(cluster.secondary));
                     Interop.record(31, pair, "ok");
                 });
+    }
+
+    @Test
+    void aFreshHostMountsAFileSystemAndTellsAgentsTheirTimeLimit() {
+        LabCondition.need("modprobe", "kmod");
+        try (Cluster cluster = Cluster.build("off", 1, "script_timeout 120")) {
+            for (LabHost host : cluster.lab.hosts()) {
+                prepare(host);
+                assertFalse(host.has("ha.d/resource.d/Filesystem"));
+                // The parameter file is shell, so it can record what the agent will be given.
+                host.write(
+                        "ha.d/conf/OCF/Dummy/one",
+                        "rw-r--r--",
+                        "state=/run/dummy.state\n"
+                                + "echo $OCF_RESKEY_CRM_meta_timeout >>/var/log/timeouts\n");
+            }
+            cluster.started();
+            assertRuns(cluster, cluster.primary);
+
+            cluster.primary.command("hb_standby").mustSucceed();
+
+            cluster.awaitOwner("p", cluster.secondary);
+            assertRuns(cluster, cluster.secondary);
+            assertFalse(mounted(cluster.primary));
+            assertEquals(
+                    List.of("60000", "120000", "120000"),
+                    cluster.primary.log("timeouts").lines().toList());
+        }
+    }
+
+    @Test
+    void haCheckComparesParametersWithTheMetadataOfARealAgent() {
+        try (Cluster cluster = Cluster.build("off", 1)) {
+            LabHost host = cluster.primary;
+            host.write("ha.d/haresources", "rw-r--r--", "primary OCF::symlink::one\n");
+            host.write("ha.d/conf/OCF/symlink/one", "rw-r--r--", "link=/run/a\ntraget=/run/b\n");
+
+            String findings = host.command("ha", "check").text();
+
+            assertTrue(findings.contains("has no parameter \"traget\""), findings);
+            assertTrue(findings.contains("requires the parameter \"target\""), findings);
+        }
     }
 
     private static String arpLog(Cluster cluster) {

@@ -84,16 +84,21 @@ class FencingPageIT {
     }
 
     @Test
-    void scriptResetsTheNodeThatItIsCalledWith() throws IOException {
+    void scriptWaitsUntilTheNodeIsOffAlthoughTheBmcRefusesToPowerItOff() throws IOException {
         Path script = folder.resolve("fence");
         Files.writeString(script, block("text /usr/local/sbin/fence"));
+        String bmc =
+                """
+                #!/bin/sh
+                cd %s && echo "$*" >>asked
+                case $* in *status) ;; *) exit 1 ;; esac
+                [ "$(grep -c status asked)" = 2 ] && echo Chassis Power is off || echo is on
+                """;
+        Files.writeString(folder.resolve("ipmitool"), bmc.formatted(folder));
 
         run("sh", script.toString(), "bob", "silent for 30 s");
 
-        assertEquals(
-                List.of(
-                        "-I lanplus -H bob-bmc -U admin -f /etc/ha.d/bmc-password chassis power"
-                                + " cycle"),
-                asked());
+        String call = "-I lanplus -H bob-bmc -U admin -f /etc/ha.d/bmc-password chassis power ";
+        assertEquals(List.of(call + "off", call + "status", call + "status", call + "on"), asked());
     }
 }

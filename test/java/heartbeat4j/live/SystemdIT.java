@@ -22,7 +22,7 @@ class SystemdIT {
     private static final String LONG_TIMES = "initdead 120\ndeadtime 90\naddress_lease 70";
 
     /** Has the host's systemd know the unit, with further lines for its service. */
-    private static void install(LabHost host, String... lines) {
+    static void install(LabHost host, String... lines) {
         String home = host.program().command("ha").replaceAll("/bin/ha$", "");
         String edit = "sed s,/usr/sbin/,%s/bin/, %s/share/heartbeat.service >" + FOLDER + UNIT;
         host.run("sh", "-c", edit.formatted(home, home)).mustSucceed();

@@ -71,7 +71,7 @@ public final class CheckCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Path from = folder.orElseGet(CheckCommand::usualFolder);
-        Checked checked = ConfigReader.read(from, node);
+        Checked checked = ConfigReader.readWithAgents(from, node);
         List<Verdict> balancers = DirectorFiles.read(from, checked);
         PrintWriter out = spec.commandLine().getOut();
         if (json) {

@@ -8,13 +8,10 @@ import java.util.regex.Pattern;
 
 /** What this host starts by itself at boot: by systemd, or by links of the runlevels. */
 final class BootServices {
-    private static final String UNITS = "/etc/systemd/system";
-    private static final List<String> UNIT_FOLDERS =
-            List.of(UNITS, "/usr/lib/systemd/system", "/lib/systemd/system");
-    private static final String SERVICE = ".service";
     private static final Pattern START_LINK = Pattern.compile("S\\d\\d(.+)");
 
     private final Surroundings host;
+    private final SystemdUnits units;
 
     /** By name, the folder that has it started. */
     private final Map<String, String> wanted = new HashMap<>();
@@ -23,7 +20,8 @@ final class BootServices {
 
     BootServices(Surroundings host) {
         this.host = host;
-        for (String folder : host.filesIn(UNITS)) {
+        this.units = new SystemdUnits(host);
+        for (String folder : host.filesIn(SystemdUnits.LOCAL)) {
             if (folder.endsWith(".wants") || folder.endsWith(".requires")) {
                 names(folder).forEach(name -> wanted.put(name, folder));
             }
@@ -44,20 +42,16 @@ final class BootServices {
                 .toList();
     }
 
-    /** Where it is said that the service starts at boot; absent when it does not. */
+    /** Where it is said that the service or unit starts at boot; absent when it does not. */
     Optional<String> starting(String service) {
-        String unit = service + SERVICE;
-        if (host.entry(UNITS + "/" + unit)
-                .filter(e -> e.target().equals("/dev/null"))
-                .isPresent()) {
-            return Optional.empty(); // Masked.
+        String unit = SystemdUnits.withType(service);
+        if (units.masked(unit)) {
+            return Optional.empty();
         }
         // systemd heeds the links only where it has no unit of that name.
-        boolean links =
-                host.entry("/run/systemd/system").isEmpty()
-                        || UNIT_FOLDERS.stream()
-                                .allMatch(f -> host.entry(f + "/" + unit).isEmpty());
+        boolean links = !units.systemdRuns() || !units.installed(unit);
         return Optional.ofNullable(wanted.get(unit))
+                .or(() -> Optional.ofNullable(wanted.get(units.resolve(unit))))
                 .or(() -> Optional.ofNullable(links ? linked.get(service) : null));
     }
 }

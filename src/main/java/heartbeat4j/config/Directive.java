@@ -118,6 +118,7 @@ public record Directive(
             stonith                 line  works - | TYPE FILE | device that resets dead nodes
             stonith_host            line  works - | HOST TYPE PARAMETERS | same, without a file
             fence_command           line  own - | [timeout=60s] PATH | own script that resets nodes
+            fence_agent             line  own - | [timeout=60s] NODE AGENT OPTION ... | fences NODE
             bcast                   list  works - | INTERFACE ... | heartbeat by UDP broadcast
             udp                     list  works - | INTERFACE ... | old name of bcast
             ucast                   line  works - | INTERFACE PEER | heartbeat by UDP to one host

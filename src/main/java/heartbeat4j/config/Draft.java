@@ -61,6 +61,7 @@ final class Draft {
     final List<Client> clients = new ArrayList<>();
     final Map<String, ApiPermission> apiauth = new LinkedHashMap<>();
     Optional<FenceMeans> fence = Optional.empty();
+    final FenceAgentLines fenceAgents = new FenceAgentLines(this);
     AddressLease lease = new AddressLease.Auto();
     FlapLimit flaps = FlapLimit.DEFAULT;
     final HealthDraft health = new HealthDraft();

@@ -7,6 +7,8 @@ import java.util.List;
 /** Judges what the lines about resetting nodes say together. */
 final class FenceChecks {
     private static final List<String> STONITH = List.of("stonith", "stonith_host");
+    private static final List<String> DEVICES =
+            List.of("stonith", "stonith_host", "fence_command", FenceAgentLines.DIRECTIVE);
 
     private final Draft draft;
 
@@ -17,6 +19,7 @@ final class FenceChecks {
     static void run(Draft draft) {
         FenceChecks checks = new FenceChecks(draft);
         checks.oneKind();
+        draft.fenceAgents.finish();
         checks.delay();
         checks.stopFailure();
         checks.moreThanTwo();
@@ -24,16 +27,17 @@ final class FenceChecks {
     }
 
     private void oneKind() {
-        for (String name : STONITH) {
-            if (draft.occurred(name) && draft.occurred("fence_command")) {
-                draft.placeOf("fence_command")
-                        .error("fence_command and %s exclude each other; keep one", name);
+        List<String> used = DEVICES.stream().filter(draft::occurred).toList();
+        if (!used.isEmpty() && !STONITH.contains(used.getLast())) {
+            for (String other : used.subList(0, used.size() - 1)) {
+                draft.placeOf(used.getLast())
+                        .error("%s and %s exclude each other; keep one", used.getLast(), other);
             }
         }
     }
 
     private boolean anyDevice() {
-        return STONITH.stream().anyMatch(draft::occurred) || draft.occurred("fence_command");
+        return DEVICES.stream().anyMatch(draft::occurred);
     }
 
     private void delay() {
@@ -47,7 +51,7 @@ final class FenceChecks {
                     "fence_delay %s is more than %s",
                     CrossChecks.shown(millis), CrossChecks.shown(FenceOrders.DELAY_MAX.toMillis()));
         } else if (!anyDevice()) {
-            place.warn("fence_delay does nothing without stonith, stonith_host or fence_command");
+            place.warn("fence_delay does nothing without stonith, fence_agent or fence_command");
         } else if (draft.nodes.size() > 2) {
             place.warn("fence_delay does nothing among more than two nodes: a majority resets");
         }

@@ -53,7 +53,7 @@ final class FenceLines {
         switch (name) {
             case "stonith" -> stonith(place, Texts.words(rest));
             case "stonith_host" -> stonithHost(place, rest);
-            case "fence_command" -> command(place, Texts.words(rest));
+            case "fence_command", "fence_agent" -> timed(place, name, Texts.words(rest));
             default -> throw new IllegalStateException("directive " + name + " has no rule");
         }
     }
@@ -126,40 +126,42 @@ final class FenceLines {
         draft.fence = Optional.of(means);
     }
 
-    private void command(Place place, List<String> words) {
+    private void timed(Place place, String directive, List<String> words) {
         boolean timed = !words.isEmpty() && words.getFirst().startsWith(TIMEOUT);
-        List<String> path = timed ? words.subList(1, words.size()) : words;
-        if (path.size() != 1) {
-            place.error("fence_command needs \"[timeout=60s] PATH\"; it is called with the node");
-            return;
-        }
+        List<String> rest = timed ? words.subList(1, words.size()) : words;
         Optional<Duration> limit =
-                timed ? limit(place, words.getFirst()) : Optional.of(Command.LIMIT_DEFAULT);
-        if (limit.isPresent() && isSafeProgram(place, path.getFirst())) {
-            keep(place, new Command(path.getFirst(), limit.get()));
+                timed
+                        ? limit(place, directive, words.getFirst())
+                        : Optional.of(Command.LIMIT_DEFAULT);
+        if (directive.equals(FenceAgentLines.DIRECTIVE)) {
+            draft.fenceAgents.add(place, limit.orElse(Command.LIMIT_DEFAULT), rest);
+        } else if (rest.size() != 1) {
+            place.error("fence_command needs \"[timeout=60s] PATH\"; it is called with the node");
+        } else if (limit.isPresent() && isSafe(draft, place, directive, rest.getFirst())) {
+            keep(place, new Command(rest.getFirst(), limit.get()));
         }
     }
 
-    private static Optional<Duration> limit(Place place, String word) {
+    private static Optional<Duration> limit(Place place, String directive, String word) {
         Optional<Duration> limit =
                 Values.duration(word.substring(TIMEOUT.length()))
                         .filter(Duration::isPositive)
                         .filter(time -> time.compareTo(Command.LIMIT_MAX) <= 0);
         if (limit.isEmpty()) {
-            place.error("fence_command %s: write a time of at most an hour", Texts.quoted(word));
+            place.error("%s %s: write a time of at most an hour", directive, Texts.quoted(word));
         }
         return limit;
     }
 
-    /** Whoever can change it can reset every node. */
-    private boolean isSafeProgram(Place place, String path) {
+    /** Whoever can change the program can reset every node. */
+    static boolean isSafe(Draft draft, Place place, String directive, String path) {
         if (!path.startsWith("/")) {
-            place.error("fence_command %s is not a full path", Texts.quoted(path));
+            place.error("%s %s is not a full path", directive, Texts.quoted(path));
             return false;
         }
         SafeProgram.Verdict verdict = SafeProgram.judge(draft.surroundings, "root", path, true);
-        verdict.errors().forEach(error -> place.error("fence_command: %s", error));
-        verdict.warnings().forEach(warning -> place.warn("fence_command: %s", warning));
+        verdict.errors().forEach(error -> place.error("%s: %s", directive, error));
+        verdict.warnings().forEach(warning -> place.warn("%s: %s", directive, warning));
         return verdict.errors().isEmpty();
     }
 }

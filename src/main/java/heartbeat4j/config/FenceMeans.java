@@ -1,7 +1,15 @@
 package heartbeat4j.config;
 
+import heartbeat4j.core.NodeName;
+
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** By what ha.cf has a node reset. */
 public sealed interface FenceMeans {
@@ -45,6 +53,49 @@ public sealed interface FenceMeans {
         @Override
         public String toString() {
             return "Stonith[" + type + "]";
+        }
+    }
+
+    /** Standard fence agents, one for each node that can be fenced. */
+    record Agents(Map<NodeName, AgentCall> byNode, Duration limit) implements FenceMeans {
+        public Agents {
+            byNode = Collections.unmodifiableMap(new LinkedHashMap<>(byNode));
+        }
+
+        @Override
+        public String device() {
+            return byNode.values().stream()
+                    .map(it -> it.agent().substring(it.agent().lastIndexOf('/') + 1))
+                    .distinct()
+                    .collect(Collectors.joining(","));
+        }
+
+        @Override
+        public String name() {
+            return "fence_agent " + device();
+        }
+    }
+
+    /** The path of a fence agent, and its options for one node. */
+    record AgentCall(String agent, Map<String, String> options) {
+        private static final Pattern SECRET =
+                Pattern.compile("(?!.*(script|file|path)$).*(pass|secret|token|key|community).*");
+
+        public AgentCall {
+            options = Collections.unmodifiableMap(new LinkedHashMap<>(options));
+        }
+
+        /** The values that must not be logged. */
+        public List<String> secrets() {
+            return options.entrySet().stream()
+                    .filter(it -> SECRET.matcher(it.getKey()).matches() && !it.getValue().isEmpty())
+                    .map(Map.Entry::getValue)
+                    .toList();
+        }
+
+        @Override
+        public String toString() {
+            return "AgentCall[" + agent + "]";
         }
     }
 

@@ -16,11 +16,11 @@ public record FenceOrders(Optional<FenceMeans> means, Duration delay, StopFailur
     /** Longer ones leave clients alone for too long. */
     static final Duration DELAY_MAX = Duration.ofMinutes(10);
 
-    /** Heartbeat's devices are asked at once, as Heartbeat does; own scripts have no such past. */
+    /** Heartbeat's devices are asked at once, as Heartbeat does; the others have no such past. */
     private static final Duration DELAY_OF_COMMAND = Duration.ofSeconds(5);
 
     static Duration usualDelay(Optional<FenceMeans> means) {
-        return means.filter(FenceMeans.Command.class::isInstance).isPresent()
+        return means.filter(it -> !(it instanceof FenceMeans.Stonith)).isPresent()
                 ? DELAY_OF_COMMAND
                 : Duration.ZERO;
     }

@@ -45,6 +45,7 @@ public enum Guarantee {
     static List<NodeName> withoutDevice(Draft draft) {
         if (draft.occurred("stonith")
                 || draft.occurred("fence_command")
+                || draft.occurred(FenceAgentLines.DIRECTIVE)
                 || draft.stonithHosts.contains("*")) {
             return List.of();
         }

@@ -37,7 +37,8 @@ final class LineDirectives {
             case "apiauth" -> apiauth(place, Texts.words(rest));
             case "flap_damping" -> prudence.flapDamping(place, Texts.words(rest));
             case "tiebreaker" -> prudence.tiebreaker(place, Texts.words(rest));
-            case "stonith", "stonith_host", "fence_command" -> fence.apply(place, name, rest);
+            case "stonith", "stonith_host", "fence_command", "fence_agent" ->
+                    fence.apply(place, name, rest);
             case "ucast", "mcast", "ucast6", "mcast6", "ping_group" ->
                     media.apply(place, name, Texts.words(rest));
             case "monitor", "track_script", "track_interface", "track_process", "track_file" ->

@@ -25,6 +25,8 @@ final class ResourceRemarks {
     private final Surroundings host;
     private final AddressRemarks addresses;
     private final BootServices boot;
+    private final SystemdUnits units;
+    private final AgentChecks agents;
     private final ExclusionChecks exclusion;
     private final Map<String, Place> places = new HashMap<>();
 
@@ -39,6 +41,8 @@ final class ResourceRemarks {
         this.addresses = new AddressRemarks(host);
         this.exclusion = new ExclusionChecks(draft);
         this.boot = new BootServices(host);
+        this.units = new SystemdUnits(host);
+        this.agents = new AgentChecks(host);
     }
 
     void on(Place place, Group group) {
@@ -67,19 +71,49 @@ final class ResourceRemarks {
             return;
         }
         if (path.isEmpty()) {
-            place.warn(
-                    "there is no executable script %s in resource.d or /etc/init.d; starting"
-                            + " this resource fails%s",
-                    Texts.quoted(script), hint(resource));
+            withoutScript(place, resource);
         } else if (judged.add(script)) {
             SafeFiles.warn(host, place, path.get(), true);
             boot.starting(script).ifPresent(where -> startsAtBoot(place, script, where));
             AddressArgument.of(resource).ifPresent(_ -> lease(place, script, path.get()));
         }
+        if (script.equals("OCF") && path.isPresent() && host.filesAreKnown()) {
+            agents.ocf(place, resource);
+        }
         if (script.startsWith("IPv6addr") && resource.arguments().size() != 1) {
             place.warn("%s: \"::\" separates arguments; write the IPv6 address in full", shown);
         }
         AddressArgument.of(resource).ifPresent(argument -> addresses.on(place, resource, argument));
+    }
+
+    private void withoutScript(Place place, Resource resource) {
+        Optional<AgentAdapter> adapter = AgentAdapter.named(resource.script());
+        Optional<String> unit = units.unitOf(resource);
+        if (adapter.isPresent()) {
+            agents.adapted(place, resource, adapter.get());
+        } else if (unit.isPresent()) {
+            unit(place, unit.get());
+        } else {
+            place.warn(
+                    "there is no executable script %s in resource.d or /etc/init.d; starting"
+                            + " this resource fails%s",
+                    Texts.quoted(resource.script()), hint(resource));
+        }
+    }
+
+    private void unit(Place place, String unit) {
+        String shown = Texts.quoted(unit);
+        if (!units.installed(unit)) {
+            place.warn("there is no systemd unit %s; install it, or correct the name", shown);
+        } else if (units.masked(unit)) {
+            place.warn(
+                    "%s is masked and cannot start; say \"systemctl unmask %s\"",
+                    shown, Texts.visible(unit));
+        } else if (!units.systemdRuns()) {
+            place.warn("%s is a systemd unit, but this host does not run systemd", shown);
+        } else if (judged.add(unit)) {
+            boot.starting(unit).ifPresent(where -> startsAtBoot(place, unit, where));
+        }
     }
 
     /** An address of the other family stands bare as well, and its colons tear it apart. */

@@ -42,6 +42,14 @@ public interface Surroundings {
     /** Its text; empty when there is none. */
     Optional<String> resourceScript(String name);
 
+    /**
+     * The parameters in the metadata that an agent prints for these arguments; empty when they are
+     * unknown. Only {@code ha check} runs agents for that.
+     */
+    default List<AgentParameter> agentParameters(String agent, List<String> arguments) {
+        return List.of();
+    }
+
     /** The UDP port of a service by name. */
     OptionalInt servicePort(String service);
 

@@ -55,7 +55,7 @@ public record ResourceIdentity(Kind kind, String name) {
         if (STATELESS.contains(agent)) {
             return Kind.STATELESS;
         }
-        return STORAGE.contains(agent) ? Kind.STORAGE : Kind.SERVICE;
+        return STORAGE.contains(agent) || agent.endsWith(".mount") ? Kind.STORAGE : Kind.SERVICE;
     }
 
     /**

@@ -13,13 +13,13 @@ public enum ResourceStatus {
 
     /**
      * Wrappers of OCF agents pass on the agent's errors 1 to 3, which mean "stopped" in LSB. This
-     * is what Heartbeat's wrappers (Filesystem, LVM, Raid1 and others) print in that case.
+     * is what ours and Heartbeat's (Filesystem, LVM, Raid1 and others) print in that case.
      */
     private static final Pattern AGENT_ERROR =
             Pattern.compile(
                     "ERROR: .*(Generic error|Illegal argument|Function unimplemented"
                             + "|Program is not (installed|configured)|Unknown error: \\d+"
-                            + "|is not an executable file)");
+                            + "|is not an executable file|failed with exit code \\d+)");
 
     private static final String OCF_WRAPPER = "OCF";
 

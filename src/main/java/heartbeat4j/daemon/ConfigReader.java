@@ -19,12 +19,21 @@ public final class ConfigReader {
      * @param node judge as if on the node of this name; this machine's own name when absent
      */
     public static Checked read(Path folder, Optional<String> node) {
+        return check(folder, new LocalSurroundings(folder, node));
+    }
+
+    /** As {@link #read}, and runs agents for their metadata, which is too slow for a daemon. */
+    public static Checked readWithAgents(Path folder, Optional<String> node) {
+        return check(folder, new LocalSurroundings(folder, node, true));
+    }
+
+    private static Checked check(Path folder, LocalSurroundings host) {
         ConfigFiles files =
                 new ConfigFiles(
                         text(folder.resolve(ConfigFiles.HA_CF)),
                         text(folder.resolve(ConfigFiles.AUTHKEYS)),
                         text(folder.resolve(ConfigFiles.HARESOURCES)));
-        return files.check(new LocalSurroundings(folder, node));
+        return files.check(host);
     }
 
     /** One byte more than allowed at most, so that a file that is too large is noticed. */

@@ -13,6 +13,7 @@ import heartbeat4j.core.FenceResult.Verdict;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.Status;
+import heartbeat4j.host.FenceAgent;
 import heartbeat4j.host.FenceScript;
 import heartbeat4j.host.StonithCommand;
 
@@ -37,6 +38,7 @@ final class Fencer implements AutoCloseable {
     private final Site site;
     private final StonithCommand command;
     private final FenceScript script;
+    private final FenceAgent agent;
     // What the last check of the device complained about; empty when all is well.
     private final AtomicReference<String> complaint = new AtomicReference<>("");
     private Optional<Thread> checks = Optional.empty();
@@ -45,6 +47,7 @@ final class Fencer implements AutoCloseable {
         this.site = site;
         this.command = new StonithCommand(workingDirectory, run.resolve("stonith"));
         this.script = new FenceScript(workingDirectory, run.resolve("fence"));
+        this.agent = new FenceAgent(workingDirectory, run.resolve("fence-agent"));
     }
 
     private Optional<FenceMeans> means() {
@@ -54,6 +57,15 @@ final class Fencer implements AutoCloseable {
     private static StonithCommand.Device device(FenceMeans.Stonith stonith) {
         return new StonithCommand.Device(
                 stonith.type(), stonith.file().map(Path::of), stonith.parameters());
+    }
+
+    private static Optional<FenceAgent.Device> device(FenceMeans.Agents agents, NodeName node) {
+        return Optional.ofNullable(agents.byNode().get(node))
+                .map(it -> new FenceAgent.Device(Path.of(it.agent()), it.options(), it.secrets()));
+    }
+
+    private static FenceResult noAgent(NodeName node) {
+        return new FenceResult(Verdict.BAD_HOST, "ha.cf has no fence_agent line for " + node);
     }
 
     /** The answer comes to the engine. */
@@ -82,7 +94,22 @@ final class Fencer implements AutoCloseable {
                             site.environment().forResources(),
                             order.limit(),
                             result -> answer(order, result));
+            case FenceMeans.Agents agents -> fence(agents, order);
         }
+    }
+
+    private void fence(FenceMeans.Agents agents, Action.Fence order) {
+        Optional<FenceAgent.Device> device = device(agents, order.node());
+        if (device.isEmpty()) {
+            answer(order, noAgent(order.node()));
+            return;
+        }
+        agent.fence(
+                order.attempt(),
+                device.get(),
+                site.environment().forResources(),
+                order.limit(),
+                result -> answer(order, result));
     }
 
     private void answer(Action.Fence order, FenceResult result) {
@@ -95,6 +122,7 @@ final class Fencer implements AutoCloseable {
     void end(FenceId attempt) {
         command.end(attempt);
         script.end(attempt);
+        agent.end(attempt);
     }
 
     // ---- whether the device works ----
@@ -122,17 +150,56 @@ final class Fencer implements AutoCloseable {
         if (means instanceof FenceMeans.Stonith(String type, _, _)) {
             site.say(Notice.Level.INFO, "Checking status of STONITH device [" + type + "]");
         }
-        look(means, CHECK_LIMIT, result -> checked(means, result));
+        look(means, peers(means), CHECK_LIMIT, result -> checked(means, result));
     }
 
-    /** Asks the device whether it could; the answer comes once, on another thread. */
-    private void look(FenceMeans means, Duration limit, Consumer<FenceResult> whenDone) {
+    /** The nodes that have a device of their own, without this one. */
+    private List<NodeName> peers(FenceMeans means) {
+        NodeName self = site.configuration().self();
+        return means instanceof FenceMeans.Agents agents
+                ? agents.byNode().keySet().stream().filter(it -> !it.equals(self)).toList()
+                : List.of();
+    }
+
+    /** Asks the device whether it could reset these nodes; the answer comes once. */
+    private void look(
+            FenceMeans means,
+            List<NodeName> nodes,
+            Duration limit,
+            Consumer<FenceResult> whenDone) {
         switch (means) {
             case FenceMeans.Stonith stonith ->
                     command.status(
                             device(stonith), site.environment().forResources(), limit, whenDone);
             case FenceMeans.Command own -> whenDone.accept(FenceScript.look(Path.of(own.path())));
+            case FenceMeans.Agents agents -> monitor(agents, nodes, limit, whenDone);
         }
+    }
+
+    /** Checks one device after the other, up to the first that fails. */
+    private void monitor(
+            FenceMeans.Agents agents,
+            List<NodeName> nodes,
+            Duration limit,
+            Consumer<FenceResult> whenDone) {
+        if (nodes.isEmpty()) {
+            whenDone.accept(new FenceResult(Verdict.OK, ""));
+            return;
+        }
+        NodeName node = nodes.getFirst();
+        Consumer<FenceResult> next =
+                result -> {
+                    if (result.verdict() == Verdict.OK) {
+                        monitor(agents, nodes.subList(1, nodes.size()), limit, whenDone);
+                    } else {
+                        String reason = "for %s: %s".formatted(node, result.reason());
+                        whenDone.accept(new FenceResult(result.verdict(), reason));
+                    }
+                };
+        device(agents, node)
+                .ifPresentOrElse(
+                        it -> agent.monitor(it, site.environment().forResources(), limit, next),
+                        () -> whenDone.accept(noAgent(node)));
     }
 
     private void checked(FenceMeans means, FenceResult result) {
@@ -148,6 +215,8 @@ final class Fencer implements AutoCloseable {
             case FenceMeans.Stonith(String type, _, _) ->
                     "STONITH device " + type + " not operational!";
             case FenceMeans.Command _ -> means.name() + " cannot be called!";
+            case FenceMeans.Agents agents ->
+                    "STONITH device " + agents.device() + " not operational!";
         };
     }
 
@@ -166,6 +235,7 @@ final class Fencer implements AutoCloseable {
         String allowed = "by itself   " + advice;
         look(
                 means.get(),
+                List.of(node),
                 REHEARSAL_LIMIT,
                 result ->
                         reply.accept(
@@ -182,6 +252,13 @@ final class Fencer implements AutoCloseable {
             case FenceMeans.Command own ->
                     "%s %s REASON, for %d s at most"
                             .formatted(own.path(), node, own.limit().toSeconds());
+            case FenceMeans.Agents agents ->
+                    "%s, for %d s at most"
+                            .formatted(
+                                    device(agents, node)
+                                            .map(it -> it.agent().toString())
+                                            .orElse("nothing"),
+                                    agents.limit().toSeconds());
         };
     }
 
@@ -190,7 +267,7 @@ final class Fencer implements AutoCloseable {
             return "the device  " + result.reason();
         }
         return switch (means) {
-            case FenceMeans.Stonith _ -> "the device  answers";
+            case FenceMeans.Stonith _, FenceMeans.Agents _ -> "the device  answers";
             case FenceMeans.Command _ -> "the script  is there; whether it works is not tried";
         };
     }
@@ -222,5 +299,6 @@ final class Fencer implements AutoCloseable {
         checks.ifPresent(Thread::interrupt);
         command.endAll();
         script.endAll();
+        agent.endAll();
     }
 }

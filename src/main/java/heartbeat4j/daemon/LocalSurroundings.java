@@ -1,5 +1,6 @@
 package heartbeat4j.daemon;
 
+import heartbeat4j.config.AgentParameter;
 import heartbeat4j.config.HostAddress;
 import heartbeat4j.config.Surroundings;
 import heartbeat4j.host.Account;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +34,8 @@ public final class LocalSurroundings implements Surroundings {
 
     private final Path folder;
     private final Optional<String> nodeName;
+    private final boolean runsAgents;
+    private final Map<String, List<AgentParameter>> metadata = new HashMap<>();
 
     /**
      * Looks at a configuration folder on this machine.
@@ -40,8 +44,13 @@ public final class LocalSurroundings implements Surroundings {
      * @param nodeName instead of this machine's own name
      */
     public LocalSurroundings(Path folder, Optional<String> nodeName) {
+        this(folder, nodeName, false);
+    }
+
+    LocalSurroundings(Path folder, Optional<String> nodeName, boolean runsAgents) {
         this.folder = folder;
         this.nodeName = nodeName;
+        this.runsAgents = runsAgents;
     }
 
     @Override
@@ -204,6 +213,13 @@ public final class LocalSurroundings implements Surroundings {
     @Override
     public Optional<String> resourceScript(String name) {
         return resourceScriptPath(name).flatMap(this::text);
+    }
+
+    @Override
+    public List<AgentParameter> agentParameters(String agent, List<String> arguments) {
+        return runsAgents
+                ? metadata.computeIfAbsent(agent, _ -> AgentMetadata.read(agent, arguments))
+                : List.of();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package heartbeat4j.daemon;
 
+import heartbeat4j.config.AgentAdapter;
+import heartbeat4j.config.SystemdUnits;
 import heartbeat4j.core.Action;
 import heartbeat4j.core.Event;
 import heartbeat4j.core.JobId;
@@ -8,6 +10,7 @@ import heartbeat4j.core.Resource;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Verb;
 import heartbeat4j.core.address.AddressAction;
+import heartbeat4j.daemon.ResourceAdapters.Command;
 import heartbeat4j.host.AddressActions;
 import heartbeat4j.host.AddressResource;
 import heartbeat4j.host.Netlink;
@@ -31,13 +34,7 @@ final class ResourceCalls implements AutoCloseable {
     private static final ScriptResult ABORTED = new ScriptResult(1, true, "", "aborted");
 
     /** One call of a script; {@link AddressAction.Add} explains the flags. */
-    private record Call(Action.RunScript job, Path script, boolean leased, boolean force) {
-        List<String> arguments() {
-            List<String> arguments = new ArrayList<>(job.resource().arguments());
-            arguments.add(job.verb().word());
-            return arguments;
-        }
-    }
+    private record Call(Action.RunScript job, Command command, boolean leased, boolean force) {}
 
     private final Site site;
     private final ScriptRunner runner;
@@ -46,6 +43,7 @@ final class ResourceCalls implements AutoCloseable {
     private final DirectorDesk director;
     private final AddressDesk desk;
     private final FoundScripts scripts;
+    private final ResourceAdapters adapters;
 
     /** Built-in calls under way that were not aborted, and so may fall back to their script. */
     private final Set<JobId> mayFallBack = new TreeSet<>();
@@ -64,6 +62,12 @@ final class ResourceCalls implements AutoCloseable {
         this.leases = leases;
         this.director = director;
         this.scripts = new FoundScripts(site.scripts()::locate, site::later);
+        Path configuration = site.options().paths().configuration();
+        this.adapters =
+                new ResourceAdapters(
+                        Optional.ofNullable(System.getProperty("heartbeat.home")).map(Path::of),
+                        new SystemdUnits(new LocalSurroundings(configuration, Optional.empty())),
+                        !System.getenv().getOrDefault("NOTIFY_SOCKET", "").isEmpty());
         this.desk = new AddressDesk(Netlink::open, site::beUrgent);
     }
 
@@ -107,13 +111,14 @@ final class ResourceCalls implements AutoCloseable {
         for (Action.RunScript job : jobs) {
             String name = job.resource().script();
             switch (scripts.named(name).located()) {
-                case ScriptLocator.Located.Missing(String reason) -> {
-                    String line = "Cannot locate resource script " + name;
-                    site.journal().write(new Notice(Notice.Level.ERROR, line, reason));
-                    ended(job, new ScriptResult(ScriptResult.NOT_FOUND, false, "", reason));
-                }
+                case ScriptLocator.Located.Missing(String reason) -> runWithoutScript(job, reason);
                 case ScriptLocator.Located.Found(Path script) -> {
-                    Call call = new Call(job, script, leased, force);
+                    Call call =
+                            new Call(
+                                    job,
+                                    new Command(script, job.resource().arguments()),
+                                    leased,
+                                    force);
                     if (isBuiltIn(job.resource())) {
                         builtIn.add(call);
                     } else {
@@ -129,6 +134,24 @@ final class ResourceCalls implements AutoCloseable {
         }
     }
 
+    private void runWithoutScript(Action.RunScript job, String missing) {
+        Optional<Command> adapter = adapters.withoutScript(job.resource());
+        if (adapter.isPresent()) {
+            Call call = new Call(job, adapter.get(), false, false);
+            log(call);
+            runScript(call);
+            return;
+        }
+        String name = job.resource().script();
+        String reason =
+                AgentAdapter.named(name)
+                        .map(it -> "wrong number of arguments; write " + it.usage())
+                        .orElse(missing);
+        String line = "Cannot locate resource script " + name;
+        site.journal().write(new Notice(Notice.Level.ERROR, line, reason));
+        ended(job, new ScriptResult(ScriptResult.NOT_FOUND, false, "", reason));
+    }
+
     /** If the daemon may not send announcements, the script has to. */
     private boolean isBuiltIn(Resource resource) {
         return addresses.announces()
@@ -140,9 +163,8 @@ final class ResourceCalls implements AutoCloseable {
 
     private void log(Call call) {
         if (call.job().verb() != Verb.STATUS) {
-            site.say(
-                    Notice.Level.INFO,
-                    "Running " + call.script() + " " + String.join(" ", call.arguments()));
+            String arguments = String.join(" ", call.command().arguments(call.job().verb()));
+            site.say(Notice.Level.INFO, "Running " + call.command().script() + " " + arguments);
         }
     }
 
@@ -152,11 +174,12 @@ final class ResourceCalls implements AutoCloseable {
         Map<String, String> environment =
                 addresses.environment(
                         address.filter(_ -> supportsLease(job.resource())),
-                        site.environment().forResources());
+                        site.environment().forResource(job.limit()));
+        Command command = adapters.ordered(call.command(), job.verb());
         runner.run(
                 job.job(),
-                call.script(),
-                call.arguments(),
+                command.script(),
+                command.arguments(job.verb()),
                 () -> call.leased() ? leases.with(environment) : environment,
                 job.limit(),
                 result -> {

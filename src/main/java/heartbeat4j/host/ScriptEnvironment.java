@@ -1,6 +1,7 @@
 package heartbeat4j.host;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,13 @@ public record ScriptEnvironment(
     public Map<String, String> forResources() {
         Map<String, String> all = prefixed(parameters);
         all.putAll(fixed());
+        return all;
+    }
+
+    /** For one call of a resource script; OCF agents read its time limit, as under Pacemaker. */
+    public Map<String, String> forResource(Duration limit) {
+        Map<String, String> all = forResources();
+        all.put("OCF_RESKEY_CRM_meta_timeout", Long.toString(limit.toMillis()));
         return all;
     }
 

@@ -8,11 +8,8 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.ScriptResult;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +40,7 @@ public final class StonithCommand {
 
     private final List<Path> places;
     private final ScriptRunner runner;
-    private final Path folder;
+    private final SecretFiles files;
     private final FenceAttempts attempts;
 
     /**
@@ -73,7 +70,7 @@ public final class StonithCommand {
         this.places = places;
         this.runner = new ScriptRunner(workingDirectory, folder);
         this.attempts = new FenceAttempts(runner);
-        this.folder = folder;
+        this.files = new SecretFiles(folder);
     }
 
     /** Returns at once; the answer comes exactly once, on another thread. */
@@ -134,7 +131,10 @@ public final class StonithCommand {
             return;
         }
         try {
-            Path file = device.file().isPresent() ? device.file().get() : secretFile(job, device);
+            Path file =
+                    device.file().isPresent()
+                            ? device.file().get()
+                            : files.write(job, device.parameters() + "\n");
             List<String> arguments = new ArrayList<>();
             arguments.addAll(List.of("-t", device.type(), "-F", file.toString()));
             arguments.addAll(order);
@@ -145,46 +145,18 @@ public final class StonithCommand {
                     environment,
                     limit,
                     result -> {
-                        forget(job);
+                        files.delete(job);
                         whenDone.accept(result);
                     });
         } catch (IOException e) {
             Thread.ofPlatform()
                     .daemon()
-                    .start(() -> whenDone.accept(notRun(DurableFile.explain(folder, e))));
+                    .start(() -> whenDone.accept(notRun(DurableFile.explain(files.folder(), e))));
         }
     }
 
     private static ScriptResult notRun(String reason) {
         return new ScriptResult(1, false, "", reason);
-    }
-
-    private Path parametersOf(JobId job) {
-        return folder.resolve("parameters." + job.number());
-    }
-
-    /** Readable by us alone from its first byte. */
-    private Path secretFile(JobId job, Device device) throws IOException {
-        Path file = parametersOf(job);
-        Files.deleteIfExists(file);
-        Files.createFile(
-                file,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(
-                file,
-                device.parameters() + "\n",
-                StandardCharsets.ISO_8859_1,
-                StandardOpenOption.WRITE);
-        return file;
-    }
-
-    private void forget(JobId job) {
-        try {
-            Files.deleteIfExists(parametersOf(job));
-        } catch (IOException e) {
-            // It stays readable by us alone, and the next attempt replaces it.
-            return;
-        }
     }
 
     static FenceResult judged(ScriptResult result) {

@@ -1,0 +1,146 @@
+package heartbeat4j.config;
+
+import heartbeat4j.config.FenceMeans.AgentCall;
+import heartbeat4j.config.Problems.Place;
+import heartbeat4j.core.NodeName;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Parses and checks the {@code fence_agent} lines of ha.cf; no message shows an option's value. */
+final class FenceAgentLines {
+    static final String DIRECTIVE = "fence_agent";
+
+    private static final int READABLE_BY_OTHERS = 0004;
+
+    private final Draft draft;
+    private final Map<NodeName, Place> places = new LinkedHashMap<>();
+    private final Map<NodeName, AgentCall> calls = new LinkedHashMap<>();
+    private Duration limit = Duration.ZERO;
+
+    FenceAgentLines(Draft draft) {
+        this.draft = draft;
+    }
+
+    /**
+     * Takes one line.
+     *
+     * @param words those after the timeout
+     */
+    void add(Place place, Duration timeout, List<String> words) {
+        if (words.size() < 2 || !NodeName.isValid(Texts.lowerCase(words.getFirst()))) {
+            place.error("fence_agent needs \"[timeout=60s] NODE AGENT [NAME=VALUE ...]\"");
+            return;
+        }
+        NodeName node = new NodeName(Texts.lowerCase(words.getFirst()));
+        if (places.putIfAbsent(node, place) != null) {
+            place.error("fence_agent: there is a line for %s already; keep one", node);
+            return;
+        }
+        Optional<Map<String, String>> options = options(place, words.subList(2, words.size()));
+        Optional<String> agent = agent(place, words.get(1));
+        if (options.isPresent() && agent.isPresent()) {
+            keep(place, node, new AgentCall(agent.get(), options.get()));
+            limit = timeout.compareTo(limit) > 0 ? timeout : limit;
+            draft.fence = Optional.of(new FenceMeans.Agents(calls, limit));
+        }
+    }
+
+    private static Optional<Map<String, String>> options(Place place, List<String> words) {
+        Map<String, String> options = new LinkedHashMap<>();
+        for (int i = 0; i < words.size(); i++) {
+            String[] pair = words.get(i).split("=", 2);
+            if (pair.length < 2 || !pair[0].matches("[a-z][a-z0-9_-]*")) {
+                place.error("fence_agent: option %d is not NAME=VALUE without blanks", i + 1);
+                return Optional.empty();
+            }
+            options.put(pair[0], pair[1]);
+        }
+        // Any other action would report success for a node that still runs.
+        if (!options.getOrDefault("action", "off").matches("reboot|off")) {
+            place.error("fence_agent: action must be reboot or off");
+            return Optional.empty();
+        }
+        return Optional.of(options);
+    }
+
+    private Optional<String> agent(Place place, String name) {
+        String path = name.startsWith("/") ? name : "/usr/sbin/" + name;
+        if (draft.surroundings.filesAreKnown()
+                && draft.surroundings.file(path) == Surroundings.FileKind.MISSING) {
+            place.error(
+                    "fence_agent: there is no %s; install the package fence-agents, or correct the"
+                            + " name",
+                    Texts.quoted(path));
+            return Optional.empty();
+        }
+        return Optional.of(path).filter(it -> FenceLines.isSafe(draft, place, DIRECTIVE, it));
+    }
+
+    private void keep(Place place, NodeName node, AgentCall call) {
+        calls.forEach(
+                (other, same) -> {
+                    if (same.equals(call)) {
+                        place.error(
+                                "fence_agent: %s has the same options as %s, so the wrong node"
+                                        + " would be fenced; give each its own ip= or plug=",
+                                node, other);
+                    }
+                });
+        calls.put(node, call);
+        if (call.options().getOrDefault("method", "").equalsIgnoreCase("cycle")) {
+            place.warn(
+                    "fence_agent: method=cycle may succeed before the node is off, and fails if it"
+                            + " is off already; remove it");
+        }
+        unknownOptions(place, call);
+        boolean readable =
+                draft.surroundings
+                        .entry(draft.surroundings.folder() + "/" + draft.file)
+                        .filter(it -> it.isFile() && (it.mode() & READABLE_BY_OTHERS) != 0)
+                        .isPresent();
+        if (readable && !call.secrets().isEmpty()) {
+            place.warn("fence_agent: every user can read this password; run \"chmod 600 ha.cf\"");
+        }
+    }
+
+    /** The agent itself ignores them. */
+    private void unknownOptions(Place place, AgentCall call) {
+        List<String> known =
+                draft.surroundings.agentParameters(call.agent(), List.of("-o", "metadata")).stream()
+                        .map(AgentParameter::name)
+                        .toList();
+        for (String name : call.options().keySet()) {
+            if (!known.isEmpty() && !known.contains(name.replace('-', '_'))) {
+                place.warn(
+                        "fence_agent: %s has no option %s%s",
+                        Texts.visible(call.agent()),
+                        Texts.quoted(name),
+                        Texts.didYouMean(name, known));
+            }
+        }
+    }
+
+    /** After the whole file: the lines must match the nodes. */
+    void finish() {
+        if (places.isEmpty()) {
+            return;
+        }
+        places.forEach(
+                (node, place) -> {
+                    if (!draft.nodes.contains(node)) {
+                        place.error("fence_agent: %s is not a node of ha.cf", node);
+                    }
+                });
+        List<NodeName> missing = new ArrayList<>(draft.nodes);
+        missing.removeIf(node -> places.containsKey(node) || draft.witnesses.contains(node));
+        for (NodeName node : missing) {
+            draft.placeOf(DIRECTIVE)
+                    .error("fence_agent: %s could not be fenced; add a line for it", node);
+        }
+    }
+}

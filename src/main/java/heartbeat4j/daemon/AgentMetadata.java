@@ -1,0 +1,89 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.config.AgentParameter;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import javax.xml.stream.XMLInputFactory;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamReader;
+
+/** Reads the parameters that an OCF resource agent or a fence agent declares. */
+final class AgentMetadata {
+    /** An agent that takes longer is killed, and its parameters are not checked. */
+    private static final Duration LIMIT = Duration.ofSeconds(10);
+
+    private AgentMetadata() {}
+
+    /** Runs the agent with these arguments; empty if it does not print valid metadata. */
+    static List<AgentParameter> read(String agent, List<String> arguments) {
+        List<String> command = new ArrayList<>(List.of(agent));
+        command.addAll(arguments);
+        try {
+            Path output = Files.createTempFile("heartbeat-metadata", ".xml");
+            try (InputStream xml = Files.newInputStream(output)) {
+                return run(command, output) ? parse(xml) : List.of();
+            } finally {
+                Files.delete(output);
+            }
+        } catch (IOException | XMLStreamException _) {
+            return List.of();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return List.of();
+        }
+    }
+
+    private static boolean run(List<String> command, Path output)
+            throws IOException, InterruptedException {
+        ProcessBuilder builder =
+                new ProcessBuilder(command)
+                        .redirectInput(Path.of("/dev/null").toFile())
+                        .redirectOutput(output.toFile())
+                        .redirectError(ProcessBuilder.Redirect.DISCARD);
+        builder.environment().put("OCF_ROOT", "/usr/lib/ocf");
+        Process process = builder.start();
+        try {
+            return process.waitFor(LIMIT) && process.exitValue() == 0;
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    static List<AgentParameter> parse(InputStream xml) throws XMLStreamException {
+        XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
+        factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
+        XMLStreamReader reader = factory.createXMLStreamReader(xml);
+        List<AgentParameter> parameters = new ArrayList<>();
+        while (reader.hasNext()) {
+            if (reader.next() != XMLStreamReader.START_ELEMENT) {
+                continue;
+            }
+            String element = reader.getLocalName();
+            if (element.equals("parameter")) {
+                boolean required = attribute(reader, "required").equals("1");
+                parameters.add(new AgentParameter(attribute(reader, "name"), required));
+            } else if (!parameters.isEmpty() && waivesRequirement(reader)) {
+                parameters.add(new AgentParameter(parameters.removeLast().name(), false));
+            }
+        }
+        return parameters;
+    }
+
+    private static boolean waivesRequirement(XMLStreamReader reader) {
+        return reader.getLocalName().equals("deprecated")
+                || (reader.getLocalName().equals("content")
+                        && !attribute(reader, "default").isEmpty());
+    }
+
+    private static String attribute(XMLStreamReader reader, String name) {
+        String value = reader.getAttributeValue(null, name);
+        return value == null ? "" : value;
+    }
+}

@@ -1,0 +1,124 @@
+package heartbeat4j.host;
+
+import heartbeat4j.core.FenceId;
+import heartbeat4j.core.FenceResult;
+import heartbeat4j.core.FenceResult.Verdict;
+import heartbeat4j.core.JobId;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Runs a standard fence agent, such as fence_ipmilan, with its options on standard input. */
+public final class FenceAgent {
+    private static final Path SHELL = Path.of("/bin/sh");
+
+    /** The file is removed first, so it does not outlive a daemon that is killed. */
+    private static final String WITH_INPUT = "exec <\"$1\" && rm -f \"$1\" && exec \"$0\"";
+
+    private final ScriptRunner runner;
+    private final FenceAttempts attempts;
+    private final SecretFiles files;
+
+    /**
+     * One agent with the options for one node.
+     *
+     * @param secrets values that are removed from what the agent prints
+     */
+    public record Device(Path agent, Map<String, String> options, List<String> secrets) {
+        @Override
+        public String toString() {
+            return "Device[" + agent + "]";
+        }
+    }
+
+    /**
+     * Agents that a killed daemon left running in this folder are ended first.
+     *
+     * @param folder of its own, for options and output
+     */
+    public FenceAgent(Path workingDirectory, Path folder) {
+        this.runner = new ScriptRunner(workingDirectory, folder);
+        this.attempts = new FenceAttempts(runner);
+        this.files = new SecretFiles(folder);
+    }
+
+    /** Returns at once; the result comes exactly once, on another thread. */
+    public void fence(
+            FenceId attempt,
+            Device device,
+            Map<String, String> environment,
+            Duration limit,
+            Consumer<FenceResult> whenDone) {
+        String action = device.options().getOrDefault("action", "reboot");
+        JobId job = attempts.begin(attempt);
+        run(job, device, action, environment, limit, attempts.ended(attempt, whenDone));
+    }
+
+    /** Checks that the device answers, without fencing. */
+    public void monitor(
+            Device device,
+            Map<String, String> environment,
+            Duration limit,
+            Consumer<FenceResult> whenDone) {
+        run(attempts.next(), device, "monitor", environment, limit, whenDone);
+    }
+
+    /** Ends an attempt; its result still comes. Does nothing if it has ended. */
+    public void end(FenceId attempt) {
+        attempts.end(attempt);
+    }
+
+    public void endAll() {
+        runner.killAll();
+    }
+
+    private void run(
+            JobId job,
+            Device device,
+            String action,
+            Map<String, String> environment,
+            Duration limit,
+            Consumer<FenceResult> whenDone) {
+        Map<String, String> unlogged = new LinkedHashMap<>(environment);
+        // The runner copies all output there, and an agent may print its options.
+        unlogged.remove("HA_DEBUGLOG");
+        try {
+            Path input = files.write(job, input(device, action));
+            runner.run(
+                    job,
+                    SHELL,
+                    List.of("-c", WITH_INPUT, device.agent().toString(), input.toString()),
+                    unlogged,
+                    limit,
+                    result -> {
+                        files.delete(job);
+                        whenDone.accept(masked(device, FenceScript.judged(device.agent(), result)));
+                    });
+        } catch (IOException e) {
+            FenceResult failed =
+                    new FenceResult(Verdict.BAD, DurableFile.explain(files.folder(), e));
+            Thread.ofPlatform().daemon().start(() -> whenDone.accept(failed));
+        }
+    }
+
+    private static String input(Device device, String action) {
+        Map<String, String> options = new LinkedHashMap<>(device.options());
+        options.put("action", action);
+        StringBuilder input = new StringBuilder();
+        options.forEach((name, value) -> input.append(name).append('=').append(value).append('\n'));
+        return input.toString();
+    }
+
+    private static FenceResult masked(Device device, FenceResult result) {
+        String reason = result.reason();
+        for (String secret : device.secrets()) {
+            reason = reason.replace(secret, "***");
+        }
+        return new FenceResult(result.verdict(), reason);
+    }
+}

@@ -1,0 +1,156 @@
+package heartbeat4j.live;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+/** Debian's fence_ipmilan against a simulated BMC on the lab's switch. */
+@LabTest
+class FenceAgentIT {
+    private static final String PASSWORD = "lab-secret";
+    private static final String LINE =
+            "fence_agent %s fence_ipmilan ip=%s ipport=%d lanplus=1 cipher=3 username=admin"
+                    + " password=%s";
+
+    /** Like many real ones, this BMC refuses to power off a machine that is off. */
+    private static final String BMC =
+            """
+            cd "$0" || exit 1
+            echo "$1" >power
+            : >requests
+            cat >chassis <<END
+            #!/bin/sh
+            cd $PWD
+            case "\\$1 \\$2" in
+            "get power") echo "power:\\$(cat power)" ;;
+            "set power")
+                [ "\\$3\\$(cat power)" != 00 ] || exit 1
+                echo "\\$3" >>requests
+                echo "\\$3" >power ;;
+            esac
+            END
+            chmod +x chassis
+            cat >lan.conf <<END
+            name "bmc"
+            set_working_mc 0x20
+            startlan 1
+             addr $2 623
+             priv_limit admin
+             allowed_auths_user md5
+             allowed_auths_admin md5
+             guid 00112233445566778899aabbccddeeff
+            endlan
+            chassis_control "$PWD/chassis"
+            user 2 true "admin" "$3" admin 10 md5
+            END
+            cat >commands <<END
+            mc_setbmc 0x20
+            mc_add 0x20 0 no-device-sdrs 0x23 9 8 0x9f 0x1291 0xf02
+            mc_enable 0x20
+            END
+            exec ipmi_sim -n -c lan.conf -f commands -s .
+            """;
+
+    @BeforeEach
+    void needTools() {
+        LabCondition.need("fence_ipmilan", "fence-agents");
+        LabCondition.need("ipmi_sim", "openipmi");
+        LabCondition.need("ipmitool", "ipmitool");
+    }
+
+    /** Only the primary has a BMC. */
+    private static Cluster cluster(String password) {
+        return Cluster.build(
+                "off",
+                1,
+                LINE.formatted("primary", Lab.ROUTER, 623, password),
+                LINE.formatted("secondary", Lab.ROUTER, 624, password),
+                "fence_delay 0");
+    }
+
+    private static void startBmc(Cluster cluster, boolean powerOn) {
+        LabHost host = cluster.lab.client();
+        String folder = cluster.lab.folder().resolve("bmc").toString();
+        host.run("mkdir", folder).mustSucceed();
+        host.runBehind(
+                "bmc.log", "sh", "-c", BMC, folder, powerOn ? "1" : "0", Lab.ROUTER, PASSWORD);
+        cluster.lab.await(
+                "the BMC listens", () -> host.run("ss", "-Hlun").text().contains(":623 "));
+    }
+
+    private static List<String> requests(Cluster cluster) {
+        String file = cluster.lab.folder().resolve("bmc/requests").toString();
+        return cluster.lab.client().run("cat", file).text().lines().toList();
+    }
+
+    private static void assertNotLogged(LabHost host, String password) {
+        for (String log : List.of("ha-log", "ha-debug")) {
+            assertFalse(host.log(log).contains(password), host.log(log));
+        }
+        assertFalse(host.command("ha", "status", "--json").text().contains(password));
+    }
+
+    @Test
+    void aHungOwnerIsPoweredOffAndOnAndThenTakenOver() {
+        try (Cluster cluster = cluster(PASSWORD)) {
+            startBmc(cluster, true);
+            cluster.started();
+
+            cluster.primary.freeze();
+
+            cluster.awaitAll(cluster.secondary);
+            assertEquals(List.of("0", "1"), requests(cluster));
+            assertNotLogged(cluster.secondary, PASSWORD);
+        }
+    }
+
+    @Test
+    void anOwnerThatIsOffAlreadyIsTakenOver() {
+        try (Cluster cluster = cluster(PASSWORD)) {
+            startBmc(cluster, false);
+            cluster.started();
+
+            cluster.primary.powerCut();
+
+            cluster.awaitOwner("p", cluster.secondary);
+            assertEquals(List.of("1"), requests(cluster));
+        }
+    }
+
+    @Test
+    void aWrongPasswordIsReportedBeforeItIsNeededAndNothingIsTakenOver() {
+        try (Cluster cluster = cluster("wrong-secret")) {
+            startBmc(cluster, true);
+            cluster.started();
+            LabHost survivor = cluster.secondary;
+            cluster.lab.await(
+                    "the device is reported",
+                    () -> survivor.log("ha-log").contains("fence_ipmilan not operational"));
+
+            cluster.primary.powerCut();
+
+            cluster.lab.await(
+                    "fencing fails",
+                    () -> survivor.log("ha-log").contains("STONITH of primary failed"));
+            Safety.check(() -> assertFalse(survivor.serves("p")));
+            assertEquals(List.of(), requests(cluster));
+            assertNotLogged(survivor, "wrong-secret");
+        }
+    }
+
+    @Test
+    void haCheckFindsAMisspelledOption() {
+        try (Cluster cluster = cluster(PASSWORD + " lanpuls=1")) {
+            String findings = cluster.primary.command("ha", "check").text();
+
+            assertTrue(findings.contains("no option \"lanpuls\""), findings);
+            assertEquals(2, findings.split("has no option", -1).length - 1, findings);
+            assertFalse(findings.contains(PASSWORD), findings);
+        }
+    }
+}

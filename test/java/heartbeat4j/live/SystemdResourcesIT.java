@@ -1,0 +1,107 @@
+package heartbeat4j.live;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+/** Units of a real systemd as resources. */
+@LabTest
+class SystemdResourcesIT {
+    private static final String UNITS = "/etc/systemd/system/";
+
+    /** Each logs its start and the end of its stop. */
+    private static final String SERVICE =
+            """
+            [Service]
+            ExecStartPre=/bin/sh -c 'echo start %%N >>/var/log/units'
+            ExecStart=/bin/sleep infinity
+            ExecStop=/bin/sh -c 'sleep %d; echo stop %%N >>/var/log/units'
+            """;
+
+    private static final String REDIRECTING_SCRIPT = "#!/bin/sh\nexec systemctl \"$1\" cache\n";
+
+    private static Cluster running(String... lines) {
+        Cluster cluster = Cluster.withSystemd("off", lines);
+        try {
+            for (LabHost host : cluster.lab.hosts()) {
+                unit(host, "db@.service", SERVICE.formatted(0));
+                unit(host, "cache.service", SERVICE.formatted(1));
+                unit(host, "app.service", SERVICE.formatted(2));
+                host.write("init.d/cache", "rwxr-xr-x", REDIRECTING_SCRIPT);
+                host.write("ha.d/haresources", "rw-r--r--", "primary db@main.service cache app\n");
+                SystemdIT.install(host);
+                host.run("systemctl", "start", "heartbeat").mustSucceed();
+            }
+            awaitActive(cluster, cluster.primary);
+            return cluster;
+        } catch (Throwable e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    private static void unit(LabHost host, String name, String text) {
+        host.run("sh", "-c", "printf %s \"$1\" >\"$0\"", UNITS + name, text).mustSucceed();
+    }
+
+    private static void awaitActive(Cluster cluster, LabHost host) {
+        cluster.lab.await(
+                "all units are active on " + host.name(),
+                () ->
+                        host.run("systemctl", "is-active", "db@main", "cache", "app")
+                                .text()
+                                .lines()
+                                .toList()
+                                .equals(List.of("active", "active", "active")));
+    }
+
+    private static List<String> events(LabHost host, String verb) {
+        return host.log("units")
+                .lines()
+                .filter(line -> line.startsWith(verb + " "))
+                .map(line -> line.substring(verb.length() + 1))
+                .toList();
+    }
+
+    @Test
+    void atShutdownUnitsStopFromRightToLeft() {
+        try (Cluster cluster = running()) {
+            assertEquals(List.of("db@main", "cache", "app"), events(cluster.primary, "start"));
+
+            // As at shutdown: one transaction stops every service.
+            cluster.primary
+                    .run("systemctl", "--no-block", "start", "shutdown.target")
+                    .mustSucceed();
+
+            awaitActive(cluster, cluster.secondary);
+            assertEquals(List.of("app", "cache", "db@main"), events(cluster.primary, "stop"));
+        }
+    }
+
+    @Test
+    void stoppingTheDaemonAloneMovesItsUnits() {
+        try (Cluster cluster = running()) {
+            cluster.primary.run("systemctl", "stop", "heartbeat").mustSucceed();
+
+            awaitActive(cluster, cluster.secondary);
+            assertEquals(List.of("app", "cache", "db@main"), events(cluster.primary, "stop"));
+        }
+    }
+
+    @Test
+    void aMonitorRestartsAUnitThatWasKilled() {
+        try (Cluster cluster = running("monitor app interval=500ms")) {
+            LabHost host = cluster.primary;
+
+            host.run("systemctl", "kill", "--signal=KILL", "app").mustSucceed();
+
+            cluster.lab.await("app starts again", () -> events(host, "start").size() == 4);
+            assertEquals(List.of("db@main", "cache", "app", "app"), events(host, "start"));
+            String findings = host.command("ha", "check").text();
+            assertTrue(findings.contains("0 errors, 0 warnings"), findings);
+        }
+    }
+}
