@@ -166,6 +166,16 @@ class HeartbeatTest {
     }
 
     @Test
+    void reloadWithoutAnAnswerIsNotReportedAsAConfigurationError() throws IOException {
+        startDaemon();
+        try (FakeDaemon _ = FakeDaemon.hung(paths.controlSocket())) {
+            assertEquals(ExitCode.HUNG.number(), run("-r"));
+        }
+        assertTrue(err.text().contains("The reload may still succeed"), err.text());
+        assertFalse(err.text().contains("Config errors"), err.text());
+    }
+
+    @Test
     void reloadWithoutDaemonAsksTheLauncherToStartOne() {
         assertEquals(ExitCode.START_WANTED.number(), run("-r"));
         assertEquals(List.of(), started);

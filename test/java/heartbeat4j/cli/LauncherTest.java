@@ -106,6 +106,7 @@ class LauncherTest extends LauncherLayout {
         assertTrue(run("ha").java().contains("-XX:AOTCache=" + archive));
         environment.put("HEARTBEAT_MAKE_ARCHIVE", "yes");
         assertTrue(run("ha").java().contains("-XX:AOTCacheOutput=" + archive));
+        assertTrue(run("ha").java().contains("-XX:-AOTAdapterCaching"), "no CPU-specific code");
     }
 
     @Test

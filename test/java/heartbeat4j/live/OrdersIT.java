@@ -57,10 +57,26 @@ class OrdersIT {
             Shell.Output reload = sandbox.heartbeat("-r");
             assertEquals(1, reload.exit());
             assertTrue(reload.text().contains("NOT restarted"), reload::text);
+            Shell.Output refused = sandbox.command("ha", "reload");
+            assertEquals(1, refused.exit());
+            assertTrue(refused.text().contains("is not a time"), refused::text);
             sandbox.awaitJoined();
             assertEquals(
                     "200ms", sandbox.command("cl_status", "hbparameter", "-p", "keepalive").line());
             assertEquals(pid, sandbox.pid());
+        }
+    }
+
+    @Test
+    void haReloadTakesATimeWithAUnitAndClientsSeeItInMilliseconds() {
+        try (Sandbox sandbox = new Sandbox()) {
+            sandbox.start();
+            sandbox.write("etc/ha.cf", "rw-r--r--", sandbox.haCf() + "keepalive 0.1s\n");
+
+            assertEquals(0, sandbox.command("ha", "reload").exit());
+
+            assertEquals(
+                    "100ms", sandbox.command("cl_status", "hbparameter", "-p", "keepalive").line());
         }
     }
 

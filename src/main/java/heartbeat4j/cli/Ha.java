@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
             ImportCommand.class,
             MoveCommand.class,
             ClearCommand.class,
+            ReloadCommand.class,
             RestartCommand.class,
             FenceCommand.class,
             FenceConfirmCommand.class,

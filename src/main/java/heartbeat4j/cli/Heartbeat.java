@@ -201,6 +201,12 @@ final class Heartbeat {
                                             + paths.controlSocket()
                                             + "; is it another heartbeat, or HA_RUN_DIR"
                                             + " another?"));
+            case ControlResult.Hung hung -> {
+                NoAnswer late = NoAnswer.of(hung);
+                log.error(late.reason());
+                log.info("The reload may still succeed; see the log of heartbeat pid " + pid);
+                yield late.code();
+            }
             case ControlResult.Unanswered other -> notRestarted(pid, NoAnswer.of(other));
         };
     }

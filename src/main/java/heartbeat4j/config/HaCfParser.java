@@ -130,7 +130,9 @@ final class HaCfParser {
             values.apply(place, name, value);
             draft.places.put(name, place);
             if (directive.recorded()) {
-                draft.parameters.put(name, value);
+                // Scripts and API clients parse a time by Heartbeat's rules.
+                boolean time = directive.grammar().startsWith("TIME");
+                draft.parameters.put(name, time ? Values.inHeartbeatUnits(value) : value);
             }
         }
         remark(place, directive, all);

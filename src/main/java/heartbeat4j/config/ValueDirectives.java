@@ -105,18 +105,18 @@ final class ValueDirectives {
     }
 
     private void time(Place place, String name, String value, long least) {
-        OptionalLong millis = Values.millis(value);
+        OptionalLong millis = Values.millis(Values.inHeartbeatUnits(value));
         if (millis.isEmpty()) {
-            String hint =
-                    value.matches("[0-9.]+(s|sec|S)")
-                            ? "seconds have no unit; write " + value.replaceAll("[a-zA-Z]", "")
-                            : "write seconds like 2 or 0.5, or milliseconds like 500ms without a"
-                                    + " blank";
-            place.error("%s %s is not a time; %s", name, Texts.quoted(value), hint);
+            place.error(
+                    "%s %s is not a time; write 500ms, 2, 10s or 5m, without a blank",
+                    name, Texts.quoted(value));
         } else if (millis.getAsLong() < least) {
             place.error("%s %s is less than a millisecond", name, Texts.quoted(value));
         } else {
             draft.millis.put(name, millis.getAsLong());
+            if (Values.millis(value).isEmpty()) {
+                place.note("Heartbeat 3 does not know the unit of %s and would not start", value);
+            }
         }
     }
 

@@ -61,6 +61,13 @@ final class Values {
                 Duration.ofMillis(Math.round(Double.parseDouble(matcher.group(1)) * millis)));
     }
 
+    /** A time in seconds, minutes or hours as milliseconds; any other text unchanged. */
+    static String inHeartbeatUnits(String text) {
+        return millis(text).isPresent()
+                ? text
+                : duration(Texts.lowerCase(text)).map(it -> it.toMillis() + "ms").orElse(text);
+    }
+
     /** As one would type it: {@code 500ms}, {@code 90s}, {@code 2m}, {@code 24h}. */
     static String written(Duration time) {
         long millis = time.toMillis();

@@ -2,6 +2,7 @@ package heartbeat4j.daemon;
 
 import heartbeat4j.config.Configuration;
 import heartbeat4j.core.Notice;
+import heartbeat4j.host.JournalStream;
 import heartbeat4j.host.Syslog;
 import heartbeat4j.observe.Identity;
 import heartbeat4j.observe.Journal;
@@ -34,17 +35,18 @@ final class Logs {
                 InstantSource.system());
     }
 
-    /** Standard error is written too; once a background daemon is up it leads nowhere. */
+    /** Standard error is written too, unless the systemd journal would get each line twice. */
     static Journal asConfigured(DaemonOptions options, Configuration configuration) {
         Configuration.Logging logging = configuration.logging();
+        Optional<heartbeat4j.observe.Syslog> syslog = syslog(logging, DAEMON);
         Journal journal =
                 new Journal(
                         new JournalSettings(
                                 identity(DAEMON),
                                 logging.logfile().map(Path::of),
                                 logging.debugfile().map(Path::of),
-                                syslog(logging, DAEMON),
-                                true,
+                                syslog,
+                                syslog.isEmpty() || !JournalStream.duplicatesSyslog(),
                                 Math.max(logging.debug(), options.debug())),
                         InstantSource.system());
         JournalAppender.install(journal);

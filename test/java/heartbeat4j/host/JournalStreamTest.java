@@ -1,0 +1,32 @@
+package heartbeat4j.host;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+class JournalStreamTest {
+    @TempDir private Path folder;
+
+    @Test
+    void linesAreDuplicatesOnlyIfBothStderrAndSyslogLeadToTheJournal() throws Exception {
+        Path stderr = Files.createFile(folder.resolve("stderr"));
+        Path other = Files.createFile(folder.resolve("other"));
+        Path journal = Files.createDirectories(folder.resolve("systemd/journal/dev-log"));
+        Path syslog = Files.createSymbolicLink(folder.resolve("log"), journal);
+        List<String> stat = List.of("stat", "--printf=%d:%i", stderr.toString());
+        String stream = ScriptCall.run(folder, Map.of(), stat).output();
+
+        assertTrue(JournalStream.duplicatesSyslog(stream, stderr, syslog));
+        assertFalse(JournalStream.duplicatesSyslog("", stderr, syslog));
+        assertFalse(JournalStream.duplicatesSyslog(stream, other, syslog));
+        assertFalse(JournalStream.duplicatesSyslog(stream, stderr, other));
+        assertFalse(JournalStream.duplicatesSyslog(stream, stderr, folder.resolve("missing")));
+    }
+}
