@@ -36,7 +36,7 @@ final class LeaseSafety {
         if (!address || !leased || owner.attentive() || world.lies(group)) {
             return;
         }
-        // The kernel's clock stops in a suspend or VM pause, and no daemon is left to drop it.
+        // The kernel's clock stops in a suspend, and no daemon is left to drop it.
         if (!owner.daemonRuns() && owner.sleptAt() >= owner.leases().lastBeat()) {
             return;
         }
@@ -49,8 +49,9 @@ final class LeaseSafety {
         boolean hasty = world.kind(taker.index()) == Program.Kind.C && silent < deadtime * 0.998;
         long spare = Math.max(0, deadtime - owner.leases().gone());
         long lost = owner.leases().lastBeat() - (world.now() - silent);
+        // A VM pause prolongs the lease by its length, and neither node can know.
         require(
-                hasty || lost > spare,
+                hasty || lost + owner.leases().frozenSinceLastBeat() > spare,
                 "%s runs on %s at %s s while %s, which stands still, has it until its lease ends",
                 group,
                 taker.name(),

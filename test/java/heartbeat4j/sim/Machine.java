@@ -150,7 +150,7 @@ final class Machine {
 
     /** When it was last suspended or frozen, whether it still is or not. */
     long sleptAt() {
-        return Math.max(suspendedSince, frozenSince);
+        return suspendedSince;
     }
 
     boolean attentive() {

@@ -72,6 +72,11 @@ final class SimulatedLeases {
         return lastBeat;
     }
 
+    /** For how long the kernel's clock has stood still in VM pauses since then. */
+    long frozenSinceLastBeat() {
+        return (world.now() - lastBeat) - (machine.runningTime() - lastBeatRunningTime);
+    }
+
     /** What the kernel may take at most, from the last heartbeat on. */
     long gone() {
         return AddressLease.gone(inForce.orElseThrow()).toNanos();

@@ -164,6 +164,7 @@ class SimulationTest {
         12155374745064135L, // a second line added the address of a dead interface again
         12421967143187976L, // addresses added on both sides of a script were started together
         13670219194444350L, // a restarted owner lost quorum and kept its group
+        11635120036450179L, // a VM pause before a stall prolongs the lease
     };
 
     private static final int FIXED = 300;
