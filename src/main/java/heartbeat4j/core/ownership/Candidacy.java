@@ -489,7 +489,9 @@ final class Candidacy {
                 && !electorate.selfFence().awaitsOwnVote(now, since, electorate, this)) {
             if (electorate.majority().decides()) {
                 lose(now);
-            } else if (!occupied) {
+            } else if (!occupied && electorate.votesForUnheard(name())) {
+                release(now, Optional.empty(), "a peer votes for a node that is not heard here");
+            } else if (!occupied && !electorate.any(electorate::heardOnlyElsewhere)) {
                 own(now, "it runs here, and no other node has it");
             }
         }

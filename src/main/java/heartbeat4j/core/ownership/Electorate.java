@@ -268,6 +268,16 @@ final class Electorate {
         return (int) votersElsewhere(group).count();
     }
 
+    /** A peer votes for a node that this one does not hear, and that may own the group. */
+    boolean votesForUnheard(GroupName group) {
+        return any(
+                voter ->
+                        voter.vote(group)
+                                .flatMap(this::member)
+                                .filter(it -> !it.peer().alive())
+                                .isPresent());
+    }
+
     private Stream<PeerVoice> votersElsewhere(GroupName group) {
         return members.values().stream()
                 .filter(each -> each.vote(group).filter(to -> !to.equals(self())).isPresent());
@@ -293,6 +303,11 @@ final class Electorate {
     boolean heardElsewhere(PeerVoice silent) {
         return echoes(silent)
                 .anyMatch(echo -> silent.peer().isNews(echo.generation(), echo.beat()));
+    }
+
+    /** It is not fenced, so only the votes of those who hear it protect what it runs. */
+    boolean heardOnlyElsewhere(PeerVoice member) {
+        return member.peer().dead() && heardElsewhere(member);
     }
 
     /** Resets alone keep two nodes from one group here, so that all must know who is off. */

@@ -119,7 +119,16 @@ final class Voter {
             return Optional.ofNullable(first.get(Stance.OWNING));
         }
         boolean runs = first.containsKey(Stance.FOUND) || first.containsKey(Stance.RELEASING);
-        return Optional.ofNullable(first.get(runs ? Stance.FOUND : Stance.ASKING));
+        return Optional.ofNullable(first.get(runs ? Stance.FOUND : Stance.ASKING))
+                .filter(
+                        node ->
+                                !first.containsKey(Stance.RELEASING)
+                                        || hears(node, first.get(Stance.RELEASING)));
+    }
+
+    /** A candidate waits for the stop of another node only if it hears that node. */
+    private boolean hears(NodeName candidate, NodeName other) {
+        return electorate.member(candidate).filter(it -> it.misses(other)).isEmpty();
     }
 
     /** A vote is of no use to a node that does not hear it; an owner may hear it later. */
