@@ -148,7 +148,7 @@ final class Machine {
         return daemon.isPresent();
     }
 
-    /** When it was last suspended or frozen, whether it still is or not. */
+    /** When it was last suspended, whether it still is or not. */
     long sleptAt() {
         return suspendedSince;
     }

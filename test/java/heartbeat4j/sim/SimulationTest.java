@@ -165,6 +165,8 @@ class SimulationTest {
         12421967143187976L, // addresses added on both sides of a script were started together
         13670219194444350L, // a restarted owner lost quorum and kept its group
         11635120036450179L, // a VM pause before a stall prolongs the lease
+        11635120036452435L, // a stopping group missed that another one removed its address
+        11635120036454620L, // quorum off: a found group was kept against a peer's vote
     };
 
     private static final int FIXED = 300;

@@ -147,13 +147,15 @@ public final class GroupRunner {
 
     /** Put back as soon as it may be, with whatever else of the group does not run any more. */
     void lost(String address, String how) {
-        lost("Address", address, address, how);
+        withKey(address).forEach(scripts.states()::lost);
+        restore("Address", address, how);
     }
 
-    private void lost(String kind, String name, String key, String how) {
-        group().resources().stream()
-                .filter(it -> it.key().what().equals(key))
-                .forEach(scripts.states()::lost);
+    private List<Resource> withKey(String key) {
+        return group().resources().stream().filter(it -> it.key().what().equals(key)).toList();
+    }
+
+    private void restore(String kind, String name, String how) {
         boolean staysUp = standing.is(GroupState.STOPPING) && stops.kind() == GroupStops.Kind.PART;
         if (staysUp || standing.is(GroupState.STARTING) || standing.is(GroupState.RUNNING)) {
             lost = true;
@@ -165,13 +167,18 @@ public final class GroupRunner {
         }
     }
 
-    /** Another group has stopped a resource that this one needs too. */
+    /** Another group has stopped a resource; this one may name it too, even while it stops. */
     void stoppedWith(GroupName other, Resource resource) {
+        List<Resource> shared = withKey(resource.key().what());
+        shared.forEach(scripts.states()::lost);
+        if (shared.isEmpty() || !wanted()) {
+            return;
+        }
         String how = "it was stopped with group " + other;
         if (AddressArgument.of(resource).isPresent()) {
-            lost(resource.key().what(), how);
+            restore("Address", resource.key().what(), how);
         } else {
-            lost("Resource", resource.text(), resource.key().what(), how);
+            restore("Resource", resource.text(), how);
         }
     }
 

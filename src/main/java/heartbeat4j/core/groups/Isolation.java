@@ -6,6 +6,7 @@ import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Policy;
+import heartbeat4j.core.ResourceIdentity;
 import heartbeat4j.core.Timing;
 import heartbeat4j.core.VoteTerm;
 import heartbeat4j.core.membership.Peer;
@@ -48,7 +49,7 @@ public final class Isolation {
                         .filter(line -> checks.unreachable(line.name()))
                         .flatMap(line -> line.resources().stream())
                         .filter(it -> AddressArgument.of(it).isPresent())
-                        .map(it -> it.key().what())
+                        .map(it -> ResourceIdentity.of(it).name())
                         .collect(Collectors.toCollection(TreeSet::new));
         Set<GroupName> sharing =
                 policy.groups().stream()
@@ -56,7 +57,10 @@ public final class Isolation {
                                 line ->
                                         line.resources().stream()
                                                 .anyMatch(
-                                                        it -> addresses.contains(it.key().what())))
+                                                        it ->
+                                                                addresses.contains(
+                                                                        ResourceIdentity.of(it)
+                                                                                .name())))
                         .map(Group::name)
                         .collect(Collectors.toCollection(TreeSet::new));
         return group -> checks.unreachable(group) || sharing.contains(group);

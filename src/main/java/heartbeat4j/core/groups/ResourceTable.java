@@ -267,12 +267,8 @@ public final class ResourceTable {
     }
 
     private void restoreForOtherGroups(Action.RunScript stop) {
-        String what = stop.resource().key().what();
         for (GroupRunner other : runners.values()) {
-            if (other.wanted()
-                    && !other.group().name().equals(stop.group())
-                    && other.group().resources().stream()
-                            .anyMatch(it -> it.key().what().equals(what))) {
+            if (!other.group().name().equals(stop.group())) {
                 other.stoppedWith(stop.group(), stop.resource());
             }
         }
