@@ -32,7 +32,7 @@ final class FakeSurroundings implements Surroundings {
     final Map<String, FileKind> files = new HashMap<>();
 
     /** By the path of an agent. */
-    final Map<String, List<AgentParameter>> metadata = new HashMap<>();
+    final Map<String, AgentInterface> metadata = new HashMap<>();
 
     /** Where who may change what matters. */
     final Map<String, Entry> entries = new HashMap<>();
@@ -192,8 +192,8 @@ final class FakeSurroundings implements Surroundings {
     }
 
     @Override
-    public List<AgentParameter> agentParameters(String agent, List<String> arguments) {
-        return metadata.getOrDefault(agent, List.of());
+    public Optional<AgentInterface> agentInterface(String agent, List<String> arguments) {
+        return Optional.ofNullable(metadata.get(agent));
     }
 
     @Override

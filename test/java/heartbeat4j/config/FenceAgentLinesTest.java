@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 class FenceAgentLinesTest {
     private static final String AGENT = "/usr/sbin/fence_ipmilan";
@@ -57,6 +58,8 @@ class FenceAgentLinesTest {
                     secondary fence_ipmi ip=192.0.2.61         | install the package fence-agents
                     secondary /tmp/fence ip=192.0.2.61         | chmod o-w /tmp/fence
                     secondary fence_ipmilan password=my s3cret | option 2 is not NAME=VALUE
+                    secondary fence_ipmilan version=1          | the agent fences nothing
+                    secondary password=s3cret ip=192.0.2.61    | needs "[timeout=60s] NODE AGENT
                     secondary fence_ipmilan action=status      | action must be reboot or off
                     secondary fence_ipmilan ip=192.0.2.60      | the wrong node would be fenced
                     timeout=2h secondary fence_ipmilan         | write a time of at most an hour
@@ -66,6 +69,14 @@ class FenceAgentLinesTest {
 
         assertTrue(errors.contains(expected), errors);
         assertFalse(errors.contains("s3cret"), errors);
+    }
+
+    @Test
+    void aWrappedLineDoesNotShowItsPassword() {
+        Checked checked = withSecondLine("secondary fence_ipmilan\n  password=s3cret");
+
+        assertEquals(
+                List.of("ha.cf:9: unknown directive \"password=...\""), Judged.errors(checked));
     }
 
     @Test
@@ -86,15 +97,16 @@ class FenceAgentLinesTest {
     @ParameterizedTest
     @CsvSource({
         "method=cycle, may succeed before the node is off",
+        "action=off, has no action off",
         "password=s3cret, chmod 600 ha.cf",
         "pasword_script=/bin/true, did you mean \"password_script\""
     })
     void aRiskyOptionIsWarnedOf(String option, String expected) {
-        host.metadata.put(
-                AGENT,
-                List.of("ip", "method", "password", "password_script").stream()
-                        .map(name -> new AgentParameter(name, false))
-                        .toList());
+        List<AgentInterface.Parameter> parameters =
+                Stream.of("action", "ip", "method", "password", "password_script")
+                        .map(name -> new AgentInterface.Parameter(name, false))
+                        .toList();
+        host.metadata.put(AGENT, new AgentInterface(parameters, List.of("reboot", "monitor")));
 
         List<String> warnings =
                 Judged.warnings(withSecondLine("secondary fence_ipmilan " + option));

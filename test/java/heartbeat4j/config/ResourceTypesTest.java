@@ -3,6 +3,7 @@ package heartbeat4j.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.config.AgentInterface.Parameter;
 import heartbeat4j.config.Surroundings.FileKind;
 import heartbeat4j.core.Resource;
 
@@ -37,7 +38,9 @@ class ResourceTypesTest {
                 "/etc/systemd/system/old.service", FakeSurroundings.link("root", "/dev/null"));
         host.metadata.put(
                 AGENTS + "pgsql",
-                List.of(new AgentParameter("pgdata", true), new AgentParameter("pgport", false)));
+                new AgentInterface(
+                        List.of(new Parameter("pgdata", true), new Parameter("pgport", false)),
+                        List.of()));
     }
 
     private List<String> warnings(String resource) {

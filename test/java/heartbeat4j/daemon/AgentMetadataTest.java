@@ -5,18 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartbeat4j.config.AgentAdapter;
-import heartbeat4j.config.AgentParameter;
+import heartbeat4j.config.AgentInterface;
+import heartbeat4j.config.AgentInterface.Parameter;
 
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 class AgentMetadataTest {
     private static final Path AGENTS = Path.of("/usr/lib/ocf/resource.d/heartbeat");
 
-    private static List<AgentParameter> printed(String xml) {
+    private static Optional<AgentInterface> printed(String xml) {
         return AgentMetadata.read("/bin/sh", List.of("-c", "printf %s \"$0\"", xml));
     }
 
@@ -31,22 +33,23 @@ class AgentMetadataTest {
                 <parameter name="b" required="1"><content type="string" default="x"/></parameter>
                 <parameter name="c" required="1"><deprecated/></parameter>
                 <parameter name="d"/>
-                </parameters></resource-agent>
+                </parameters><actions><action name="start"/></actions></resource-agent>
                 """;
 
         assertEquals(
                 List.of(
-                        new AgentParameter("a", true),
-                        new AgentParameter("b", false),
-                        new AgentParameter("c", false),
-                        new AgentParameter("d", false)),
-                printed(xml));
+                        new Parameter("a", true),
+                        new Parameter("b", false),
+                        new Parameter("c", false),
+                        new Parameter("d", false)),
+                printed(xml).orElseThrow().parameters());
+        assertEquals(List.of("start"), printed(xml).orElseThrow().actions());
     }
 
     @Test
     void brokenMetadataDeclaresNothing() {
-        assertEquals(List.of(), printed("<parameters><parameter name=\"a\">"));
-        assertEquals(List.of(), AgentMetadata.read("/nonexistent", List.of()));
+        assertEquals(Optional.empty(), printed("<parameters><parameter name=\"a\">"));
+        assertEquals(Optional.empty(), AgentMetadata.read("/nonexistent", List.of()));
     }
 
     @Test
@@ -56,9 +59,9 @@ class AgentMetadataTest {
 
         for (AgentAdapter adapter : AgentAdapter.all()) {
             List<String> declared =
-                    AgentMetadata.read(AGENTS + "/" + adapter.type(), List.of("meta-data")).stream()
-                            .map(AgentParameter::name)
-                            .toList();
+                    AgentMetadata.read(AGENTS + "/" + adapter.type(), List.of("meta-data"))
+                            .orElseThrow()
+                            .names();
 
             assertTrue(declared.containsAll(adapter.parameters()), adapter + ": " + declared);
         }

@@ -208,6 +208,16 @@ class ResourceScriptsTest {
         assertEquals(expected, status("LVM::data", adapted));
     }
 
+    @Test
+    void ocfParameterFileMayUseTheNameOfItsResource() throws Exception {
+        Path root = agent("own", "echo $OCF_RESKEY_pid $OCF_RESKEY_CRM_meta_timeout");
+        parameters("pid=$provider.$type.$instance.$action\n");
+
+        ScriptCall call = script(folder, environment(root), "OCF", "thing", "data", "stop");
+
+        assertEquals(new ScriptCall(0, "own.thing.data.stop 20000\n"), call);
+    }
+
     private static ResourceStatus status(String resource, ScriptCall call) {
         return ResourceStatus.of(
                 Resource.parse(resource),

@@ -21,13 +21,14 @@ class SystemdResourcesIT {
             ExecStop=/bin/sh -c 'sleep %d; echo stop %%N >>/var/log/units'
             """;
 
-    private static final String REDIRECTING_SCRIPT = "#!/bin/sh\nexec systemctl \"$1\" cache\n";
+    private static final String REDIRECTING_SCRIPT = "#!/bin/sh\n. /lib/lsb/init-functions\n";
 
     private static Cluster running(String... lines) {
         Cluster cluster = Cluster.withSystemd("off", lines);
         try {
             for (LabHost host : cluster.lab.hosts()) {
-                unit(host, "db@.service", SERVICE.formatted(0));
+                // systemd's own order contradicts that of haresources.
+                unit(host, "db@.service", SERVICE.formatted(0) + "[Unit]\nAfter=cache.service\n");
                 unit(host, "cache.service", SERVICE.formatted(1));
                 unit(host, "app.service", SERVICE.formatted(2));
                 host.write("init.d/cache", "rwxr-xr-x", REDIRECTING_SCRIPT);
@@ -88,6 +89,29 @@ class SystemdResourcesIT {
 
             awaitActive(cluster, cluster.secondary);
             assertEquals(List.of("app", "cache", "db@main"), events(cluster.primary, "stop"));
+        }
+    }
+
+    @Test
+    void aUnitIsStoppedOnlyWhenItsMembersAre() {
+        try (Cluster cluster = Cluster.withSystemd("off")) {
+            LabHost host = cluster.primary;
+            unit(host, "all.target", "[Unit]\nWants=app.service\n");
+            unit(
+                    host,
+                    "app.service",
+                    SERVICE.formatted(1) + "[Unit]\nPartOf=all.target\nBefore=all.target\n");
+            SystemdIT.install(host);
+            String script = Program.HOME.toAbsolutePath() + "/share/heartbeat/systemd-resource";
+
+            host.run(script, "all.target", "start").mustSucceed();
+            assertEquals("running", host.run(script, "all.target", "status").line());
+            host.run(script, "all.target", "stop").mustSucceed();
+
+            assertEquals(List.of("app"), events(host, "stop"));
+            assertEquals(3, host.run(script, "all.target", "status").exit());
+            assertEquals(0, host.run(script, "missing.service", "stop").exit());
+            assertEquals(1, host.run(script, "missing.service", "start").exit());
         }
     }
 

@@ -81,11 +81,11 @@ final class AgentChecks {
     }
 
     private void parameters(Place place, String agent, String file, String text) {
-        List<AgentParameter> declared = host.agentParameters(agent, List.of("meta-data"));
+        Optional<AgentInterface> declared = host.agentInterface(agent, List.of("meta-data"));
         if (declared.isEmpty()) {
             return;
         }
-        List<String> known = declared.stream().map(AgentParameter::name).toList();
+        List<String> known = declared.get().names();
         List<String> given = ASSIGNMENT.matcher(text).results().map(it -> it.group(1)).toList();
         for (String name : given) {
             if (!known.contains(name) && !UNDECLARED.matcher(name).matches()) {
@@ -94,7 +94,7 @@ final class AgentChecks {
                         Texts.visible(file), Texts.quoted(name), Texts.didYouMean(name, known));
             }
         }
-        for (AgentParameter parameter : declared) {
+        for (AgentInterface.Parameter parameter : declared.get().parameters()) {
             if (parameter.required() && !given.contains(parameter.name())) {
                 place.warn(
                         "%s: the agent requires the parameter %s; add a line %s=value",

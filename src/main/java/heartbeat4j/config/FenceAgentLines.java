@@ -32,7 +32,9 @@ final class FenceAgentLines {
      * @param words those after the timeout
      */
     void add(Place place, Duration timeout, List<String> words) {
-        if (words.size() < 2 || !NodeName.isValid(Texts.lowerCase(words.getFirst()))) {
+        if (words.size() < 2
+                || (words.get(0) + words.get(1)).contains("=")
+                || !NodeName.isValid(Texts.lowerCase(words.getFirst()))) {
             place.error("fence_agent needs \"[timeout=60s] NODE AGENT [NAME=VALUE ...]\"");
             return;
         }
@@ -63,6 +65,10 @@ final class FenceAgentLines {
         // Any other action would report success for a node that still runs.
         if (!options.getOrDefault("action", "off").matches("reboot|off")) {
             place.error("fence_agent: action must be reboot or off");
+            return Optional.empty();
+        }
+        if (options.containsKey("help") || options.containsKey("version")) {
+            place.error("fence_agent: with help= or version= the agent fences nothing; remove it");
             return Optional.empty();
         }
         return Optional.of(options);
@@ -97,7 +103,9 @@ final class FenceAgentLines {
                     "fence_agent: method=cycle may succeed before the node is off, and fails if it"
                             + " is off already; remove it");
         }
-        unknownOptions(place, call);
+        draft.surroundings
+                .agentInterface(call.agent(), List.of("-o", "metadata"))
+                .ifPresent(declared -> compare(place, call, declared));
         boolean readable =
                 draft.surroundings
                         .entry(draft.surroundings.folder() + "/" + draft.file)
@@ -108,14 +116,19 @@ final class FenceAgentLines {
         }
     }
 
-    /** The agent itself ignores them. */
-    private void unknownOptions(Place place, AgentCall call) {
-        List<String> known =
-                draft.surroundings.agentParameters(call.agent(), List.of("-o", "metadata")).stream()
-                        .map(AgentParameter::name)
-                        .toList();
+    /**
+     * The agent ignores an unknown option, and rejects an unknown action only when it is needed.
+     */
+    private static void compare(Place place, AgentCall call, AgentInterface declared) {
+        String action = call.options().getOrDefault("action", "reboot");
+        if (!declared.actions().contains(action)) {
+            place.warn(
+                    "fence_agent: %s has no action %s, so fencing fails; it has: %s",
+                    Texts.visible(call.agent()), action, String.join(" ", declared.actions()));
+        }
+        List<String> known = declared.names();
         for (String name : call.options().keySet()) {
-            if (!known.isEmpty() && !known.contains(name.replace('-', '_'))) {
+            if (!known.contains(name.replace('-', '_'))) {
                 place.warn(
                         "fence_agent: %s has no option %s%s",
                         Texts.visible(call.agent()),

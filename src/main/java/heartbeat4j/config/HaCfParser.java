@@ -102,7 +102,9 @@ final class HaCfParser {
                 Directive.named(Texts.lowerCase(name)).isPresent()
                         ? "; directives are written in lower case"
                         : Texts.didYouMean(word, Directive.names());
-        place.error("unknown directive %s%s", Texts.quoted(name), hint);
+        // The rest of a wrapped fence_agent line may begin with a password.
+        String shown = name.replaceFirst("(?<=.)=.+", "=...");
+        place.error("unknown directive %s%s", Texts.quoted(shown), hint);
     }
 
     private void apply(Place place, Directive directive, String rest) {

@@ -43,11 +43,11 @@ public interface Surroundings {
     Optional<String> resourceScript(String name);
 
     /**
-     * The parameters in the metadata that an agent prints for these arguments; empty when they are
-     * unknown. Only {@code ha check} runs agents for that.
+     * The metadata that an agent prints for these arguments; empty when it is unknown. Only {@code
+     * ha check} runs agents for that.
      */
-    default List<AgentParameter> agentParameters(String agent, List<String> arguments) {
-        return List.of();
+    default Optional<AgentInterface> agentInterface(String agent, List<String> arguments) {
+        return Optional.empty();
     }
 
     /** The UDP port of a service by name. */

@@ -19,7 +19,8 @@ public enum ResourceStatus {
             Pattern.compile(
                     "ERROR: .*(Generic error|Illegal argument|Function unimplemented"
                             + "|Program is not (installed|configured)|Unknown error: \\d+"
-                            + "|is not an executable file|failed with exit code \\d+)");
+                            + "|is not an executable file)"
+                            + "|ERROR: monitor of \\S+ failed with exit code \\d+");
 
     private static final String OCF_WRAPPER = "OCF";
 

@@ -1,6 +1,7 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.config.AgentParameter;
+import heartbeat4j.config.AgentInterface;
+import heartbeat4j.config.AgentInterface.Parameter;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,12 +10,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
-/** Reads the parameters that an OCF resource agent or a fence agent declares. */
+/** Reads the metadata of an OCF resource agent or a fence agent. */
 final class AgentMetadata {
     /** An agent that takes longer is killed, and its parameters are not checked. */
     private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -22,21 +24,21 @@ final class AgentMetadata {
     private AgentMetadata() {}
 
     /** Runs the agent with these arguments; empty if it does not print valid metadata. */
-    static List<AgentParameter> read(String agent, List<String> arguments) {
+    static Optional<AgentInterface> read(String agent, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(agent));
         command.addAll(arguments);
         try {
             Path output = Files.createTempFile("heartbeat-metadata", ".xml");
             try (InputStream xml = Files.newInputStream(output)) {
-                return run(command, output) ? parse(xml) : List.of();
+                return run(command, output) ? Optional.of(parse(xml)) : Optional.empty();
             } finally {
                 Files.delete(output);
             }
         } catch (IOException | XMLStreamException _) {
-            return List.of();
+            return Optional.empty();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            return List.of();
+            return Optional.empty();
         }
     }
 
@@ -56,11 +58,12 @@ final class AgentMetadata {
         }
     }
 
-    static List<AgentParameter> parse(InputStream xml) throws XMLStreamException {
+    private static AgentInterface parse(InputStream xml) throws XMLStreamException {
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
         XMLStreamReader reader = factory.createXMLStreamReader(xml);
-        List<AgentParameter> parameters = new ArrayList<>();
+        List<Parameter> parameters = new ArrayList<>();
+        List<String> actions = new ArrayList<>();
         while (reader.hasNext()) {
             if (reader.next() != XMLStreamReader.START_ELEMENT) {
                 continue;
@@ -68,12 +71,14 @@ final class AgentMetadata {
             String element = reader.getLocalName();
             if (element.equals("parameter")) {
                 boolean required = attribute(reader, "required").equals("1");
-                parameters.add(new AgentParameter(attribute(reader, "name"), required));
+                parameters.add(new Parameter(attribute(reader, "name"), required));
+            } else if (element.equals("action")) {
+                actions.add(attribute(reader, "name"));
             } else if (!parameters.isEmpty() && waivesRequirement(reader)) {
-                parameters.add(new AgentParameter(parameters.removeLast().name(), false));
+                parameters.add(new Parameter(parameters.removeLast().name(), false));
             }
         }
-        return parameters;
+        return new AgentInterface(parameters, actions);
     }
 
     private static boolean waivesRequirement(XMLStreamReader reader) {

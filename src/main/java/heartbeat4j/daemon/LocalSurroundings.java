@@ -1,6 +1,6 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.config.AgentParameter;
+import heartbeat4j.config.AgentInterface;
 import heartbeat4j.config.HostAddress;
 import heartbeat4j.config.Surroundings;
 import heartbeat4j.host.Account;
@@ -35,7 +35,7 @@ public final class LocalSurroundings implements Surroundings {
     private final Path folder;
     private final Optional<String> nodeName;
     private final boolean runsAgents;
-    private final Map<String, List<AgentParameter>> metadata = new HashMap<>();
+    private final Map<String, Optional<AgentInterface>> metadata = new HashMap<>();
 
     /**
      * Looks at a configuration folder on this machine.
@@ -216,10 +216,10 @@ public final class LocalSurroundings implements Surroundings {
     }
 
     @Override
-    public List<AgentParameter> agentParameters(String agent, List<String> arguments) {
+    public Optional<AgentInterface> agentInterface(String agent, List<String> arguments) {
         return runsAgents
                 ? metadata.computeIfAbsent(agent, _ -> AgentMetadata.read(agent, arguments))
-                : List.of();
+                : Optional.empty();
     }
 
     @Override

@@ -173,8 +173,7 @@ final class ResourceCalls implements AutoCloseable {
         Optional<AddressResource> address = addresses.of(job.resource());
         Map<String, String> environment =
                 addresses.environment(
-                        address.filter(_ -> supportsLease(job.resource())),
-                        site.environment().forResource(job.limit()));
+                        address.filter(_ -> supportsLease(job.resource())), environment(job));
         Command command = adapters.ordered(call.command(), job.verb());
         runner.run(
                 job.job(),
@@ -192,6 +191,13 @@ final class ResourceCalls implements AutoCloseable {
                         ended(job, result);
                     }
                 });
+    }
+
+    /** Agents spend much of their limit on a graceful stop, so the long default is not passed. */
+    private Map<String, String> environment(Action.RunScript job) {
+        return site.parameter("script_timeout").isPresent()
+                ? site.environment().forResource(job.limit())
+                : site.environment().forResources();
     }
 
     private void runBuiltIn(List<Call> calls) {
