@@ -204,6 +204,11 @@ public final class ResourceTable {
         }
     }
 
+    /** Stops one group before {@link #wantEach} has decided on the others. */
+    public void release(GroupName name) {
+        find(name).ifPresent(runner -> runner.wish(Wish.UNWANTED));
+    }
+
     /**
      * Before it is decided what is wanted: what runs may have come to another group, or side.
      *

@@ -142,6 +142,17 @@ final class Candidacy {
         enter(now, Stance.FOUND);
     }
 
+    /** What a peer owns is stopped at once, although this daemon still waits for absent nodes. */
+    void yieldWhileStarting(Moment now) {
+        if (!released()
+                && electorate.any(it -> it.believed() && it.stance(now, name()) == Stance.OWNING)) {
+            if (bundle.all(resources::wanted)) {
+                tell("Giving up " + bundle, "another node has taken it meanwhile");
+            }
+            bundle.names().forEach(resources::release);
+        }
+    }
+
     /** What runs here under another name has got this one from a changed haresources. */
     void renamed(Moment now) {
         if ((stance == Stance.IDLE || stance == Stance.ASKING) && bundle.any(resources::holds)) {

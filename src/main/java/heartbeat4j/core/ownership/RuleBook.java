@@ -495,6 +495,8 @@ public final class RuleBook implements Takeover {
             Predicate<GroupName> ready = mayStart.and(sides.stoppedByPeer(now, policy.moves()));
             Predicate<GroupName> allowed = free ? ready : ready.and(resources::proven);
             resources.wantEach(group -> of(group).orElseThrow().wish(group, allowed.test(group)));
+        } else if (resources.probed() && electorate.onlyPeer().isEmpty()) {
+            candidacies.values().forEach(each -> each.yieldWhileStarting(now));
         }
     }
 
