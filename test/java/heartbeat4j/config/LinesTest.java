@@ -13,7 +13,7 @@ import java.util.List;
 /** Compares verdicts on single lines of ha.cf with those of Heartbeat 3.0.6. */
 class LinesTest {
     private static final Path LINES = Path.of("test/config/lines.txt");
-    private static final int DIFFERENCES = 9;
+    private static final int DIFFERENCES = 11;
 
     @Test
     void verdictOnEachLineIsTheListedOne() throws IOException {

@@ -181,6 +181,15 @@ final class Attention {
                                         && !machine.scripts().starts(it));
     }
 
+    /** Since then, a line that shares a resource with this one had a script running. */
+    boolean sharedScriptRan(Machine machine, Group line, long since) {
+        return places(line)
+                .filter(place -> !place.address())
+                .flatMap(this::groupsOf)
+                .anyMatch(
+                        it -> !it.equals(line.name()) && wasBusy(machine, it, since, world.now()));
+    }
+
     private static Stream<Place> places(Group line) {
         return IntStream.range(0, line.resources().size()).mapToObj(i -> new Place(line, i));
     }

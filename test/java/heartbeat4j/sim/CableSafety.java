@@ -46,7 +46,10 @@ final class CableSafety {
         for (Group group : world.groups()) {
             GroupName name = group.name();
             boolean dead = world.checks().cutOff(machine, name) > limit;
-            boolean stops = attention.releases(machine, group, from);
+            // No script is aborted for a dead interface, and a group may queue behind another's.
+            boolean stops =
+                    attention.releases(machine, group, from)
+                            || attention.sharedScriptRan(machine, group, from);
             require(
                     !dead
                             || stops

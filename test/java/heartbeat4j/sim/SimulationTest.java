@@ -167,6 +167,8 @@ class SimulationTest {
         11635120036450179L, // a VM pause before a stall prolongs the lease
         11635120036452435L, // a stopping group missed that another one removed its address
         11635120036454620L, // quorum off: a found group was kept against a peer's vote
+        13457742760880596L, // a cut-off group waits for another line's start of a shared service
+        13457742760882247L, // a starting daemon kept what its peer had taken over
     };
 
     private static final int FIXED = 300;
