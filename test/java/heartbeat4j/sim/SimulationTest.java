@@ -169,6 +169,7 @@ class SimulationTest {
         11635120036454620L, // quorum off: a found group was kept against a peer's vote
         13457742760880596L, // a cut-off group waits for another line's start of a shared service
         13457742760882247L, // a starting daemon kept what its peer had taken over
+        1727374354520324L, // a restarted Heartbeat 3 was sent the hand-overs of its past again
     };
 
     private static final int FIXED = 300;

@@ -95,6 +95,19 @@ class TransmitterTest {
     }
 
     @Test
+    void whatWasSentBeforeAPeerRestartedIsNotRepeatedForIt() {
+        long before = transmitter.lastSent();
+        transmitter.peerRestarted(bob);
+        say(1);
+
+        List<Action> actions = repeat(START, before, before + 1);
+
+        assertEquals(
+                List.of(new Body.CannotRetransmit(before, "seqno too low")), Fixture.sent(actions));
+        assertEquals(new Action.Resend(before + 1), actions.get(1));
+    }
+
+    @Test
     void anAcknowledgementOfTheFutureIsIgnored() {
         bob.acknowledge(99, transmitter.lastSent());
         assertEquals(0, bob.acknowledged());

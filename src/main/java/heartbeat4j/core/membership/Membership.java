@@ -210,6 +210,7 @@ public final class Membership {
         Peer.Heard heard = peer.hear(now, message, link, policy.timing().retransmitDelay());
         if (heard.change() == LifeChange.RESTARTED) {
             outbox.announce(INFO, "Heartbeat restart on node " + peer.name());
+            transmitter.peerRestarted(peer);
         }
         if (heard.linkCameUp()) {
             outbox.announce(INFO, "Link %s:%s up.".formatted(peer.name(), link));

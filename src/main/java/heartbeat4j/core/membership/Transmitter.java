@@ -40,6 +40,7 @@ public final class Transmitter {
     private final Map<Long, Moment> repeated = new TreeMap<>();
     private final LinkedHashMap<Long, Moment> beats = new LinkedHashMap<>();
     private final TreeSet<Long> reports = new TreeSet<>();
+    private final Map<NodeName, Long> sentBeforeRestart = new TreeMap<>();
     private Policy policy;
     private long lastSent;
 
@@ -153,6 +154,11 @@ public final class Transmitter {
         return beats.getOrDefault(sequence, Moment.NEVER);
     }
 
+    /** Heartbeat 3 would act on a hand-over that was meant for its previous generation. */
+    void peerRestarted(Peer peer) {
+        sentBeforeRestart.put(peer.name(), lastSent);
+    }
+
     /** Repeats what a peer asks for, or says that it cannot. */
     public void repeat(Moment now, Peer asker, Body.Retransmit request) {
         long last = Math.min(request.last(), request.first() + REPEAT_MAX - 1);
@@ -160,7 +166,8 @@ public final class Transmitter {
             if (sequence > lastSent || sequence <= asker.acknowledged()) {
                 continue;
             }
-            if (sequence <= lastSent - HISTORY_MAX) {
+            if (sequence <= lastSent - HISTORY_MAX
+                    || sequence <= sentBeforeRestart.getOrDefault(asker.name(), 0L)) {
                 sendTo(asker, new Body.CannotRetransmit(sequence, "seqno too low"));
             } else if (mayRepeat(now, sequence)) {
                 repeated.put(sequence, now);
