@@ -83,8 +83,10 @@ class AgentsIT {
                 host.write(
                         "ha.d/conf/OCF/Dummy/one",
                         "rw-r--r--",
-                        "state=/run/dummy.state\n"
-                                + "echo $OCF_RESKEY_CRM_meta_timeout >>/var/log/timeouts\n");
+                        """
+                        state=/run/dummy.state
+                        echo $OCF_RESKEY_CRM_meta_timeout >>/var/log/timeouts
+                        """);
             }
             cluster.started();
             assertRuns(cluster, cluster.primary);

@@ -170,6 +170,7 @@ class SimulationTest {
         13457742760880596L, // a cut-off group waits for another line's start of a shared service
         13457742760882247L, // a starting daemon kept what its peer had taken over
         1727374354520324L, // a restarted Heartbeat 3 was sent the hand-overs of its past again
+        10971544749777892L, // a group went on starting while another one removed its address
     };
 
     private static final int FIXED = 300;

@@ -190,7 +190,7 @@ public final class ResourceTable {
         for (GroupRunner runner : runners.values()) {
             GroupName name = runner.group().name();
             Wish wish = configured(runner) ? wishes.apply(name) : Wish.UNWANTED;
-            if (wish == Wish.WANTED && regrouping.conflictsWithPeer(runner)) {
+            if (wish == Wish.WANTED && mustWait(runner)) {
                 wish = Wish.UNDECIDED;
             }
             if (wish == Wish.UNDECIDED) {
@@ -202,6 +202,14 @@ public final class ResourceTable {
             boolean barred = wish == Wish.WANTED && regrouping.barred(name);
             runner.wish(barred || regrouping.moving(name) ? Wish.UNDECIDED : wish);
         }
+    }
+
+    /** A failed or blocked group waits for no address: a changed wish would make it retry. */
+    private boolean mustWait(GroupRunner runner) {
+        boolean retries =
+                runner.state() == GroupState.FAILED || runner.state() == GroupState.BLOCKED;
+        return regrouping.conflictsWithPeer(runner)
+                || (!retries && shared.removesAddressOf(runner.group()));
     }
 
     /** Stops one group before {@link #wantEach} has decided on the others. */

@@ -2,6 +2,7 @@ package heartbeat4j.core.groups;
 
 import heartbeat4j.core.Action;
 import heartbeat4j.core.AddressArgument;
+import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.JobId;
 import heartbeat4j.core.Notice;
@@ -148,6 +149,19 @@ final class SharedResources {
     /** A reload has moved the running resource into this group. */
     void addUser(Resource resource, GroupName group) {
         Optional.ofNullable(usages.get(resource.key())).ifPresent(it -> it.users.add(group));
+    }
+
+    /** Another group is removing one of this line's addresses right now. */
+    boolean removesAddressOf(Group line) {
+        for (Action.RunScript stop : stops.values()) {
+            String key = stop.resource().key().what();
+            if (!stop.group().equals(line.name())
+                    && line.resources().stream().anyMatch(it -> it.key().what().equals(key))
+                    && AddressArgument.of(stop.resource()).isPresent()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the call of a finished job once, if it was a stop that was really run. */
