@@ -16,7 +16,7 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Knows of which groups an address is of no use here and may be taken by another node: no client
@@ -44,26 +44,25 @@ public final class Isolation {
 
     /** A line that shares an address with an unreachable one would add that address again. */
     private Predicate<GroupName> unreachable(Policy policy) {
-        Set<String> addresses =
-                policy.groups().stream()
-                        .filter(line -> checks.unreachable(line.name()))
-                        .flatMap(line -> line.resources().stream())
-                        .filter(it -> AddressArgument.of(it).isPresent())
-                        .map(it -> ResourceIdentity.of(it).name())
-                        .collect(Collectors.toCollection(TreeSet::new));
-        Set<GroupName> sharing =
-                policy.groups().stream()
-                        .filter(
-                                line ->
-                                        line.resources().stream()
-                                                .anyMatch(
-                                                        it ->
-                                                                addresses.contains(
-                                                                        ResourceIdentity.of(it)
-                                                                                .name())))
-                        .map(Group::name)
-                        .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> addresses = new TreeSet<>();
+        for (Group line : policy.groups()) {
+            if (checks.unreachable(line.name())) {
+                addressesOf(line).forEach(addresses::add);
+            }
+        }
+        Set<GroupName> sharing = new TreeSet<>();
+        for (Group line : policy.groups()) {
+            if (!addresses.isEmpty() && addressesOf(line).anyMatch(addresses::contains)) {
+                sharing.add(line.name());
+            }
+        }
         return group -> checks.unreachable(group) || sharing.contains(group);
+    }
+
+    private static Stream<String> addressesOf(Group line) {
+        return line.resources().stream()
+                .filter(it -> AddressArgument.of(it).isPresent())
+                .map(it -> ResourceIdentity.of(it).name());
     }
 
     /** All others have been silent for so long that they may be about to take what runs here. */
