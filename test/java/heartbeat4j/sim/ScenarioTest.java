@@ -38,6 +38,8 @@ class ScenarioTest {
      */
     private static final Map<String, String> DIFFERENT =
             Map.of(
+                    "fenced-deaf-owner-retries-start.txt",
+                    "beside a Heartbeat no start is retried until fencing is confirmed",
                     "lost-claims.txt",
                     "fewer packets are sent, so that eight lost ones last longer",
                     "standby-on-both.txt",
