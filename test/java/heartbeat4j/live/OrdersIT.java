@@ -75,6 +75,7 @@ class OrdersIT {
 
             assertEquals(0, sandbox.command("ha", "reload").exit());
 
+            sandbox.awaitJoined();
             assertEquals(
                     "100ms", sandbox.command("cl_status", "hbparameter", "-p", "keepalive").line());
         }

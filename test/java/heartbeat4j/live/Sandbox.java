@@ -120,6 +120,7 @@ final class Sandbox implements AutoCloseable {
                 List.of(
                         "run/checks",
                         "run/fence",
+                        "run/fence-agent",
                         "run/notify",
                         "run/respawn",
                         "run/scripts",
