@@ -2,6 +2,7 @@ package heartbeat4j.config;
 
 import heartbeat4j.config.FenceMeans.AgentCall;
 import heartbeat4j.config.Problems.Place;
+import heartbeat4j.core.Durations;
 import heartbeat4j.core.NodeName;
 
 import java.time.Duration;
@@ -47,7 +48,7 @@ final class FenceAgentLines {
         Optional<String> agent = agent(place, words.get(1));
         if (options.isPresent() && agent.isPresent()) {
             keep(place, node, new AgentCall(agent.get(), options.get()));
-            limit = timeout.compareTo(limit) > 0 ? timeout : limit;
+            limit = Durations.longer(limit, timeout);
             draft.fence = Optional.of(new FenceMeans.Agents(calls, limit));
         }
     }

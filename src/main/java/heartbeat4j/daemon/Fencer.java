@@ -212,11 +212,9 @@ final class Fencer implements AutoCloseable {
 
     private static String complaintAbout(FenceMeans means) {
         return switch (means) {
-            case FenceMeans.Stonith(String type, _, _) ->
-                    "STONITH device " + type + " not operational!";
+            case FenceMeans.Stonith _, FenceMeans.Agents _ ->
+                    "STONITH device " + means.device() + " not operational!";
             case FenceMeans.Command _ -> means.name() + " cannot be called!";
-            case FenceMeans.Agents agents ->
-                    "STONITH device " + agents.device() + " not operational!";
         };
     }
 

@@ -4,8 +4,8 @@ import heartbeat4j.core.FenceId;
 import heartbeat4j.core.FenceResult;
 import heartbeat4j.core.FenceResult.Verdict;
 import heartbeat4j.core.JobId;
+import heartbeat4j.core.ScriptResult;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -20,9 +20,7 @@ public final class FenceAgent {
     /** The file is removed first, so it does not outlive a daemon that is killed. */
     private static final String WITH_INPUT = "exec <\"$1\" && rm -f \"$1\" && exec \"$0\"";
 
-    private final ScriptRunner runner;
-    private final FenceAttempts attempts;
-    private final SecretFiles files;
+    private final FenceRunner runner;
 
     /**
      * One agent with the options for one node.
@@ -42,9 +40,7 @@ public final class FenceAgent {
      * @param folder of its own, for options and output
      */
     public FenceAgent(Path workingDirectory, Path folder) {
-        this.runner = new ScriptRunner(workingDirectory, folder);
-        this.attempts = new FenceAttempts(runner);
-        this.files = new SecretFiles(folder);
+        this.runner = new FenceRunner(workingDirectory, folder);
     }
 
     /** Returns at once; the result comes exactly once, on another thread. */
@@ -55,8 +51,8 @@ public final class FenceAgent {
             Duration limit,
             Consumer<FenceResult> whenDone) {
         String action = device.options().getOrDefault("action", "reboot");
-        JobId job = attempts.begin(attempt);
-        run(job, device, action, environment, limit, attempts.ended(attempt, whenDone));
+        JobId job = runner.begin(attempt);
+        run(job, device, action, environment, limit, runner.ended(attempt, whenDone));
     }
 
     /** Checks that the device answers, without fencing. */
@@ -65,16 +61,16 @@ public final class FenceAgent {
             Map<String, String> environment,
             Duration limit,
             Consumer<FenceResult> whenDone) {
-        run(attempts.next(), device, "monitor", environment, limit, whenDone);
+        run(runner.next(), device, "monitor", environment, limit, whenDone);
     }
 
     /** Ends an attempt; its result still comes. Does nothing if it has ended. */
     public void end(FenceId attempt) {
-        attempts.end(attempt);
+        runner.end(attempt);
     }
 
     public void endAll() {
-        runner.killAll();
+        runner.endAll();
     }
 
     private void run(
@@ -87,23 +83,15 @@ public final class FenceAgent {
         Map<String, String> unlogged = new LinkedHashMap<>(environment);
         // The runner copies all output there, and an agent may print its options.
         unlogged.remove("HA_DEBUGLOG");
-        try {
-            Path input = files.write(job, input(device, action));
-            runner.run(
-                    job,
-                    SHELL,
-                    List.of("-c", WITH_INPUT, device.agent().toString(), input.toString()),
-                    unlogged,
-                    limit,
-                    result -> {
-                        files.delete(job);
+        Consumer<ScriptResult> done =
+                result ->
                         whenDone.accept(masked(device, FenceScript.judged(device.agent(), result)));
-                    });
-        } catch (IOException e) {
-            FenceResult failed =
-                    new FenceResult(Verdict.BAD, DurableFile.explain(files.folder(), e));
-            Thread.ofPlatform().daemon().start(() -> whenDone.accept(failed));
-        }
+        runner.runWithSecret(
+                new FenceRunner.Call(job, unlogged, limit, done),
+                input(device, action),
+                SHELL,
+                file -> List.of("-c", WITH_INPUT, device.agent().toString(), file.toString()),
+                reason -> whenDone.accept(new FenceResult(Verdict.BAD, reason)));
     }
 
     private static String input(Device device, String action) {

@@ -17,8 +17,7 @@ import java.util.function.Consumer;
 
 /** Resets nodes by a script of the operator's own: exit code 0 means that the node is off. */
 public final class FenceScript {
-    private final ScriptRunner runner;
-    private final FenceAttempts attempts;
+    private final FenceRunner runner;
 
     /**
      * Scripts that a killed daemon left running in this folder are ended first.
@@ -27,8 +26,7 @@ public final class FenceScript {
      * @param folder of its own, for output
      */
     public FenceScript(Path workingDirectory, Path folder) {
-        this.runner = new ScriptRunner(workingDirectory, folder);
-        this.attempts = new FenceAttempts(runner);
+        this.runner = new FenceRunner(workingDirectory, folder);
     }
 
     /** What the script is called with. */
@@ -49,23 +47,22 @@ public final class FenceScript {
             Map<String, String> environment,
             Duration limit,
             Consumer<FenceResult> whenDone) {
+        Consumer<ScriptResult> done =
+                runner.ended(attempt, result -> whenDone.accept(judged(script, result)));
         runner.run(
-                attempts.begin(attempt),
+                new FenceRunner.Call(runner.begin(attempt), environment, limit, done),
                 script,
-                arguments(node, reason),
-                environment,
-                limit,
-                attempts.ended(attempt, result -> whenDone.accept(judged(script, result))));
+                arguments(node, reason));
     }
 
     /** Ends an attempt; its answer comes all the same. Nothing if it has ended. */
     public void end(FenceId attempt) {
-        attempts.end(attempt);
+        runner.end(attempt);
     }
 
     /** Ends all that is under way. */
     public void endAll() {
-        runner.killAll();
+        runner.endAll();
     }
 
     /** Whether the script could be called now; it is not called for that. */

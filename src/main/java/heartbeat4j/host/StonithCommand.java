@@ -7,7 +7,6 @@ import heartbeat4j.core.JobId;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.ScriptResult;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,9 +38,7 @@ public final class StonithCommand {
                     "the stonith command gave up");
 
     private final List<Path> places;
-    private final ScriptRunner runner;
-    private final SecretFiles files;
-    private final FenceAttempts attempts;
+    private final FenceRunner runner;
 
     /**
      * Which device, and how it is reached.
@@ -68,9 +65,7 @@ public final class StonithCommand {
 
     StonithCommand(Path workingDirectory, Path folder, List<Path> places) {
         this.places = places;
-        this.runner = new ScriptRunner(workingDirectory, folder);
-        this.attempts = new FenceAttempts(runner);
-        this.files = new SecretFiles(folder);
+        this.runner = new FenceRunner(workingDirectory, folder);
     }
 
     /** Returns at once; the answer comes exactly once, on another thread. */
@@ -82,12 +77,12 @@ public final class StonithCommand {
             Duration limit,
             Consumer<FenceResult> whenDone) {
         run(
-                attempts.begin(attempt),
+                runner.begin(attempt),
                 device,
                 List.of("-T", "reset", node.text()),
                 environment,
                 limit,
-                attempts.ended(attempt, result -> whenDone.accept(judged(result))));
+                runner.ended(attempt, result -> whenDone.accept(judged(result))));
     }
 
     /** Asks whether the device can be reached. */
@@ -97,17 +92,17 @@ public final class StonithCommand {
             Duration limit,
             Consumer<FenceResult> whenDone) {
         Consumer<ScriptResult> done = result -> whenDone.accept(judged(result));
-        run(attempts.next(), device, List.of("-S"), environment, limit, done);
+        run(runner.next(), device, List.of("-S"), environment, limit, done);
     }
 
     /** Ends an attempt; its answer comes all the same. Nothing if it has ended. */
     public void end(FenceId attempt) {
-        attempts.end(attempt);
+        runner.end(attempt);
     }
 
     /** Ends all that is under way. */
     public void endAll() {
-        runner.killAll();
+        runner.endAll();
     }
 
     private void run(
@@ -130,29 +125,24 @@ public final class StonithCommand {
                                                             + "; install cluster-glue")));
             return;
         }
-        try {
-            Path file =
-                    device.file().isPresent()
-                            ? device.file().get()
-                            : files.write(job, device.parameters() + "\n");
-            List<String> arguments = new ArrayList<>();
-            arguments.addAll(List.of("-t", device.type(), "-F", file.toString()));
-            arguments.addAll(order);
-            runner.run(
-                    job,
+        FenceRunner.Call call = new FenceRunner.Call(job, environment, limit, whenDone);
+        if (device.file().isPresent()) {
+            runner.run(call, command.get(), arguments(device, device.file().get(), order));
+        } else {
+            runner.runWithSecret(
+                    call,
+                    device.parameters() + "\n",
                     command.get(),
-                    arguments,
-                    environment,
-                    limit,
-                    result -> {
-                        files.delete(job);
-                        whenDone.accept(result);
-                    });
-        } catch (IOException e) {
-            Thread.ofPlatform()
-                    .daemon()
-                    .start(() -> whenDone.accept(notRun(DurableFile.explain(files.folder(), e))));
+                    file -> arguments(device, file, order),
+                    reason -> whenDone.accept(notRun(reason)));
         }
+    }
+
+    private static List<String> arguments(Device device, Path parameters, List<String> order) {
+        List<String> arguments =
+                new ArrayList<>(List.of("-t", device.type(), "-F", parameters.toString()));
+        arguments.addAll(order);
+        return arguments;
     }
 
     private static ScriptResult notRun(String reason) {
