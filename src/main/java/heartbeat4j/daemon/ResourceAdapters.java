@@ -12,7 +12,6 @@ import java.util.Optional;
 
 /** Builds the commands for resources that are OCF agents or systemd units. */
 final class ResourceAdapters {
-    private static final Path INIT_D = Path.of("/etc/init.d");
     private static final String OCF = "etc/ha.d/resource.d/OCF";
     private static final String SYSTEMD = "share/heartbeat/systemd-resource";
 
@@ -51,7 +50,7 @@ final class ResourceAdapters {
 
     /** An init script may redirect to its unit, which must not stop before the daemon asks. */
     Command ordered(Command command, Verb verb) {
-        if (!underSystemd || verb == Verb.STATUS || !command.script().startsWith(INIT_D)) {
+        if (!underSystemd || verb == Verb.STATUS || !command.script().startsWith(Site.INIT_D)) {
             return command;
         }
         List<String> arguments = new ArrayList<>(List.of("--init", command.script().toString()));

@@ -65,9 +65,9 @@ final class ResourceCalls implements AutoCloseable {
         Path configuration = site.options().paths().configuration();
         this.adapters =
                 new ResourceAdapters(
-                        Optional.ofNullable(System.getProperty("heartbeat.home")).map(Path::of),
+                        Site.HOME,
                         new SystemdUnits(new LocalSurroundings(configuration, Optional.empty())),
-                        !System.getenv().getOrDefault("NOTIFY_SOCKET", "").isEmpty());
+                        Supervisor.ofThisProcess().present());
         this.desk = new AddressDesk(Netlink::open, site::beUrgent);
     }
 

@@ -25,7 +25,11 @@ import java.util.stream.Collectors;
 /** What every part of a daemon works with: configuration, clock, log and loop. It knows no part. */
 final class Site {
     /** Below the configuration folder, as in Heartbeat. */
-    private static final Path INIT_D = Path.of("/etc/init.d");
+    static final Path INIT_D = Path.of("/etc/init.d");
+
+    /** Where this program is installed, if it is. */
+    static final Optional<Path> HOME =
+            Optional.ofNullable(System.getProperty("heartbeat.home")).map(Path::of);
 
     /** Of realtime, without a line of ha.cf: it leaves one below for what is less urgent. */
     private static final int PRIORITY = 2;
@@ -35,8 +39,7 @@ final class Site {
      * the daemon; Heartbeat's would start and stop them beside it.
      */
     private static final Optional<String> TOOLS =
-            Optional.ofNullable(System.getProperty("heartbeat.home"))
-                    .map(home -> Path.of(home, "share", "heartbeat").toString());
+            HOME.map(home -> home.resolve("share", "heartbeat").toString());
 
     private final DaemonOptions options;
     private final OptionalInt priority;
