@@ -99,11 +99,11 @@ final class Regrouping {
     }
 
     /**
-     * A peer reports a resource as active that this group has yet to start. Unlike {@link #barred},
-     * this also holds back a start that began while the peer was dead.
+     * The groups that have yet to start a resource which a peer reports as active. Unlike {@link
+     * #barred}, this also holds back a start that began while the peer was dead.
      */
-    boolean conflictsWithPeer(GroupRunner runner) {
-        return !accord.complete() && runner.anyNotYetRun(accord::activeOnPeer);
+    Predicate<GroupRunner> conflictsWithPeer() {
+        return accord.complete() ? _ -> false : runner -> runner.anyNotYetRun(accord::activeOnPeer);
     }
 
     /** What runs is not yet divided into groups as haresources says, or not yet stopped. */

@@ -187,10 +187,11 @@ public final class ResourceTable {
     /** Every group that haresources still names is wanted as that says. */
     public void wantEach(Function<GroupName, Wish> wishes) {
         onHold.clear();
+        Predicate<GroupRunner> mustWait = regrouping.conflictsWithPeer().or(this::awaitsAddress);
         for (GroupRunner runner : runners.values()) {
             GroupName name = runner.group().name();
             Wish wish = configured(runner) ? wishes.apply(name) : Wish.UNWANTED;
-            if (wish == Wish.WANTED && mustWait(runner)) {
+            if (wish == Wish.WANTED && mustWait.test(runner)) {
                 wish = Wish.UNDECIDED;
             }
             if (wish == Wish.UNDECIDED) {
@@ -205,11 +206,10 @@ public final class ResourceTable {
     }
 
     /** A failed or blocked group waits for no address: a changed wish would make it retry. */
-    private boolean mustWait(GroupRunner runner) {
+    private boolean awaitsAddress(GroupRunner runner) {
         boolean retries =
                 runner.state() == GroupState.FAILED || runner.state() == GroupState.BLOCKED;
-        return regrouping.conflictsWithPeer(runner)
-                || (!retries && shared.removesAddressOf(runner.group()));
+        return !retries && shared.removesAddressOf(runner.group());
     }
 
     /** Stops one group before {@link #wantEach} has decided on the others. */
