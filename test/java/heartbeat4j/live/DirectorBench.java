@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ControlResult;
+import heartbeat4j.control.RuntimePaths;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -139,7 +140,8 @@ final class DirectorBench {
         LabHost owner = alice.holds(VIRTUAL) ? alice : bob;
         long process =
                 new HostNamespaces(lab.folder().resolve(owner.name())).process().orElseThrow();
-        Path socket = Path.of("/proc/" + process + "/root/run/heartbeat/control");
+        String inHost = RuntimePaths.of(Map.of()).controlSocket().toString();
+        Path socket = Path.of("/proc", Long.toString(process), "root", inHost);
         return ControlClient.ask(socket, new ControlRequest.Balancer())
                         instanceof ControlResult.Answered(List<String> lines)
                 && JsonParser.parseString(String.join("", lines))
