@@ -78,6 +78,7 @@ class TidyTest {
                     "membership",
                     "address",
                     "groups",
+                    "admin",
                     "ownership",
                     "heartbeat3",
                     "observer",

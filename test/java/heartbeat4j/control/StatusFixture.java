@@ -1,5 +1,6 @@
 package heartbeat4j.control;
 
+import heartbeat4j.core.AdminStatus;
 import heartbeat4j.core.Check;
 import heartbeat4j.core.CheckName;
 import heartbeat4j.core.Failback;
@@ -118,6 +119,21 @@ public final class StatusFixture {
 
     private static StatusDocument document(
             String peer, String link, Holdings mine, Holdings theirs, boolean settled) {
+        return document(peer, link, mine, theirs, settled, AdminStatus.NONE);
+    }
+
+    /** Both nodes are well and own their groups. */
+    public static StatusDocument with(AdminStatus admin) {
+        return document("active", "up", Holdings.LOCAL, Holdings.LOCAL, true, admin);
+    }
+
+    private static StatusDocument document(
+            String peer,
+            String link,
+            Holdings mine,
+            Holdings theirs,
+            boolean settled,
+            AdminStatus admin) {
         Status status =
                 new Status(
                         PRIMARY,
@@ -153,6 +169,7 @@ public final class StatusFixture {
                                 List.of("Group 192.0.2.11 is not taken yet: it may run in 4.8 s"),
                                 new TreeMap<>()),
                         CHECKS,
+                        admin,
                         List.of(
                                 new Status.Decision(
                                         new Moment(Duration.ofMinutes(29).toNanos()),

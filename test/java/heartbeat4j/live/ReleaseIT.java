@@ -91,6 +91,11 @@ class ReleaseIT {
         try (Cluster cluster = released(release.home())) {
             change(cluster.secondary, TODAY);
             cluster.awaitHoldings("local", "local");
+            Shell.Output refused = cluster.secondary.command("ha", "maintenance");
+            assertEquals(1, refused.exit(), refused.text());
+            assertTrue(refused.text().contains("upgrade that node first"), refused.text());
+            String peer = command(cluster.secondary, "ha", "explain", "primary");
+            assertTrue(peer.contains("4.0.0-SNAPSHOT"), peer);
             command(cluster.primary, "hb_standby", "all");
             cluster.awaitHoldings("none", "all");
 

@@ -286,6 +286,7 @@ final class CResources extends CAccount {
                     node.send(new Body.AskResources(scope, Step.ME));
             case Event.Order.Takeover(String scope) -> node.send(new Body.TakeoverRequest(scope));
             case Event.Order.Move _,
+                    Event.Order.Administer _,
                     Event.Order.Clear _,
                     Event.Order.ConfirmFence _,
                     Event.Order.Fence _ -> {}

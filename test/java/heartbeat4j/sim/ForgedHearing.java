@@ -59,7 +59,8 @@ final class ForgedHearing {
                         status.fitness(),
                         status.fence(),
                         status.files(),
-                        status.reception()),
+                        status.reception(),
+                        status.admin()),
                 message.extra());
     }
 

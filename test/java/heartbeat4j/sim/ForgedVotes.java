@@ -58,7 +58,8 @@ final class ForgedVotes {
                                 status.fitness(),
                                 status.fence(),
                                 status.files(),
-                                status.reception()),
+                                status.reception(),
+                                status.admin()),
                         message.extra())
                 : message;
     }

@@ -38,6 +38,7 @@ final class Machine {
     private final SimulatedScripts scripts;
     private final SimulatedWatchdog watchdog;
     private final SimulatedLeases leases;
+    private final AdminDisk admin;
     private final long clockOffset;
     private final double clockRate;
     private long clockStoodStill;
@@ -64,6 +65,7 @@ final class Machine {
         this.index = index;
         this.name = name;
         this.watchdog = new SimulatedWatchdog(world, this);
+        this.admin = new AdminDisk(world);
         this.groups = world.groups();
         this.clockOffset = random.nextLong(1000 * Time.SECOND);
         double drift = (random.nextDouble() - 0.5) * 2 * faults.driftPartsPerMillion();
@@ -90,6 +92,10 @@ final class Machine {
 
     SimulatedScripts scripts() {
         return scripts;
+    }
+
+    AdminDisk admin() {
+        return admin;
     }
 
     SimulatedLeases leases() {

@@ -2,6 +2,7 @@ package heartbeat4j.sim;
 
 import heartbeat4j.auth.Method;
 import heartbeat4j.core.AddressLease;
+import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.CheckName;
 import heartbeat4j.core.Event;
 import heartbeat4j.core.Failback;
@@ -236,6 +237,9 @@ final class Scenario {
             // exchange NODE old|new: its next daemon is a release that moves groups together, or
             // not
             case "exchange" -> world().install(machine(words[1]), words[2].equals("new"));
+            case "ha" -> administer(words);
+            // by-hand RESOURCE on MACHINE: an operator starts it
+            case "by-hand" -> startByHand(Resource.parse(words[1]), machine(words[3]));
             case "takeover" -> machine(words[1]).order(new Event.Order.Takeover(words[2]));
             case "cut" -> cut(Arrays.copyOfRange(words, 1, words.length));
             case "isolate" -> isolate(machine(words[1]));
@@ -269,6 +273,34 @@ final class Scenario {
             case "roles" -> world().machines().forEach(this::showRoles);
             default -> throw new IllegalArgumentException("no such command: " + words[0]);
         }
+    }
+
+    /** "ha MACHINE maintenance|standby|disabled TARGET|- on|off [SECONDS]". */
+    private void administer(String... words) {
+        Optional<Duration> time =
+                words.length > 5
+                        ? Optional.of(Duration.ofSeconds(Long.parseLong(words[5])))
+                        : Optional.empty();
+        machine(words[1])
+                .order(
+                        new Event.Order.Administer(
+                                AdminSetting.Kind.parse(words[2]).orElseThrow(),
+                                words[3].equals("-") ? "" : words[3],
+                                words[4].equals("on"),
+                                time,
+                                "root",
+                                world().wallSeconds()));
+    }
+
+    private void startByHand(Resource resource, Machine machine) {
+        machine.groups().stream()
+                .filter(line -> line.resources().contains(resource))
+                .forEach(
+                        line ->
+                                machine.scripts()
+                                        .startByHand(
+                                                new Place(
+                                                        line, line.resources().indexOf(resource))));
     }
 
     /** "reload MACHINE with LINE; LINE": its whole new haresources. */

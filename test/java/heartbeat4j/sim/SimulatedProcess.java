@@ -1,6 +1,7 @@
 package heartbeat4j.sim;
 
 import heartbeat4j.core.Action;
+import heartbeat4j.core.AdminState;
 import heartbeat4j.core.Body;
 import heartbeat4j.core.BuiltIn;
 import heartbeat4j.core.Event;
@@ -364,6 +365,16 @@ final class SimulatedProcess extends Told implements CHost {
     @Override
     public SortedMap<NodeName, Generation> storedPeerGenerations() {
         return new TreeMap<>(machine.peerGenerations());
+    }
+
+    @Override
+    public void storeAdminState(AdminState state) {
+        machine.admin().store(state);
+    }
+
+    @Override
+    public AdminState storedAdminState() {
+        return machine.admin().read();
     }
 
     @Override

@@ -95,6 +95,10 @@ final class SimulatedScripts {
         places(group).forEach(place -> flip(place, true));
     }
 
+    void startByHand(Place place) {
+        flip(place, true);
+    }
+
     /** As if a daemon had started all of it. */
     void keep(GroupName group) {
         world.verifier().launched(machine, group, places(group).getFirst(), Verb.START, true);

@@ -54,6 +54,7 @@ final class Simulation {
     private final Bystander bystander;
     private final Optional<Topology> topology;
     private final Optional<HostChaos> hostChaos;
+    private final Optional<AdminChaos> adminChaos;
     private final Timing timing;
     private final Consumer<String> transcript;
     private final Optional<LeftOut> leftOut;
@@ -106,6 +107,9 @@ final class Simulation {
         }
         this.leftOut = council ? LeftOut.drawn(world, chance) : Optional.empty();
         this.hostChaos = topology.map(_ -> new HostChaos(world, seed, serviceChaos));
+        this.adminChaos =
+                Optional.of(new AdminChaos(world, seed, chaos::start))
+                        .filter(_ -> seed >= AdminChaos.SEEDS_FROM);
         if (topology.isPresent()) {
             world.tellTheTruth();
         }
@@ -232,6 +236,7 @@ final class Simulation {
         healthChaos.begin();
         serviceChaos.begin();
         hostChaos.ifPresent(HostChaos::begin);
+        adminChaos.ifPresent(AdminChaos::begin);
         if (world.cast().council() || world.tiebreaker().configured()) {
             audit();
         }
@@ -244,6 +249,7 @@ final class Simulation {
                                                         ? 10
                                                         : 40)));
         heal();
+        adminChaos.ifPresent(it -> it.heal(livenessBound()));
         pingChaos.settleCounts();
         serviceChaos.awaitForgotten();
         world.agenda().runUntil(chaos.timedMovesEnd());
@@ -263,6 +269,7 @@ final class Simulation {
 
     private void requireServiceUnderOneWayCut() {
         bystander.awaitFailedStartsForgotten();
+        adminChaos.ifPresent(it -> it.settingsWork(this::awaitLiveness, livenessBound()));
         if (!world.cast().council() || !world.cast().quorum()) {
             // Without quorum, a fenced node that boots behind the cut would fence its peers in
             // turn.

@@ -32,12 +32,14 @@ final class Verifier {
     private final CableSafety cables;
     private final TiebreakSafety tiebreak;
     private final ToldRoles roles;
+    private final AdminSafety admin;
 
     Verifier(World world) {
         this.world = world;
         this.reception = new Reception(world);
         this.told = new ToldHeartbeat(world);
         this.roles = new ToldRoles(world);
+        this.admin = new AdminSafety(world);
         this.attention = new Attention(world);
         this.liveness = new Liveness(world);
         this.lease = new LeaseSafety(world, acquisitions, reception::sinceAlive);
@@ -66,6 +68,10 @@ final class Verifier {
     /** What the operators' programs were told. */
     ToldRoles roles() {
         return roles;
+    }
+
+    AdminSafety admin() {
+        return admin;
     }
 
     FenceSafety fence() {
@@ -111,6 +117,7 @@ final class Verifier {
                     () -> silences(machine));
         }
         majority.launched(machine, group, verb);
+        admin.launched(machine, group, place, verb);
         if (verb == Verb.START) {
             guarantee.starts(machine, place);
         }

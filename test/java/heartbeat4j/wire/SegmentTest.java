@@ -113,7 +113,7 @@ class SegmentTest {
                         Optional.empty(),
                         NodeUuid.UNKNOWN),
                 new Body.Status("active", OptionalLong.empty(), true, Optional.empty())
-                        .withReception(new Reception(List.of(absent))),
+                        .with(new Reception(List.of(absent)), Optional.empty()),
                 List.of(new Message.Text("noise", Base64.getEncoder().encodeToString(noise))));
     }
 

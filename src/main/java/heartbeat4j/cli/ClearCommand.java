@@ -27,7 +27,7 @@ final class ClearCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "GROUP",
             completionCandidates = ClusterNames.Groups.class,
-            description = "Its key in ha status.")
+            description = "Its name, or any resource that only this group has.")
     private String group;
 
     @Spec private CommandSpec spec;

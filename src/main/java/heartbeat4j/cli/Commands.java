@@ -52,8 +52,8 @@ public final class Commands {
 
     private static final String HAND_OVER_CODES =
             """
-             0 | accepted
-             1 | refused, not running or not permitted, or a wrong word
+             0 | accepted; with --wait: the groups have moved
+             1 | refused, failed, not running or not permitted, or a wrong word
             12 | heartbeat runs and gave no answer within 5 s
             """;
 
@@ -111,7 +111,8 @@ public final class Commands {
                         give
                                 ? "Gives groups to the other node."
                                 : "Takes groups of the other node.")
-                .customSynopsis(name + " " + HandOver.SCOPES);
+                .customSynopsis(name + " [--wait] " + HandOver.SCOPES);
+        spec.addOption(option(HandOver.WAIT + " || Show each step, and exit with the result."));
         List<String> words = List.of("all", "foreign", "local", "failback");
         spec.addPositional(
                 PositionalParamSpec.builder()

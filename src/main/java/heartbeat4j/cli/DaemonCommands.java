@@ -39,6 +39,10 @@ final class DaemonCommands implements Commands {
     }
 
     private static Optional<ExitCode> run(Call call, Daemon daemon, Transcript said) {
+        if (call.arguments().contains(HandOver.WAIT)) {
+            // Its output must appear step by step.
+            return Optional.empty();
+        }
         HandOver handOver = new HandOver(call.program(), daemon, said.out, said.err);
         return switch (call.name()) {
             case "cl_status" -> {

@@ -41,7 +41,8 @@ record ExplainView(StatusDocument document) {
                 .filter(group -> named(group, name))
                 .findFirst()
                 .map(this::group)
-                .or(() -> document.node(name).map(this::node));
+                .or(() -> document.node(name).map(this::node))
+                .or(() -> document.group(name).map(this::group));
     }
 
     /** By its key, without the details that follow the address, or by one of its resources. */
@@ -114,6 +115,13 @@ record ExplainView(StatusDocument document) {
         if (unheard != null) {
             lines.add("  because       " + unheard);
         }
+        node.version().ifPresent(version -> lines.add("  version       " + version));
+        document.admin().settings().stream()
+                .filter(
+                        it ->
+                                it.kind().equals("standby")
+                                        && it.target().equals(Optional.of(node.name())))
+                .forEach(it -> lines.add("  standby       " + SettingsView.origin(it)));
         lines.add("  holds         " + node.holdings().orElse("not known"));
         if (node.self() && document.condition().health() > 0) {
             lines.add("  condition     " + document.condition().words());

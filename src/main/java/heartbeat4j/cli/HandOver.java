@@ -5,10 +5,13 @@ import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ResourceScope;
 import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.control.StatusDocument;
 
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * What {@code hb_standby} and {@code hb_takeover} have in common. Texts are Heartbeat's; but where
@@ -18,6 +21,7 @@ import java.util.Optional;
  */
 record HandOver(String program, Asked daemon, PrintStream out, PrintStream err) {
     static final String SCOPES = "[all|foreign|local|failback]";
+    static final String WAIT = "--wait";
 
     /** As this process was called, for the daemon of this machine. */
     static HandOver called(String usually) {
@@ -38,7 +42,8 @@ record HandOver(String program, Asked daemon, PrintStream out, PrintStream err) 
     }
 
     /** The scope the arguments name; empty when they are wrong, which is then said. */
-    Optional<ResourceScope> scope(List<String> arguments) {
+    Optional<ResourceScope> scope(List<String> given) {
+        List<String> arguments = given.stream().filter(it -> !it.equals(WAIT)).toList();
         if (arguments.size() > 1) {
             out.println(program + ": too many arguments");
             usage();
@@ -59,6 +64,37 @@ record HandOver(String program, Asked daemon, PrintStream out, PrintStream err) 
     }
 
     ExitCode ask(ControlRequest request) {
-        return DaemonOrder.give(daemon, request, why -> err.println(program + ": " + why));
+        return DaemonOrder.give(daemon, request, this::complain);
+    }
+
+    private void complain(String why) {
+        err.println(program + ": " + why);
+    }
+
+    /** Runs the command; with {@code --wait} until the groups have come here, or have left. */
+    ExitCode run(
+            List<String> arguments,
+            ResourceScope scope,
+            boolean takes,
+            Supplier<ExitCode> command) {
+        return arguments.contains(WAIT)
+                ? new Progress(daemon, out::println, this::complain)
+                        .run(command, it -> goal(it, scope, takes), Progress.TIMEOUT)
+                : command.get();
+    }
+
+    private static Goals.Goal goal(StatusDocument before, ResourceScope scope, boolean takes) {
+        String self = before.self();
+        Predicate<StatusDocument.GroupView> inScope =
+                group ->
+                        switch (scope) {
+                            case ALL -> true;
+                            case LOCAL -> group.preferred().equals(self);
+                            case FOREIGN -> !group.preferred().equals(self);
+                            case FAILBACK -> group.preferred().equals(self) == takes;
+                        };
+        return Goals.runOn(
+                Goals.where(before, inScope.and(it -> takes || before.owners(it).contains(self))),
+                owner -> owner.equals(self) == takes);
     }
 }

@@ -30,9 +30,13 @@ final class HbStandby {
         if (scope.isEmpty()) {
             return ExitCode.FAILURE;
         }
-        ExitCode code = command.ask(new ControlRequest.Standby(scope.get()));
+        return command.run(arguments, scope.get(), false, () -> ask(command, scope.get(), date));
+    }
+
+    private static ExitCode ask(HandOver command, ResourceScope scope, String date) {
+        ExitCode code = command.ask(new ControlRequest.Standby(scope));
         if (code == ExitCode.OK) {
-            String groups = scope.get() == ResourceScope.FAILBACK ? "foreign" : scope.get().word();
+            String groups = scope == ResourceScope.FAILBACK ? "foreign" : scope.word();
             String line = "Going standby [" + groups + "].";
             command.err().println(date.isEmpty() ? line : date + " " + line);
         }

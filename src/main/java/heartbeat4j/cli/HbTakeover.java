@@ -22,7 +22,11 @@ final class HbTakeover {
         }
         Optional<ResourceScope> scope = command.scope(arguments);
         return scope.isPresent()
-                ? command.ask(new ControlRequest.Takeover(scope.get()))
+                ? command.run(
+                        arguments,
+                        scope.get(),
+                        true,
+                        () -> command.ask(new ControlRequest.Takeover(scope.get())))
                 : ExitCode.FAILURE;
     }
 }

@@ -1,6 +1,7 @@
 package heartbeat4j.cli;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -19,8 +20,8 @@ import java.util.concurrent.Callable;
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            " 0:its owner was asked to hand it over",
-            " 1:refused, or heartbeat is not running; the reason is said",
+            " 0:its owner was asked to hand it over; with --wait: it runs there",
+            " 1:refused or failed, or heartbeat is not running; the reason is said",
             " 2:wrong switches",
             "12:heartbeat runs and gave no answer within 5 s"
         })
@@ -29,7 +30,7 @@ final class MoveCommand implements Callable<Integer> {
             index = "0",
             paramLabel = "GROUP",
             completionCandidates = ClusterNames.Groups.class,
-            description = "Its key in ha status.")
+            description = "Its name, or any resource that only this group has.")
     private String group;
 
     @Parameters(
@@ -40,7 +41,7 @@ final class MoveCommand implements Callable<Integer> {
     private String node;
 
     @Option(
-            names = "--until",
+            names = {"--until", "--for"},
             paramLabel = "TIME",
             description = "Go back after so long: 90s, 30min, 8h or 2d.")
     private String until = "";
@@ -51,10 +52,16 @@ final class MoveCommand implements Callable<Integer> {
             description = "Why, for the log and ha explain.")
     private String reason = "";
 
+    @Mixin private WaitOptions waiting;
+
     @Spec private CommandSpec spec;
 
     @Override
     public Integer call() {
-        return DaemonOrder.give(spec, Order.move(group, node, until, reason));
+        return waiting.give(
+                spec,
+                Order.move(group, node, until, reason),
+                status -> Goals.runOn(Goals.named(status, group), node::equalsIgnoreCase),
+                (_, _) -> ExitCode.OK);
     }
 }

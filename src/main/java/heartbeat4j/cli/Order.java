@@ -1,18 +1,13 @@
 package heartbeat4j.cli;
 
+import heartbeat4j.config.TimeText;
 import heartbeat4j.control.ControlRequest;
 
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** What an {@code ha} command wants of the daemon, as its words say it. */
 sealed interface Order {
-    Pattern TIME = Pattern.compile("([0-9]{1,7})(s|min|m|h|d)?");
-    Map<String, Long> UNITS = Map.of("s", 1L, "m", 60L, "min", 60L, "h", 3600L, "d", 86_400L);
-
     /**
      * It can be given.
      *
@@ -31,7 +26,7 @@ sealed interface Order {
     static Order move(String group, String node, String until, String reason) {
         OptionalLong seconds = until.isEmpty() ? OptionalLong.of(0) : seconds(until);
         if (seconds.isEmpty()) {
-            return new Wrong("\"" + until + "\" is no time; write 90s, 30min, 8h or 2d");
+            return noTime(until);
         }
         if (notNode(node).isPresent()) {
             return notNode(node).get();
@@ -44,15 +39,35 @@ sealed interface Order {
     }
 
     /** Empty when it is no time above zero, or more than ten years. */
-    private static OptionalLong seconds(String text) {
-        Matcher time = TIME.matcher(text);
-        if (!time.matches()) {
-            return OptionalLong.empty();
+    static OptionalLong seconds(String text) {
+        return TimeText.seconds(text).stream()
+                .filter(it -> it <= ControlRequest.Move.SECONDS_MAX)
+                .findFirst();
+    }
+
+    static Wrong noTime(String text) {
+        return new Wrong("\"" + text + "\" is no time; write 90s, 30min, 8h or 2d");
+    }
+
+    /**
+     * Switches a cluster-wide setting on or off.
+     *
+     * @param target a group or node; empty for the cluster, or for this node
+     * @param time after which it ends by itself; may be empty
+     */
+    static Order administer(String kind, String target, boolean on, String time, String user) {
+        OptionalLong seconds = time.isEmpty() ? OptionalLong.of(0) : seconds(time);
+        if (seconds.isEmpty()) {
+            return noTime(time);
         }
-        String unit = time.group(2) == null ? "s" : time.group(2);
-        long seconds = Long.parseLong(time.group(1)) * UNITS.get(unit);
-        boolean usable = 0 < seconds && seconds <= ControlRequest.Move.SECONDS_MAX;
-        return usable ? OptionalLong.of(seconds) : OptionalLong.empty();
+        if (!target.isEmpty() && !ControlRequest.isWord(target)) {
+            return new Wrong("\"%s\" is not the name of a group or node".formatted(target));
+        }
+        String name = user.replaceAll("[^A-Za-z0-9._@$-]", "_");
+        String shown =
+                name.substring(0, Math.min(name.length(), ControlRequest.Administer.USER_MAX));
+        return new Sound(
+                new ControlRequest.Administer(kind, on, seconds.getAsLong(), shown, target), true);
     }
 
     /**
@@ -63,7 +78,7 @@ sealed interface Order {
     static Order weigh(String server, int weight, String time) {
         OptionalLong seconds = time.isEmpty() ? OptionalLong.of(0) : seconds(time);
         if (seconds.isEmpty()) {
-            return new Wrong("\"" + time + "\" is no time; write 90s, 30min, 8h or 2d");
+            return noTime(time);
         }
         return ControlRequest.isWord(server) && weight <= ControlRequest.Weigh.WEIGHT_MAX
                 ? sound(new ControlRequest.Weigh(server, weight, seconds.getAsLong()))

@@ -40,9 +40,9 @@ final class RestartCommand implements Callable<Integer> {
 
     @Option(
             names = "--within",
-            paramLabel = "SECONDS",
-            description = "So long the other nodes wait (${DEFAULT-VALUE}).")
-    private int within = ControlRequest.Restart.SECONDS;
+            paramLabel = "TIME",
+            description = "How long the other nodes wait (default: ${DEFAULT-VALUE}).")
+    private String withinText = ControlRequest.Restart.SECONDS + "s";
 
     @Option(
             names = "--stop",
@@ -64,14 +64,16 @@ final class RestartCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
     private PrintWriter err;
+    private int within;
 
     @Override
     public Integer call() throws InterruptedException {
         err = spec.commandLine().getErr();
         int least = ControlRequest.Restart.SECONDS_MIN;
         int most = ControlRequest.Restart.SECONDS_MAX;
+        within = (int) Order.seconds(withinText).orElse(0);
         if (within < least || most < within) {
-            say("--within %d: say %d to %d seconds".formatted(within, least, most));
+            say("--within %s: say %d to %d seconds".formatted(withinText, least, most));
             return ExitCode.USAGE.number();
         }
         OptionalLong pid = Daemon.running(paths(), Heartbeat.class.getName());

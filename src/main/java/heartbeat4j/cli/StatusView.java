@@ -26,6 +26,11 @@ record StatusView(StatusDocument document, boolean coloured) {
         StringJoiner lines = new StringJoiner("\n");
         lines.add(headline());
         lines.add("");
+        List<String> settings = SettingsView.lines(document);
+        settings.forEach(line -> lines.add(paint(YELLOW, line)));
+        if (!settings.isEmpty()) {
+            lines.add("");
+        }
         nodes(lines);
         lines.add("");
         if (!document.pings().isEmpty()) {
@@ -99,9 +104,22 @@ record StatusView(StatusDocument document, boolean coloured) {
 
     void nodes(StringJoiner lines) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("NODE", "STATE", "HOLDS", "LAST HEARD", "LINKS"));
+        boolean versions = document.nodes().stream().anyMatch(it -> it.version().isPresent());
+        int columns = versions ? 6 : 5;
+        rows.add(
+                List.of("NODE", "STATE", "HOLDS", "LAST HEARD", "LINKS", "VERSION")
+                        .subList(0, columns));
         for (Node node : document.nodes()) {
-            rows.add(List.of(node.name(), node.state(), holds(node), heard(node), linksOf(node)));
+            String version = node.self() ? document.version() : node.version().orElse("-");
+            rows.add(
+                    List.of(
+                                    node.name(),
+                                    node.state(),
+                                    holds(node),
+                                    heard(node),
+                                    linksOf(node),
+                                    version)
+                            .subList(0, columns));
         }
         table(rows, lines);
     }
@@ -268,6 +286,7 @@ record StatusView(StatusDocument document, boolean coloured) {
                 .filter(StatusDocument.Address::attention)
                 .forEach(a -> problems.add("address " + a.address() + ": " + a.reason()));
         problems.addAll(HealthView.problems(document));
+        problems.addAll(SettingsView.problems(document));
         return problems;
     }
 
@@ -283,7 +302,7 @@ record StatusView(StatusDocument document, boolean coloured) {
             problems.add("group " + group.name() + " is " + group.state() + ": " + group.reason());
         } else if (owners.size() > 1 && document.settled()) {
             problems.add("group " + group.name() + " runs on " + String.join(" and ", owners));
-        } else if (owners.isEmpty() && document.settled()) {
+        } else if (owners.isEmpty() && document.settled() && !document.disabled(group)) {
             problems.add("group " + group.name() + " runs nowhere: " + group.reason());
         }
         if (group.state().equals("running")) {

@@ -14,7 +14,7 @@ final class Values {
     private static final String NUMBER = "0123456789.";
 
     /** Of our own directives. */
-    static final String UNITS = "ms|s|secs?|seconds?|m|mins?|minutes?|h|hours?";
+    static final String UNITS = "ms|s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?";
 
     private static final Pattern DURATION =
             Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,9})?)(|" + UNITS + ")");
@@ -54,14 +54,17 @@ final class Values {
         }
         String unit = matcher.group(2);
         long millis =
-                unit.equals("ms")
-                        ? 1
-                        : unit.startsWith("m") ? 60_000 : unit.startsWith("h") ? 3_600_000 : 1000;
+                switch (unit.isEmpty() ? 's' : unit.charAt(0)) {
+                    case 'm' -> unit.equals("ms") ? 1 : 60_000;
+                    case 'h' -> 3_600_000;
+                    case 'd' -> 86_400_000;
+                    default -> 1000;
+                };
         return Optional.of(
                 Duration.ofMillis(Math.round(Double.parseDouble(matcher.group(1)) * millis)));
     }
 
-    /** A time in seconds, minutes or hours as milliseconds; any other text unchanged. */
+    /** A time in seconds, minutes, hours or days as milliseconds; any other text unchanged. */
     static String inHeartbeatUnits(String text) {
         return millis(text).isPresent()
                 ? text

@@ -3,6 +3,7 @@ package heartbeat4j.control;
 import static heartbeat4j.core.Invariants.check;
 
 import heartbeat4j.core.AddressLease;
+import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.NodeName;
 
 import java.util.List;
@@ -64,6 +65,26 @@ public sealed interface ControlRequest {
     record Clear(String group) implements ControlRequest {
         public Clear {
             check(isWord(group), "group \"%s\"", group);
+        }
+    }
+
+    /**
+     * Switch a cluster-wide setting on or off.
+     *
+     * @param kind maintenance, standby or disabled
+     * @param seconds after which it ends by itself; 0 means never
+     * @param user shown in the status; only root may send this request, so it is believed
+     * @param target a group or node; empty for the cluster, or for this node
+     */
+    record Administer(String kind, boolean on, long seconds, String user, String target)
+            implements ControlRequest {
+        public static final int USER_MAX = 32;
+
+        public Administer {
+            check(AdminSetting.Kind.parse(kind).isPresent(), "kind \"%s\"", kind);
+            check(0 <= seconds && seconds <= Move.SECONDS_MAX, "%d seconds", seconds);
+            check(isWord(user) && user.length() <= USER_MAX, "user \"%s\"", user);
+            check(target.isEmpty() || isWord(target), "target \"%s\"", target);
         }
     }
 
@@ -157,6 +178,7 @@ public sealed interface ControlRequest {
             case "fence" -> fence(words);
             case "debug" -> debug(words);
             case "move" -> move(line);
+            case "set" -> set(words);
             case "balancer" -> bare(bare, command, new Balancer());
             case "weigh" -> weigh(words);
             default ->
@@ -165,7 +187,7 @@ public sealed interface ControlRequest {
                                     + printable(command)
                                     + "\"; known: status standby takeover stop restart reload fence"
                                     + " fence-confirm move clear balancer weigh parameter debug"
-                                    + " version ping");
+                                    + " set version ping");
         };
     }
 
@@ -236,6 +258,27 @@ public sealed interface ControlRequest {
                 : new Parsed.Misunderstood("usage: weigh SERVER WEIGHT SECONDS");
     }
 
+    private static Parsed set(List<String> words) {
+        boolean whole =
+                (words.size() == 5 || words.size() == 6)
+                        && words.stream().allMatch(ControlRequest::isWord)
+                        && AdminSetting.Kind.parse(words.get(1)).isPresent()
+                        && words.get(2).matches("on|off")
+                        && words.get(3).matches("[0-9]{1,9}")
+                        && Long.parseLong(words.get(3)) <= Move.SECONDS_MAX
+                        && words.get(4).length() <= Administer.USER_MAX;
+        return whole
+                ? new Parsed.Understood(
+                        new Administer(
+                                words.get(1),
+                                words.get(2).equals("on"),
+                                Long.parseLong(words.get(3)),
+                                words.get(4),
+                                words.size() == 6 ? words.get(5) : ""))
+                : new Parsed.Misunderstood(
+                        "usage: set maintenance|standby|disabled on|off SECONDS USER [TARGET]");
+    }
+
     private static Parsed move(String line) {
         List<String> words = List.of(line.strip().split("\\s+", 5));
         boolean whole =
@@ -268,6 +311,10 @@ public sealed interface ControlRequest {
             case Move(String group, String node, long seconds, String reason) ->
                     "move %s %s %d %s".formatted(group, node, seconds, reason).strip();
             case Clear(String group) -> "clear " + group;
+            case Administer(String kind, boolean on, long seconds, String user, String target) ->
+                    "set %s %s %d %s %s"
+                            .formatted(kind, on ? "on" : "off", seconds, user, target)
+                            .strip();
             case Balancer _ -> "balancer";
             case Weigh(String server, int weight, long seconds) ->
                     "weigh %s %d %d".formatted(server, weight, seconds);
@@ -290,6 +337,7 @@ public sealed interface ControlRequest {
                     Fence _,
                     Move _,
                     Clear _,
+                    Administer _,
                     Weigh _,
                     Debug _ ->
                     false;

@@ -1,9 +1,13 @@
 package heartbeat4j.control;
 
 import heartbeat4j.core.CheckName;
+import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupFinder;
+import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Resource;
 import heartbeat4j.core.ResourceStatus;
 import heartbeat4j.core.Status;
 import heartbeat4j.core.observer.Observation;
@@ -32,6 +36,7 @@ import java.util.function.Function;
  * @param fences the resets of nodes that are waited for
  * @param checks what this node watches on itself
  * @param notified for each group, the last command that was told what this node is for it
+ * @param admin maintenance, standby and disabled groups
  * @param addresses the floating addresses that this host has
  * @param dropped packets that were dropped unread since the start, by reason
  * @param ignored messages of members that were not acted on in this life, by reason
@@ -62,6 +67,7 @@ public record StatusDocument(
         List<AwaitedReset> fences,
         List<WatchedCheck> checks,
         List<Notified> notified,
+        AdminView admin,
         SortedMap<String, Long> dropped,
         SortedMap<String, Long> ignored,
         Optional<Observed> observed) {
@@ -87,6 +93,7 @@ public record StatusDocument(
      * @param type normal or ping
      * @param state init, up, active, ping or dead
      * @param silentMillis since its last heartbeat; absent when never heard and for this node
+     * @param version of a peer's program, once that is known
      */
     public record Node(
             String name,
@@ -96,7 +103,8 @@ public record StatusDocument(
             long generation,
             OptionalLong silentMillis,
             Optional<String> holdings,
-            List<Link> links) {
+            List<Link> links,
+            Optional<String> version) {
         public Node {
             links = List.copyOf(links);
         }
@@ -274,6 +282,7 @@ public record StatusDocument(
                         .map(it -> WatchedCheck.of(it, daemon.nextLooks().apply(it.check().name())))
                         .toList(),
                 daemon.notified(),
+                AdminView.of(status.admin()),
                 daemon.dropped(),
                 daemon.ignored(),
                 Optional.empty());
@@ -311,6 +320,7 @@ public record StatusDocument(
                 List.of(),
                 List.of(),
                 List.of(),
+                AdminView.NONE,
                 daemon.dropped(),
                 daemon.ignored(),
                 Optional.of(new Observed(seen.differences(), wanted)));
@@ -337,7 +347,8 @@ public record StatusDocument(
                 node.generation().number(),
                 node.silentMillis(),
                 node.holdings().map(Holdings::word),
-                node.links().stream().map(l -> new Link(l.name().text(), l.state())).toList());
+                node.links().stream().map(l -> new Link(l.name().text(), l.state())).toList(),
+                Optional.of(node.version()).filter(it -> !it.isEmpty()));
     }
 
     private static GroupView of(Status.GroupView group) {
@@ -379,8 +390,35 @@ public record StatusDocument(
         return nodes.stream().filter(node -> node.name().equalsIgnoreCase(name)).findFirst();
     }
 
+    /** By its name, or by a resource, address or script that no other group has. */
+    public Optional<GroupView> group(String name) {
+        List<Group> lines = groups.stream().map(StatusDocument::line).toList();
+        List<Group> found = GroupFinder.matches(lines, name);
+        return found.size() == 1
+                ? Optional.of(groups.get(lines.indexOf(found.getFirst())))
+                : Optional.empty();
+    }
+
+    /** An observer knows only the first resource. */
+    private static Group line(GroupView group) {
+        List<Resource> resources =
+                group.resources().stream().map(it -> Resource.parse(it.text())).toList();
+        return new Group(
+                new GroupName(group.name()),
+                NodeName.of(group.preferred()),
+                resources.isEmpty() ? List.of(Resource.parse(group.name())) : resources);
+    }
+
+    /** It is disabled, and maintenance does not postpone that. */
+    public boolean disabled(GroupView group) {
+        return admin.disabled().contains(group.name()) && !admin.unmanaged().contains(group.name());
+    }
+
     /** Who runs a group, as far as this node knows, in ha.cf order; more than one is a split. */
     public List<String> owners(GroupView group) {
+        if (disabled(group)) {
+            return List.of();
+        }
         if (group.standing().isPresent()) {
             // One of two nodes that owns what does not run there is not said to run it.
             boolean here = quorum.isPresent() || group.state().equals("running");

@@ -63,6 +63,7 @@ public final class StatusJson {
         json.add("leases", array(kept(document), AddressJson::write));
         json.add("checks", array(document.checks(), HealthJson::write));
         json.add("notified", array(document.notified(), HealthJson::write));
+        json.add("admin", AdminJson.write(document.admin()));
         json.add("dropped", numbers(document.dropped()));
         json.add("ignored", numbers(document.ignored()));
         document.observed().ifPresent(observed -> json.add("observed", observed(observed)));
@@ -79,6 +80,7 @@ public final class StatusJson {
         node.silentMillis().ifPresent(millis -> json.addProperty("silentMillis", millis));
         node.holdings().ifPresent(word -> json.addProperty("holdings", word));
         json.add("links", array(node.links(), StatusJson::link));
+        node.version().ifPresent(version -> json.addProperty("version", version));
         return json;
     }
 
@@ -192,7 +194,7 @@ public final class StatusJson {
         return json;
     }
 
-    private static <T> JsonArray array(List<T> items, Function<T, JsonObject> write) {
+    static <T> JsonArray array(List<T> items, Function<T, JsonObject> write) {
         JsonArray array = new JsonArray(items.size());
         items.forEach(item -> array.add(write.apply(item)));
         return array;
@@ -253,6 +255,9 @@ public final class StatusJson {
                 json.has("fences") ? list(json, "fences", FenceJson::read) : List.of(),
                 json.has("checks") ? list(json, "checks", HealthJson::readCheck) : List.of(),
                 json.has("notified") ? list(json, "notified", HealthJson::readNotified) : List.of(),
+                Optional.ofNullable(json.getAsJsonObject("admin"))
+                        .map(AdminJson::read)
+                        .orElse(AdminView.NONE),
                 map(json.getAsJsonObject("dropped"), JsonElement::getAsLong),
                 map(json.getAsJsonObject("ignored"), JsonElement::getAsLong),
                 Optional.ofNullable(json.getAsJsonObject("observed"))
@@ -279,7 +284,8 @@ public final class StatusJson {
                 list(
                         json,
                         "links",
-                        link -> new StatusDocument.Link(text(link, "name"), text(link, "state"))));
+                        link -> new StatusDocument.Link(text(link, "name"), text(link, "state"))),
+                Optional.ofNullable(json.get("version")).map(JsonElement::getAsString));
     }
 
     private static StatusDocument.GroupView readGroup(JsonObject json) {
@@ -329,7 +335,7 @@ public final class StatusJson {
         return json.get(name).getAsString();
     }
 
-    private static <T> List<T> list(JsonObject json, String name, Function<JsonObject, T> read) {
+    static <T> List<T> list(JsonObject json, String name, Function<JsonObject, T> read) {
         List<T> items = new ArrayList<>();
         json.getAsJsonArray(name).forEach(item -> items.add(read.apply(item.getAsJsonObject())));
         return items;

@@ -59,6 +59,9 @@ public sealed interface Action {
     /** Store the newest known generation of each peer for the next daemon, across reboots. */
     record StorePeerGenerations(SortedMap<NodeName, Generation> all) implements Action {}
 
+    /** Store the administrative settings for the next daemon, across reboots. */
+    record StoreAdminState(AdminState state) implements Action {}
+
     /**
      * Feed the watchdog device, after opening it and setting its timeout if necessary. A changed
      * result comes back as an {@link Event.WatchdogReport}.

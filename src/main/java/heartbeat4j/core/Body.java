@@ -20,6 +20,7 @@ public sealed interface Body {
      * @param fence ours only: what the sender says of resets
      * @param files ours only: what its files say
      * @param reception ours only: which packets the sender accepts
+     * @param admin ours only: its administrative settings
      */
     record Status(
             String state,
@@ -31,7 +32,8 @@ public sealed interface Body {
             Fitness fitness,
             FenceWords fence,
             Files files,
-            Optional<Reception> reception)
+            Optional<Reception> reception,
+            Optional<AdminReport> admin)
             implements Body {
         /** From a node that says nothing of itself. */
         public Status(
@@ -51,6 +53,7 @@ public sealed interface Body {
                     Fitness.WELL,
                     FenceWords.NONE,
                     Files.NONE,
+                    Optional.empty(),
                     Optional.empty());
         }
 
@@ -84,7 +87,8 @@ public sealed interface Body {
                     fitness,
                     fence,
                     files,
-                    reception);
+                    reception,
+                    admin);
         }
 
         /** The same with what the sender says of itself. */
@@ -99,7 +103,8 @@ public sealed interface Body {
                     said,
                     fence,
                     files,
-                    reception);
+                    reception,
+                    admin);
         }
 
         public Status withVoice(Voice said) {
@@ -113,7 +118,8 @@ public sealed interface Body {
                     fitness,
                     fence,
                     files,
-                    reception);
+                    reception,
+                    admin);
         }
 
         public Status withFence(FenceWords words) {
@@ -127,7 +133,8 @@ public sealed interface Body {
                     fitness,
                     words,
                     files,
-                    reception);
+                    reception,
+                    admin);
         }
 
         public Status withFiles(Files words) {
@@ -141,10 +148,12 @@ public sealed interface Body {
                     fitness,
                     fence,
                     words,
-                    reception);
+                    reception,
+                    admin);
         }
 
-        public Status withReception(Reception accepted) {
+        /** Adds the parts that are composed only for a heartbeat that is really sent. */
+        public Status with(Reception accepted, Optional<AdminReport> report) {
             return new Status(
                     state,
                     deadtimeMillis,
@@ -155,7 +164,8 @@ public sealed interface Body {
                     fitness,
                     fence,
                     files,
-                    Optional.of(accepted));
+                    Optional.of(accepted),
+                    report);
         }
 
         /** The same from a node that may be silent for so long, and wants to be waited for. */
@@ -171,7 +181,8 @@ public sealed interface Body {
                     fitness,
                     fence,
                     files,
-                    reception);
+                    reception,
+                    admin);
         }
 
         /** What the sender holds and wants is the same in both. */

@@ -93,8 +93,10 @@ public sealed interface Event {
      * An address that a script of the group has added is not there any more.
      *
      * @param how what is known about it, a sentence
+     * @param expired its lease ran out; otherwise an operator may have removed it on purpose
      */
-    record AddressLost(GroupName group, String address, String how) implements Event {}
+    record AddressLost(GroupName group, String address, String how, boolean expired)
+            implements Event {}
 
     /**
      * What has made the last start of that group fail is over; told again until it is started.
@@ -173,6 +175,22 @@ public sealed interface Event {
 
         /** What failed here with that group is repaired, and counts no more. */
         record Clear(GroupName group) implements Order {}
+
+        /**
+         * Switch a cluster-wide setting on or off.
+         *
+         * @param target a group or node as typed; empty for the cluster, or for this node
+         * @param time after which it ends by itself
+         * @param setAt Unix seconds
+         */
+        record Administer(
+                AdminSetting.Kind kind,
+                String target,
+                boolean on,
+                Optional<Duration> time,
+                String user,
+                long setAt)
+                implements Order {}
 
         /** Reset that node now, whether it is heard or not. */
         record Fence(NodeName node) implements Order {}

@@ -19,6 +19,7 @@ import java.util.TreeMap;
  * @param overlaps for how long two nodes can have one address, for each kind of failure
  * @param condition how far this node may be trusted to judge others
  * @param checks what this node watches, in the order of ha.cf
+ * @param admin maintenance, standby and disabled groups
  * @param decisions the last ones, newest last
  */
 public record Status(
@@ -37,6 +38,7 @@ public record Status(
         List<Overlap> overlaps,
         Condition condition,
         List<CheckView> checks,
+        AdminStatus admin,
         List<Decision> decisions) {
     public Status {
         nodes = List.copyOf(nodes);
@@ -69,6 +71,7 @@ public record Status(
      * @param silentMillis since its last heartbeat or answer; absent when never heard, for a dead
      *     ping node, and for this node
      * @param holdings what it said that it holds, from its viewpoint; absent when not known
+     * @param version of a peer's program; empty when not known
      */
     public record Node(
             NodeName name,
@@ -78,9 +81,23 @@ public record Status(
             Generation generation,
             OptionalLong silentMillis,
             Optional<Holdings> holdings,
-            List<Link> links) {
+            List<Link> links,
+            String version) {
         public Node {
             links = List.copyOf(links);
+        }
+
+        /** Without a version. */
+        public Node(
+                NodeName name,
+                Kind kind,
+                boolean self,
+                String state,
+                Generation generation,
+                OptionalLong silentMillis,
+                Optional<Holdings> holdings,
+                List<Link> links) {
+            this(name, kind, self, state, generation, silentMillis, holdings, links, "");
         }
     }
 

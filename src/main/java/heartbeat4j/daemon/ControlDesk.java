@@ -7,6 +7,7 @@ import heartbeat4j.control.ControlHandler;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.StatusJson;
 import heartbeat4j.control.Version;
+import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.Event;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.NodeName;
@@ -64,6 +65,7 @@ final class ControlDesk implements ControlHandler {
                             reply);
             case ControlRequest.Clear(String group) ->
                     order(new Event.Order.Clear(new GroupName(group)), reply);
+            case ControlRequest.Administer command -> order(administer(command), reply);
             case ControlRequest.Balancer _ -> parts.director().view(reply);
             case ControlRequest.Weigh order -> parts.director().weigh(order, reply);
             case ControlRequest.Parameter(String name) ->
@@ -80,6 +82,16 @@ final class ControlDesk implements ControlHandler {
             throws IOException {
         Caller caller = new Caller(ClientDoor.credentials(client), asked, effects.clients());
         return site.options().commands().run(call, caller);
+    }
+
+    private Event.Order administer(ControlRequest.Administer command) {
+        return new Event.Order.Administer(
+                AdminSetting.Kind.parse(command.kind()).orElseThrow(),
+                command.target(),
+                command.on(),
+                Optional.of(Duration.ofSeconds(command.seconds())).filter(Duration::isPositive),
+                command.user(),
+                effects.wallSeconds());
     }
 
     private void fence(NodeName node, boolean dryRun, Consumer<ControlAnswer> reply) {

@@ -1,6 +1,7 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.core.Action;
+import heartbeat4j.core.AdminState;
 import heartbeat4j.core.Event;
 import heartbeat4j.core.FenceId;
 import heartbeat4j.core.Generation;
@@ -76,6 +77,14 @@ public interface Effects {
     /** What was stored last, by this daemon or a former one. */
     default SortedMap<NodeName, Generation> storedPeerGenerations() {
         return new TreeMap<>();
+    }
+
+    /** See {@link Action.StoreAdminState}. */
+    default void storeAdminState(AdminState state) {}
+
+    /** What was stored last, with the time since then taken off its settings. */
+    default AdminState storedAdminState() {
+        return AdminState.NONE;
     }
 
     /** See {@link Action.StoreTakeoverWait}. */

@@ -94,7 +94,7 @@ public final class Engine implements EventLoop.Driven {
                         leftRunning,
                         FormerLife.stored(effects.storedTakeoverWait()));
         node.daemonStartedAt(now, effects.wallSeconds());
-        node.restore(effects.storedPeerGenerations());
+        node.restore(now, effects.storedPeerGenerations(), effects.storedAdminState());
         return new Engine(setup, effects, node);
     }
 
@@ -375,6 +375,7 @@ public final class Engine implements EventLoop.Driven {
             case Action.FeedWatchdog feed -> effects.feedWatchdog(feed).ifPresent(this::fed);
             case Action.EndSelfFence _ -> endSelfFence();
             case Action.StorePeerGenerations store -> effects.storePeerGenerations(store.all());
+            case Action.StoreAdminState store -> effects.storeAdminState(store.state());
             case Action.StoreTakeoverWait store -> effects.storeTakeoverWait(store.length());
             case Action.Reboot(String why) -> effects.reboot(why);
             case Action.RunHandler(String type, Message message) ->
@@ -559,7 +560,7 @@ public final class Engine implements EventLoop.Driven {
         watchdog = Optional.empty();
         FormerLife former = node.remember(joined);
         node = new Node(now, setup.policy(), setup.uuid(), generation.get(), active, former);
-        node.restore(effects.storedPeerGenerations());
+        node.restore(now, effects.storedPeerGenerations(), effects.storedAdminState());
         addresses.reconfigure(node, setup.policy(), setup.addresses());
         watchInterfaces(now, interfaces);
         addressesBuiltIn(now, builtIn);

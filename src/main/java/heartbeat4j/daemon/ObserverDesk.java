@@ -53,6 +53,7 @@ final class ObserverDesk implements ControlHandler {
                     ControlRequest.Takeover _,
                     ControlRequest.Move _,
                     ControlRequest.Clear _,
+                    ControlRequest.Administer _,
                     ControlRequest.Balancer _,
                     ControlRequest.Weigh _,
                     ControlRequest.Restart _,

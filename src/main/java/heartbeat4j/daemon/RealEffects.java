@@ -2,7 +2,9 @@ package heartbeat4j.daemon;
 
 import heartbeat4j.config.Configuration;
 import heartbeat4j.control.ControlAnswer;
+import heartbeat4j.control.Version;
 import heartbeat4j.core.Action;
+import heartbeat4j.core.AdminState;
 import heartbeat4j.core.Event;
 import heartbeat4j.core.Failback;
 import heartbeat4j.core.FenceId;
@@ -18,6 +20,8 @@ import heartbeat4j.core.Notice;
 import heartbeat4j.core.RequestId;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.PeerVersion;
+import heartbeat4j.host.AdminStateFile;
 import heartbeat4j.host.GenerationFile;
 import heartbeat4j.host.Handlers;
 import heartbeat4j.host.LoadAverage;
@@ -36,9 +40,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** What the engine decides, done on this machine; called on the event loop's thread only. */
 final class RealEffects implements Effects {
@@ -56,6 +62,8 @@ final class RealEffects implements Effects {
     private final RealAddressEffects addresses;
     private final ResourceCalls calls;
     private final PeerGenerationsFile peerGenerations;
+    private final AdminStateFile adminState;
+    private final Message.Text version = PeerVersion.advertise(Version.text());
     private long lastRequest;
     private long lastGeneration;
 
@@ -67,12 +75,13 @@ final class RealEffects implements Effects {
     RealEffects(Site site, Parts parts) {
         this.site = site;
         this.parts = parts;
-        this.peerGenerations =
-                new PeerGenerationsFile(
-                        site.options().paths().state(),
-                        Executors.newSingleThreadExecutor(
-                                Thread.ofPlatform().name("peer-generations").daemon().factory()),
-                        why -> site.say(Notice.Level.ERROR, why));
+        Path state = site.options().paths().state();
+        Executor writer =
+                Executors.newSingleThreadExecutor(
+                        Thread.ofPlatform().name("state-files").daemon().factory());
+        Consumer<String> errors = why -> site.say(Notice.Level.ERROR, why);
+        this.peerGenerations = new PeerGenerationsFile(state, writer, errors);
+        this.adminState = new AdminStateFile(state, writer, errors);
         this.clients = new ClientDoor(site, parts::status);
         this.calls =
                 new ResourceCalls(
@@ -169,6 +178,16 @@ final class RealEffects implements Effects {
     }
 
     @Override
+    public void storeAdminState(AdminState state) {
+        adminState.store(state, wallSeconds());
+    }
+
+    @Override
+    public AdminState storedAdminState() {
+        return adminState.get(wallSeconds());
+    }
+
+    @Override
     public void storeTakeoverWait(Duration wait) {
         if (takeoverWaitFile().write(wait) instanceof Outcome.Failed(String why)) {
             site.say(Notice.Level.ERROR, why);
@@ -191,7 +210,8 @@ final class RealEffects implements Effects {
 
     @Override
     public List<Message.Text> heartbeatTexts() {
-        return parts.addresses().introduction();
+        return Stream.concat(parts.addresses().introduction().stream(), Stream.of(version))
+                .toList();
     }
 
     @Override

@@ -70,7 +70,8 @@ final class BodyReader {
                 FitnessFields.read(map),
                 FenceFields.read(map),
                 FileFields.read(map),
-                ReceptionFields.read(map));
+                ReceptionFields.read(map),
+                AdminFields.read(map));
     }
 
     private static OptionalInt lease(FieldMap map) {

@@ -127,6 +127,7 @@ final class BodyWriter {
         FenceFields.write(status.fence(), fields);
         FileFields.write(status.files(), fields);
         status.reception().ifPresent(reception -> ReceptionFields.write(reception, fields));
+        status.admin().ifPresent(report -> AdminFields.write(report, fields));
     }
 
     private void report(Body.ResourceReport report) {

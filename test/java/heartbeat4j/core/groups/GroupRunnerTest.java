@@ -152,7 +152,7 @@ class GroupRunnerTest {
         work(Wish.WANTED);
         running.remove("ip");
         calls.clear();
-        runner.lost("192.0.2.10", "somebody removed it");
+        runner.lost("192.0.2.10", "somebody removed it", false);
         assertFalse(runner.settled());
         work(Wish.WANTED);
         assertEquals(List.of("start ip"), calls);
@@ -164,7 +164,7 @@ class GroupRunnerTest {
         work(Wish.WANTED);
         running.remove("ip");
         calls.clear();
-        runner.lost("192.0.2.10", "nobody refreshed it");
+        runner.lost("192.0.2.10", "nobody refreshed it", true);
         work(Wish.UNDECIDED);
         assertEquals(List.of(), calls);
         work(Wish.WANTED);
@@ -179,7 +179,7 @@ class GroupRunnerTest {
         runner.settle(now);
         finish(0, "");
         finish(0, "");
-        runner.lost("192.0.2.10", "somebody removed it");
+        runner.lost("192.0.2.10", "somebody removed it", false);
         finish(0, "");
         Action.RunScript next = Fixture.runs(outbox.drain()).getLast();
         assertEquals("ip", next.resource().text());
@@ -195,7 +195,7 @@ class GroupRunnerTest {
         finish(0, "");
         finish(0, "");
         finish(0, "");
-        runner.lost("192.0.2.10", "nobody refreshed it");
+        runner.lost("192.0.2.10", "nobody refreshed it", true);
         finish(0, "");
         runner.wish(Wish.UNDECIDED);
         finish(0, "");

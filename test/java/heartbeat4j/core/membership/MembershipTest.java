@@ -98,7 +98,18 @@ class MembershipTest {
                         m ->
                                 m.body()
                                                 instanceof
-                                                Body.Status(String state, _, _, _, _, _, _, _, _, _)
+                                                Body.Status(
+                                                        String state,
+                                                        _,
+                                                        _,
+                                                        _,
+                                                        _,
+                                                        _,
+                                                        _,
+                                                        _,
+                                                        _,
+                                                        _,
+                                                        _)
                                         && dead(state))
                 .toList();
     }

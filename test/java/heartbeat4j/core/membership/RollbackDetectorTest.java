@@ -105,14 +105,14 @@ class RollbackDetectorTest {
     void peerThatWouldReportARollbackRaisesNoSuspicion() {
         node.daemonStartedAt(START, CLOCK);
 
-        hearForAWhile(CLOCK, OF_HEARTBEAT_3.withReception(new Reception(List.of())));
+        hearForAWhile(CLOCK, OF_HEARTBEAT_3.with(new Reception(List.of()), Optional.empty()));
 
         assertFalse(rejoins());
     }
 
     private static Body.Status hasSeen(NodeName of, long generation, long beat) {
         var last = new Voice.Echo(of, new Generation(generation), beat);
-        return Fixture.status("active").withReception(new Reception(List.of(last)));
+        return Fixture.status("active").with(new Reception(List.of(last)), Optional.empty());
     }
 
     private void hearForAWhile(long clock, Body.Status status) {

@@ -59,7 +59,8 @@ final class Chamber {
         resources.finished(now, Fixture.runs(outbox.drain()).stream().map(Fixture::ended).toList());
         resources.settle(now);
         files = accord.words(resources);
-        OwnCondition condition = OwnCondition.of(now, policy, pulse.health(), resources, outbox);
+        OwnCondition condition =
+                OwnCondition.of(now, policy, pulse.health(), membership.peers(), resources, outbox);
         electorate = new Electorate(policy, membership.peers(), accord, transmitter, condition);
         electorate.lookAtSelf(true);
         voter = new Voter(electorate, now);

@@ -128,23 +128,22 @@ final class LeaseRenewal {
         for (Vip vip : vips) {
             context.find(vip)
                     .filter(entry -> entry.managed() && entry.is(State.HELD))
-                    .ifPresent(entry -> lost(entry, cause(now, entry, from)));
+                    .ifPresent(entry -> lost(now, entry, from));
         }
     }
 
-    private void lost(AddressEntry entry, String cause) {
+    private void lost(Moment now, AddressEntry entry, String from) {
+        long age = entry.renewedAt.map(at -> now.since(at).toSeconds()).orElse(0L);
+        // The kernel counts whole seconds, and the first lifetime may be one second shorter.
+        boolean expired = seconds.isPresent() && age >= Math.max(1, seconds.getAsInt() - 1);
+        String cause = expired ? whyExpired(entry) : "another program has removed it from " + from;
         entry.enter(State.ABSENT);
         entry.unrenewable = entry.renewalError.isPresent();
         entry.losses++;
-        context.report(new Event.AddressLost(entry.group, entry.vip.address(), cause));
+        context.report(new Event.AddressLost(entry.group, entry.vip.address(), cause, expired));
     }
 
-    private String cause(Moment now, AddressEntry entry, String from) {
-        long age = entry.renewedAt.map(at -> now.since(at).toSeconds()).orElse(0L);
-        // The kernel counts whole seconds, and the first lifetime may be one second shorter.
-        if (seconds.isEmpty() || age < Math.max(1, seconds.getAsInt() - 1)) {
-            return "another program has removed it from " + from;
-        }
+    private String whyExpired(AddressEntry entry) {
         String stalled = "this node stood still or was too busy to refresh it";
         return "its lease of %d s was over: %s"
                 .formatted(seconds.getAsInt(), entry.renewalError.orElse(stalled));

@@ -167,7 +167,7 @@ final class UnavailableAddresses {
         if (it != null && (result.noHostFound() || result instanceof ProbeResult.Failed)) {
             it.available = true;
             String how = "the group had to start without it, and it can be had now";
-            context.report(new Event.AddressLost(it.group, vip.address(), how));
+            context.report(new Event.AddressLost(it.group, vip.address(), how, false));
         }
     }
 }

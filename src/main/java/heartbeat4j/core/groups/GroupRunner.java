@@ -25,6 +25,7 @@ import heartbeat4j.core.Verb;
 import heartbeat4j.core.groups.GroupScripts.Work;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -46,6 +47,7 @@ import java.util.function.Supplier;
  * RUNNING --a monitored resource died--> STOPPING, down to that one --> RUNNING --> STARTING
  * RUNNING --its line has changed--> STOPPING what was taken out --> STARTING what was added
  * STARTING, RUNNING --ownership lost--> the running call is aborted --> STOPPING
+ * STOPPED --probed after maintenance, found--> RUNNING --probed, all gone--> STOPPING
  * FAILED, BLOCKED: tried again after RETRY, and at once when the wish changes
  * </pre>
  */
@@ -69,6 +71,12 @@ public final class GroupRunner {
     private final GroupStarts starts;
     private final GroupStops stops;
     private final GroupChange change;
+    private final GroupProbe probe;
+
+    /** Addresses that the cluster's own rules took away; maintenance does not keep them down. */
+    private final List<Resource> withdrawn = new ArrayList<>();
+
+    private boolean discovered;
     private ScriptLimits limits;
     private Wish wish = Wish.UNDECIDED;
     private boolean lost;
@@ -106,6 +114,7 @@ public final class GroupRunner {
         this.standing = new GroupStanding(line, outbox);
         this.starts = new GroupStarts(scripts, outbox, line, limits);
         this.stops = new GroupStops(scripts, outbox, group, limits);
+        this.probe = new GroupProbe(scripts);
         this.services = new ServiceWatch(group.name(), outbox);
         this.change = new GroupChange(leftRunning, line, standing, scripts, services, outbox);
         if (leftRunning) {
@@ -134,7 +143,7 @@ public final class GroupRunner {
     boolean settled() {
         return switch (standing.state()) {
             case RUNNING -> wish != Wish.UNWANTED && (whole() || wish != Wish.WANTED);
-            case STOPPED -> wish == Wish.UNWANTED || wish == Wish.CUT_OFF;
+            case STOPPED -> wish != Wish.WANTED && wish != Wish.UNDECIDED;
             case FAILED, BLOCKED -> !busy();
             case UNKNOWN, STARTING, STOPPING -> false;
         };
@@ -146,7 +155,11 @@ public final class GroupRunner {
     }
 
     /** Put back as soon as it may be, with whatever else of the group does not run any more. */
-    void lost(String address, String how) {
+    void lost(String address, String how, boolean expired) {
+        withdrawn.removeAll(withKey(address));
+        if (expired) {
+            withdrawn.addAll(withKey(address));
+        }
         withKey(address).forEach(scripts.states()::lost);
         restore("Address", address, how);
     }
@@ -258,6 +271,17 @@ public final class GroupRunner {
         tryAgain("an operator has cleared it");
     }
 
+    GroupProbe probe() {
+        return probe;
+    }
+
+    /** True once after a probe has found resources that the cluster did not start. */
+    boolean takeDiscovered() {
+        boolean was = discovered;
+        discovered = false;
+        return was;
+    }
+
     /** Starts the next script, if one is due. */
     void settle(Moment now) {
         services.settle(now, mayRun());
@@ -265,6 +289,9 @@ public final class GroupRunner {
             ran = List.of();
         } else if (standing.is(GroupState.RUNNING) && standing.complete()) {
             ran = line.started(ran);
+        }
+        if (!busy() && probe.pending()) {
+            beginProbe();
         }
         if (busy()) {
             return;
@@ -283,12 +310,76 @@ public final class GroupRunner {
                     settleWanted(now);
                 } else if (wish == Wish.CUT_OFF && !unaddressed) {
                     giveUpAddresses();
+                } else if (wish == Wish.UNMANAGED && !withdrawn.isEmpty()) {
+                    restoreAddress();
                 }
             }
             case STOPPING -> stops.settle(now);
             case FAILED -> settleFailed(now);
             case BLOCKED -> settleBlocked(now);
             case STARTING -> throw new IllegalStateException("starting without a script");
+        }
+    }
+
+    /** A stop comes first, and leaves nothing to find. */
+    private void beginProbe() {
+        boolean stopping = standing.is(GroupState.STOPPING) || (mayRun() && !wanted());
+        if (standing.is(GroupState.UNKNOWN) || (stopping && wanted())) {
+            return;
+        }
+        if (stopping || !probe.begin(group(), limits.status())) {
+            probe.end();
+        }
+    }
+
+    private void surveyed() {
+        if (!probe.begun() || (mayRun() && !wanted()) || probe.next(group(), limits.status())) {
+            return;
+        }
+        probe.end();
+        if (!mayRun()) {
+            discovered = probe.found();
+            if (discovered) {
+                group().resources().forEach(scripts.states()::assumeActive);
+                outbox.add(new Action.GroupHeld(group()));
+                standing.complete(false);
+                standing.enter(GroupState.RUNNING, "it was found running after maintenance");
+            } else {
+                standing.enter(GroupState.STOPPED, "it was not running after maintenance");
+            }
+        } else if (probe.allStopped()) {
+            // The stop scripts still run, since a status may lie.
+            beginStopping(GroupState.STOPPED, "it was stopped during maintenance");
+        } else if (probe.missing().isPresent()) {
+            restore("Resource", probe.missing().get().text(), "it stopped during maintenance");
+        } else if (services.unfit().isPresent()) {
+            services.clear();
+        } else {
+            services.started();
+        }
+    }
+
+    private void restoreAddress() {
+        unaddressed = false;
+        List<Integer> places =
+                line.addresses().reversed().stream()
+                        .filter(at -> withdrawn.contains(group().resources().get(at)))
+                        .toList();
+        if (places.isEmpty()) {
+            withdrawn.clear();
+        } else {
+            withdrawn.remove(group().resources().get(places.getFirst()));
+            scripts.run(group(), Work.RESTORE, places.getFirst(), limits.of(Verb.START));
+        }
+    }
+
+    private void restored() {
+        if (!only().getValue().succeeded()) {
+            outbox.decide(
+                    ERROR,
+                    "An address of group %s stays down until maintenance ends"
+                            .formatted(group().name()),
+                    only().getValue().explained(Verb.START));
         }
     }
 
@@ -310,6 +401,8 @@ public final class GroupRunner {
     private void giveUpAddresses() {
         unaddressed = true;
         List<Integer> places = line.addresses();
+        withdrawn.clear();
+        places.forEach(at -> withdrawn.add(group().resources().get(at)));
         if (!places.isEmpty()) {
             outbox.decide(WARN, "Giving up the address of group " + group().name(), CUT_OFF);
             beginStops(GroupStops.Kind.AGAIN, GroupState.RUNNING, places, CUT_OFF);
@@ -369,6 +462,7 @@ public final class GroupRunner {
         lost = false;
         established &= mayRun();
         unaddressed = false;
+        withdrawn.clear();
         change.alignMonitors();
         services.started();
         standing.enter(GroupState.STARTING, because);
@@ -380,6 +474,8 @@ public final class GroupRunner {
             outbox.decide(INFO, "Releasing resource group: " + group().line(), because);
         }
         line.whole();
+        withdrawn.clear();
+        discovered = false;
         beginStops(GroupStops.Kind.WHOLE, after, line.downTo(0), because);
     }
 
@@ -407,6 +503,8 @@ public final class GroupRunner {
         switch (done) {
             case PROBE -> probed();
             case RECHECK -> rechecked(now);
+            case SURVEY -> surveyed();
+            case RESTORE -> restored();
             case CHECK -> checked();
             case START -> started(now);
             case STOP -> stopped(now, stops.stopped(now));
@@ -465,7 +563,10 @@ public final class GroupRunner {
                                         .anyMatch(scripts.states()::possiblyActive);
                 standing.enter(
                         active ? GroupState.RUNNING : GroupState.STOPPED,
-                        "another node may run it; no further resource is started here");
+                        (wish == Wish.UNMANAGED
+                                        ? "it is in maintenance"
+                                        : "another node may run it")
+                                + "; no further resource is started here");
             }
             case DONE -> {
                 standing.complete(true);
@@ -574,7 +675,7 @@ public final class GroupRunner {
         return new Status.GroupView(
                 group().name(),
                 group().preferred(),
-                wish == Wish.WANTED,
+                wish == Wish.WANTED || (wish == Wish.UNMANAGED && mayRun()),
                 standing.state(),
                 wish == Wish.CUT_OFF
                         ? CUT_OFF

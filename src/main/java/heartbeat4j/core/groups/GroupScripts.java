@@ -38,6 +38,10 @@ final class GroupScripts {
         CHECK_STOPPED(Verb.STATUS),
         /** Repeats a status call whose result was unknown. */
         RECHECK(Verb.STATUS),
+        /** One call of a {@link GroupProbe}. */
+        SURVEY(Verb.STATUS),
+        /** Puts an address back during maintenance. */
+        RESTORE(Verb.START),
         MONITOR(Verb.STATUS);
 
         private final Verb verb;

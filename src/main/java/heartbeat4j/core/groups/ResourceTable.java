@@ -191,7 +191,7 @@ public final class ResourceTable {
         for (GroupRunner runner : runners.values()) {
             GroupName name = runner.group().name();
             Wish wish = configured(runner) ? wishes.apply(name) : Wish.UNWANTED;
-            if (wish == Wish.WANTED && mustWait.test(runner)) {
+            if ((wish == Wish.WANTED || wish == Wish.UNMANAGED) && mustWait.test(runner)) {
                 wish = Wish.UNDECIDED;
             }
             if (wish == Wish.UNDECIDED) {
@@ -301,7 +301,8 @@ public final class ResourceTable {
 
     /** An address of that group has gone without its script. */
     public void lost(Event.AddressLost lost) {
-        find(lost.group()).ifPresent(runner -> runner.lost(lost.address(), lost.how()));
+        find(lost.group())
+                .ifPresent(runner -> runner.lost(lost.address(), lost.how(), lost.expired()));
     }
 
     public void tryAgain(Event.ObstacleGone gone) {
@@ -319,6 +320,44 @@ public final class ResourceTable {
     /** That has happened since it was started here last. */
     public boolean cleared(GroupName name) {
         return find(name).filter(runner -> runner.services().cleared()).isPresent();
+    }
+
+    /** Calls the status of each resource, and takes the result as the state of the group. */
+    public void probe(GroupName name) {
+        // A service that runs for another group says nothing about this one.
+        find(name).ifPresent(runner -> runner.probe().request(it -> runner.mayRun() || !inUse(it)));
+    }
+
+    private boolean inUse(Resource resource) {
+        return runners.values().stream()
+                .anyMatch(it -> it.mayRun() && GroupLine.names(it.group(), resource));
+    }
+
+    public void cancelProbes() {
+        runners.values().forEach(runner -> runner.probe().end());
+    }
+
+    /** Its {@link #probe}, or a stop that may follow from it, has not ended. */
+    public boolean probing(GroupName name) {
+        return in(name, GroupState.STOPPING)
+                || find(name).filter(it -> it.probe().pending()).isPresent();
+    }
+
+    /** True once after its {@link #probe} has found resources that the cluster did not start. */
+    public boolean takeDiscovered(GroupName name) {
+        return find(name).map(GroupRunner::takeDiscovered).orElse(false);
+    }
+
+    /** The groups that do not simply run as wanted, or rest as not wanted. */
+    public SortedMap<GroupName, GroupState> transitions() {
+        SortedMap<GroupName, GroupState> states = new TreeMap<>();
+        for (GroupRunner runner : runners.values()) {
+            GroupState due = runner.wanted() ? GroupState.RUNNING : GroupState.STOPPED;
+            if (runner.state() != due && runner.state() != GroupState.UNKNOWN) {
+                states.put(runner.group().name(), runner.state());
+            }
+        }
+        return states;
     }
 
     /** All groups have been asked whether they run. */

@@ -6,6 +6,8 @@ public enum Wish {
     UNDECIDED,
     /** The same, but without its addresses: they are of no use here, and others may take them. */
     CUT_OFF,
+    /** Owned here and in maintenance: no script runs, but the addresses are kept up. */
+    UNMANAGED,
     WANTED,
     UNWANTED
 }

@@ -166,7 +166,18 @@ public final class Translator extends Forwarding {
     public void arrived(Message message) {
         long sequence = message.header().sequence();
         switch (message.body()) {
-            case Body.Status(String state, _, _, Optional<Body.Claim> claim, _, _, _, _, _, _) -> {
+            case Body.Status(
+                            String state,
+                            _,
+                            _,
+                            Optional<Body.Claim> claim,
+                            _,
+                            _,
+                            _,
+                            _,
+                            _,
+                            _,
+                            _) -> {
                 if (claim.isPresent()) {
                     claimed(sequence, claim.get());
                 } else if (state.equals(Peer.ACTIVE)) {

@@ -2,6 +2,7 @@ package heartbeat4j.core.membership;
 
 import heartbeat4j.core.AddressLease;
 import heartbeat4j.core.AddressWords;
+import heartbeat4j.core.AdminReport;
 import heartbeat4j.core.Body;
 import heartbeat4j.core.FenceWords;
 import heartbeat4j.core.Fitness;
@@ -98,6 +99,8 @@ public final class Peer {
     private PeerEndpoints endpoints = PeerEndpoints.NONE;
     private FenceWords fence = FenceWords.NONE;
     private Fitness fitness = Fitness.WELL;
+    private Optional<AdminReport> admin = Optional.empty();
+    private String version = "";
 
     public Peer(NodeName name, Moment now, Duration deadtime, Jitter jitter) {
         this.name = name;
@@ -156,6 +159,16 @@ public final class Peer {
     /** It reassembles segments and reports rollbacks, according to its last heartbeat. */
     public boolean advertisesReception() {
         return advertisesReception;
+    }
+
+    /** From its last heartbeat; Heartbeat 3 and earlier releases send none. */
+    public Optional<AdminReport> admin() {
+        return admin;
+    }
+
+    /** Of its program; empty while unknown. */
+    public String version() {
+        return version;
     }
 
     /** What it said of resets last. */
@@ -314,6 +327,7 @@ public final class Peer {
             boolean returned = dead() && change == LifeChange.NONE;
             heartbeat(now, header.sequence(), status);
             endpoints = endpoints.withMacsOf(message);
+            version = PeerVersion.of(message, status);
             return new Heard(Worth.HEARTBEAT, returned ? LifeChange.RETURNED : change, linkCameUp);
         }
         return new Heard(Worth.NEWS, change, linkCameUp);
@@ -330,6 +344,7 @@ public final class Peer {
         fence = status.fence();
         fitness = status.fitness();
         advertisesReception = status.reception().isPresent();
+        admin = status.admin();
     }
 
     private void enter(String next) {

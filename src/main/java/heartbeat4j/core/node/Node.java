@@ -6,6 +6,7 @@ import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
 import heartbeat4j.core.Action;
+import heartbeat4j.core.AdminState;
 import heartbeat4j.core.Body;
 import heartbeat4j.core.BuiltIn;
 import heartbeat4j.core.Durations;
@@ -49,7 +50,6 @@ import heartbeat4j.core.membership.SilentNodes;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.ownership.FenceLog;
 import heartbeat4j.core.ownership.Ipfail;
-import heartbeat4j.core.ownership.Motive;
 import heartbeat4j.core.ownership.OwnCondition;
 import heartbeat4j.core.ownership.Phase;
 import heartbeat4j.core.ownership.RuleBook;
@@ -93,6 +93,7 @@ public final class Node implements ClusterView {
     private final PlannedRestart restart;
     private final OwnWords words;
     private final ScriptMessages scripts;
+    private final OperatorRequests commands;
     private final Shorthand shorthand;
     private final Roles roles;
     private final Foresight foresight;
@@ -136,7 +137,8 @@ public final class Node implements ClusterView {
         this.accord = new Accord(policy, membership.peers(), generation);
         this.resources = new ResourceTable(policy, leftRunning, accord, outbox);
         this.stopFailures = new StopFailures(policy, resources, membership.peers(), outbox);
-        this.condition = OwnCondition.of(now, policy, pulse.health(), resources, outbox);
+        this.condition =
+                OwnCondition.of(now, policy, pulse.health(), membership.peers(), resources, outbox);
         condition.selfFence().inherit(leftRunning, former.takeoverWait());
         this.isolation = new Isolation(membership.peers(), condition.checks());
         this.takeover = rules(now);
@@ -158,7 +160,8 @@ public final class Node implements ClusterView {
                         resources,
                         takeover,
                         ipfail);
-
+        this.commands =
+                new OperatorRequests(takeover, resources, condition.admin(), ipfail, outbox);
         this.foresight = new Foresight(membership, outbox);
         this.roles = new Roles(policy, resources, condition.checks()::unfit, outbox);
         this.nextBeat = now;
@@ -175,9 +178,10 @@ public final class Node implements ClusterView {
                 : new RuleBook(policy, peers, Optional.empty(), context, now);
     }
 
-    /** Takes the last {@link Action.StorePeerGenerations}; comes before the first step. */
-    public void restore(SortedMap<NodeName, Generation> peers) {
+    /** Takes what was stored last; comes before the first step. */
+    public void restore(Moment now, SortedMap<NodeName, Generation> peers, AdminState admin) {
         takeover.fences().restore(peers);
+        condition.admin().restore(now, admin);
     }
 
     /** Takes one event; times must not go back. */
@@ -208,7 +212,7 @@ public final class Node implements ClusterView {
             case Event.FenceFinished(FenceId attempt, FenceResult result) ->
                     takeover.fences().finished(now, attempt, result);
             case Event.OperatorAsked(RequestId request, Event.Order order) ->
-                    asked(now, request, order);
+                    commands.run(now, policy, request, order);
             case Event.RestartAsked(RequestId request, int seconds) -> {
                 restart.ask(now, request, seconds);
                 nextBeat = now;
@@ -347,6 +351,7 @@ public final class Node implements ClusterView {
                 if (takeover.concerns(peer)) {
                     takeover.peerChangedLife(peer, change);
                     ipfail.peerChangedLife(change);
+                    peer.admin().ifPresent(report -> condition.admin().heard(now, report));
                 }
                 if (toUs) {
                     ipfail.arrived(now, message);
@@ -419,24 +424,6 @@ public final class Node implements ClusterView {
         }
     }
 
-    private void asked(Moment now, RequestId request, Event.Order order) {
-        Optional<String> refusal =
-                switch (order) {
-                    case Event.Order.Standby(Holdings scope) ->
-                            takeover.begin(scope, Motive.ORDER, "an operator asked for it");
-                    case Event.Order.Takeover(String scope) -> takeover.askForTakeover(scope);
-                    case Event.Order.Move move -> takeover.move(move);
-                    case Event.Order.Clear(GroupName group) -> resources.clear(group);
-                    case Event.Order.ConfirmFence(NodeName node) -> takeover.fences().confirm(node);
-                    case Event.Order.Fence(NodeName node) -> takeover.fences().order(now, node);
-                };
-        if (refusal.isEmpty() && !(order instanceof Event.Order.Clear)) {
-            ipfail.keepEverything();
-        }
-        outbox.add(
-                new Action.Reply(request, refusal.isEmpty(), refusal.orElse("request accepted")));
-    }
-
     private void changePolicy(Moment now, Policy ordered) {
         check(
                 ordered.self().equals(policy.self()) && ordered.nodes().equals(policy.nodes()),
@@ -473,7 +460,8 @@ public final class Node implements ClusterView {
             outbox.announce(INFO, "Local status now set to: 'up'");
         }
         Body.Status beat = words.heartbeat(now, policy, takeover.active() ? Peer.ACTIVE : Peer.UP);
-        if (takeover.active() && lastBeat.filter(beat::saysTheSame).isEmpty()) {
+        boolean news = lastBeat.filter(beat::saysTheSame).isEmpty() || condition.admin().hasNews();
+        if (takeover.active() && news) {
             nextBeat = Moment.earlier(nextBeat, lastBeatAt.plus(takeover.gathers()));
         }
         if (now.reached(beatDue())) {
@@ -496,7 +484,10 @@ public final class Node implements ClusterView {
         Body.Status shortened = accord.alike() ? shorthand.shorten(beat) : beat;
         List<Voice.Echo> used = takeover.fences().usedGenerations();
         transmitter.beat(
-                now, shortened.withReception(rollback.reception(membership.peers(), used)));
+                now,
+                shortened.with(
+                        rollback.reception(membership.peers(), used),
+                        Optional.of(condition.admin().report(now))));
         words.sent(policy);
         accord.sent(beat.files(), transmitter.lastSent());
         pulse.beatSent(now);
@@ -527,6 +518,7 @@ public final class Node implements ClusterView {
         next = Moment.earlier(next, ipfail.wakeAt());
         next = Moment.earlier(next, restart.wakeAt());
         next = Moment.earlier(next, silence.wakeAt());
+        next = Moment.earlier(next, condition.admin().wakeAt());
         next = Moment.earlier(next, pulse.health().wakeAt(policy.timing()));
         return Moment.earlier(next, takeover.wakeAt());
     }

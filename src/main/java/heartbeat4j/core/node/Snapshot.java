@@ -82,6 +82,7 @@ final class Snapshot {
                                 condition.checks().views(now).stream(),
                                 resources.monitorViews(now).stream())
                         .toList(),
+                condition.admin().status(now),
                 outbox.decisions());
     }
 
@@ -133,6 +134,7 @@ final class Snapshot {
                 peer.generation(),
                 silent,
                 takeover.heldBy(peer),
-                links);
+                links,
+                peer.version());
     }
 }

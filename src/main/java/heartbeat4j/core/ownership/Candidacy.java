@@ -96,7 +96,11 @@ final class Candidacy {
     }
 
     private boolean running() {
-        return bundle.all(it -> resources.running(it) || bundle.excludes(electorate.self(), it));
+        return bundle.all(
+                it ->
+                        resources.running(it)
+                                || bundle.excludes(electorate.self(), it)
+                                || electorate.admin().disabled(it));
     }
 
     /** Nothing of it runs here. */
@@ -216,7 +220,10 @@ final class Candidacy {
         boolean occupied = electorate.occupiedByOther(now, name());
         travels |= occupied;
         // Before this node takes part, the others have not had their turn either.
-        boolean unowned = electorate.willing() && !occupied && !stance.occupies();
+        boolean takes =
+                electorate.willing()
+                        && electorate.admin().excludes(electorate.self(), this).isEmpty();
+        boolean unowned = takes && !occupied && !stance.occupies();
         unownedSince = unowned ? Moment.earlier(unownedSince, now) : Moment.NEVER;
         contested = contested(now);
         had = had || stance.occupies() || takenByOther(now);
@@ -291,7 +298,9 @@ final class Candidacy {
 
     /** A line that is gone here is handed to nobody, though others may still have it. */
     private void end(Moment now) {
-        if (electorate.willing()) {
+        if (electorate.admin().evicts(this)) {
+            release(now, nextOwner(now, false), "this node is in standby");
+        } else if (electorate.willing()) {
             release(now, Optional.empty(), "haresources has changed");
         } else {
             release(
@@ -410,8 +419,10 @@ final class Candidacy {
         } else if (!majority) {
             lose(now);
         } else if (loss.isPresent()) {
-            tellDoubled(loss.get().to());
+            outbox.announce(ERROR, explanation().doubled(loss.get().to()));
             release(now, Optional.empty(), loss.get().because());
+        } else if (electorate.admin().probed(this) && released()) {
+            release(now, Optional.empty(), "nothing of it runs here after maintenance");
         } else if (failedHere()) {
             if (!preemption.held(now) && electorate.otherEligible(now, this)) {
                 leaveToOthers(now);
@@ -438,16 +449,6 @@ final class Candidacy {
     void cede(Moment now, Optional<Handing> to, String because) {
         leftToOthers = failedHere();
         release(now, to, because);
-    }
-
-    /** Between two nodes in Heartbeat's words, which monitoring matches. */
-    private void tellDoubled(NodeName rival) {
-        String whose = bundle.home().equals(electorate.self()) ? "our" : "foreign";
-        outbox.announce(
-                ERROR,
-                electorate.onlyPeer().isPresent()
-                        ? "Both machines own %s resources!".formatted(whose)
-                        : "Both %s and this node own %s".formatted(rival, bundle));
     }
 
     /** Nothing is said of a side without groups. */
@@ -605,7 +606,9 @@ final class Candidacy {
     }
 
     Wish wish(GroupName group, boolean mayStart) {
-        return bundle.excludes(electorate.self(), group) ? Wish.UNWANTED : wish(mayStart);
+        return bundle.excludes(electorate.self(), group)
+                ? Wish.UNWANTED
+                : electorate.admin().restrict(group, wish(mayStart));
     }
 
     Wish wish(boolean mayStart) {

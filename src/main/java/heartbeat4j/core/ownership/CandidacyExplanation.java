@@ -1,6 +1,7 @@
 package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Status;
 import heartbeat4j.core.Words;
 
@@ -15,7 +16,24 @@ record CandidacyExplanation(Candidacy candidacy, Electorate electorate, Preempti
         String text = text(now);
         var standing = Optional.of(new Status.Standing(electorate.owners(now, candidacy), text));
         Optional<Status.Wanted> wanted = wanted(now);
-        return view -> view.because(Words.clauses(view.reason(), text)).placed(standing, wanted);
+        return view ->
+                view.because(
+                                Words.clauses(
+                                        electorate.admin().explain(view.name(), candidacy),
+                                        view.reason(),
+                                        text))
+                        .placed(
+                                standing,
+                                wanted.filter(_ -> !electorate.admin().disabled(view.name())));
+    }
+
+    /** Between two nodes in Heartbeat's words, which monitoring matches. */
+    String doubled(NodeName rival) {
+        Bundle bundle = candidacy.bundle();
+        String whose = bundle.home().equals(electorate.self()) ? "our" : "foreign";
+        return electorate.onlyPeer().isPresent()
+                ? "Both machines own %s resources!".formatted(whose)
+                : "Both %s and this node own %s".formatted(rival, bundle);
     }
 
     Optional<Status.Wanted> wanted(Moment now) {

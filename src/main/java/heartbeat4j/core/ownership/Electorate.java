@@ -44,6 +44,7 @@ final class Electorate {
     private final Majority majority;
     private final ReportRelay relay;
     private final DualOwnership dualOwnership;
+    private final AdminRules admin;
     private final VoteRenewal renewal = new VoteRenewal();
     private Policy policy;
     private boolean tiebreakLost;
@@ -65,6 +66,7 @@ final class Electorate {
         this.accord = accord;
         this.relay = new ReportRelay(this, accord);
         this.dualOwnership = new DualOwnership(this, accord);
+        this.admin = new AdminRules(this, condition.admin());
         this.policy = policy;
         this.transmitter = transmitter;
         this.term = new VoteTerm(policy);
@@ -125,6 +127,10 @@ final class Electorate {
 
     DualOwnership dualOwnership() {
         return dualOwnership;
+    }
+
+    AdminRules admin() {
+        return admin;
     }
 
     VoteRenewal renewal() {
@@ -335,28 +341,6 @@ final class Electorate {
         return reliesOnFences() && any(each -> !each.gone(now) && each.callsOff(node));
     }
 
-    /** The first in ha.cf that is ready, has quorum and a device. */
-    Optional<NodeName> fencer(Moment now, PeerVoice victim) {
-        return policy.nodes().stream()
-                .filter(node -> !node.equals(victim.name()) && mayFence(now, node))
-                // A node that does not receive the victim's request does not act on it.
-                .filter(
-                        node ->
-                                !victim.asksForFence()
-                                        || member(node)
-                                                .filter(it -> it.misses(victim.name()))
-                                                .isEmpty())
-                .findFirst();
-    }
-
-    boolean mayFence(Moment now, NodeName node) {
-        if (node.equals(self())) {
-            return willing && quorate(now) && policy.fence().isPresent();
-        }
-        PeerVoice member = members.get(node);
-        return member.ready() && member.peer().fence().able() && !member.asksForFence();
-    }
-
     // ---- who should own a group ----
 
     /** Another node owns the group, or may still be running it. */
@@ -413,9 +397,12 @@ final class Electorate {
                 node.equals(self())
                         ? PeerVoice.unready(willing, quorate(now))
                         : members.get(node).unready();
-        return unready.isEmpty() && stance(now, node, candidacy) == Stance.UNFIT
+        if (unready.isPresent()) {
+            return unready;
+        }
+        return stance(now, node, candidacy) == Stance.UNFIT
                 ? Optional.of("could not start it lately")
-                : unready;
+                : admin.excludes(node, candidacy);
     }
 
     private Placement placement(Moment now, Candidacy candidacy) {
@@ -546,6 +533,7 @@ final class Electorate {
     /** Another node that would take the group, or is about to join. */
     boolean expected(Moment now, NodeName node, Candidacy candidacy) {
         return !node.equals(self())
+                && admin.excludes(node, candidacy).isEmpty()
                 && (eligible(now, node, candidacy) || members.get(node).joins());
     }
 
@@ -591,7 +579,10 @@ final class Electorate {
         return onlyPeer()
                 .filter(PeerVoice::ready)
                 .map(PeerVoice::name)
-                .filter(node -> mayOwn(node, candidacy));
+                .filter(
+                        node ->
+                                mayOwn(node, candidacy)
+                                        && admin.excludes(node, candidacy).isEmpty());
     }
 
     /** The node to which the group is handed will take it. */

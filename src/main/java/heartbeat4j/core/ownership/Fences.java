@@ -159,14 +159,38 @@ public final class Fences {
             member.awaitFence(needed && member.peer().dead());
             boolean ours =
                     needed
+                            && !electorate.admin().defersFencing()
                             && (needsOwnProof(member)
-                                    ? electorate.mayFence(now, policy.self())
-                                    : electorate.fencer(now, member).equals(ours()));
+                                    ? mayFence(now, policy.self())
+                                    : fencer(now, member).equals(ours()));
             settle(now, member, ours, undecided);
             if (turn.isEmpty() && (fenceable || member.peer().fence().able())) {
                 store(member);
             }
         }
+    }
+
+    /** The first in ha.cf that is ready, has quorum and a device. */
+    private Optional<NodeName> fencer(Moment now, PeerVoice victim) {
+        return policy.nodes().stream()
+                .filter(node -> !node.equals(victim.name()) && mayFence(now, node))
+                // A node that does not receive the victim's request does not act on it.
+                .filter(
+                        node ->
+                                !victim.asksForFence()
+                                        || electorate
+                                                .member(node)
+                                                .filter(it -> it.misses(victim.name()))
+                                                .isEmpty())
+                .findFirst();
+    }
+
+    private boolean mayFence(Moment now, NodeName node) {
+        if (node.equals(policy.self())) {
+            return electorate.willing() && electorate.quorate(now) && policy.fence().isPresent();
+        }
+        PeerVoice member = electorate.member(node).orElseThrow();
+        return member.ready() && member.peer().fence().able() && !member.asksForFence();
     }
 
     private void store(PeerVoice member) {
@@ -290,7 +314,7 @@ public final class Fences {
                     "Resetting node %s ends".formatted(member.name()),
                     member.peer().alive()
                             ? "it is heard"
-                            : "this node has to leave that to others");
+                            : deferral().orElse("this node has to leave that to others"));
             fence.end();
             pending = false;
         }
@@ -407,7 +431,10 @@ public final class Fences {
         if (!electorate.quorate(now)) {
             return "no: this node has no quorum";
         }
-        Optional<NodeName> by = electorate.fencer(now, member);
+        if (deferral().isPresent()) {
+            return "no: " + deferral().get();
+        }
+        Optional<NodeName> by = fencer(now, member);
         if (!by.equals(ours())) {
             return by.map(other -> "no: %s would do it".formatted(other))
                     .orElse("no: no node with a device is ready");
@@ -485,13 +512,22 @@ public final class Fences {
     }
 
     private Status.Fence waiting(Moment now, PeerVoice member) {
-        Optional<NodeName> by = electorate.fencer(now, member);
+        Optional<NodeName> by = fencer(now, member);
         return new Status.Fence(
                 member.name(),
                 by.map(NodeName::text).orElse("nobody"),
                 1,
                 "",
                 Optional.empty(),
-                by.isPresent() ? "that node does it" : "no node with a device has quorum");
+                deferral()
+                        .orElse(
+                                by.isPresent()
+                                        ? "that node does it"
+                                        : "no node with a device has quorum"));
+    }
+
+    private Optional<String> deferral() {
+        return Optional.of("the cluster is in maintenance")
+                .filter(_ -> electorate.admin().defersFencing());
     }
 }

@@ -81,6 +81,10 @@ public final class Moves {
                 movable.add(candidacy);
             }
         }
+        Optional<String> barred = electorate.admin().refusal(owned, other.map(PeerVoice::name));
+        if (barred.isPresent() && (ordered || movable.isEmpty())) {
+            return barred;
+        }
         if (movable.isEmpty()) {
             return Optional.of("no other node can take them over now");
         }
@@ -100,9 +104,13 @@ public final class Moves {
         if (!phase.stable()) {
             return Optional.of("this node is in transition: " + phase.word());
         }
-        groups.forEach(each -> each.tryAgain(now));
-        sendTakeover(transmitter, outbox, scope);
-        return Optional.empty();
+        Optional<String> barred =
+                electorate.admin().refusal(groups, Optional.of(electorate.self()));
+        if (barred.isEmpty()) {
+            groups.forEach(each -> each.tryAgain(now));
+            sendTakeover(transmitter, outbox, scope);
+        }
+        return barred;
     }
 
     private boolean changesHands(Candidacy candidacy) {
@@ -135,8 +143,12 @@ public final class Moves {
         if (foreign.isEmpty()) {
             return Optional.of("this node owns these groups already");
         }
-        foreign.forEach(each -> request(each, electorate.self(), Duration.ZERO, "hb_takeover"));
-        return Optional.empty();
+        Optional<String> barred =
+                electorate.admin().refusal(foreign, Optional.of(electorate.self()));
+        if (barred.isEmpty()) {
+            foreign.forEach(each -> request(each, electorate.self(), Duration.ZERO, "hb_takeover"));
+        }
+        return barred;
     }
 
     /** Returns why not, if not. */
@@ -189,6 +201,10 @@ public final class Moves {
             return Optional.of(
                     "%s cannot own group %s; these can: %s"
                             .formatted(to, group, electorate.candidates(candidacy)));
+        }
+        Optional<String> barred = electorate.admin().refusal(List.of(candidacy), Optional.of(to));
+        if (barred.isPresent()) {
+            return barred;
         }
         Optional<NodeName> owner = electorate.owners(now, candidacy).stream().findFirst();
         if (owner.isEmpty()) {

@@ -3,11 +3,15 @@ package heartbeat4j.core.ownership;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Outbox;
 import heartbeat4j.core.Policy;
+import heartbeat4j.core.admin.Administration;
 import heartbeat4j.core.groups.Checks;
 import heartbeat4j.core.groups.Homecoming;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.LocalHealth;
+import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.TiebreakerWatch;
+
+import java.util.List;
 
 /** What this node knows of its own footing, apart from the other members. */
 public record OwnCondition(
@@ -15,15 +19,22 @@ public record OwnCondition(
         TiebreakerWatch tiebreaker,
         Checks checks,
         Homecoming homecoming,
-        SelfFence selfFence) {
+        SelfFence selfFence,
+        Administration admin) {
     public static OwnCondition of(
-            Moment now, Policy policy, LocalHealth health, ResourceTable resources, Outbox outbox) {
+            Moment now,
+            Policy policy,
+            LocalHealth health,
+            List<Peer> peers,
+            ResourceTable resources,
+            Outbox outbox) {
         return new OwnCondition(
                 health,
                 new TiebreakerWatch(policy, outbox),
                 new Checks(now, policy.health(), resources, outbox),
                 new Homecoming(policy.health()),
-                new SelfFence(now, policy, resources, outbox));
+                new SelfFence(now, policy, resources, outbox),
+                new Administration(policy, peers, resources, outbox));
     }
 
     public void setPolicy(Moment now, Policy changed) {
@@ -31,5 +42,6 @@ public record OwnCondition(
         checks.setRules(now, changed.health());
         homecoming.setRules(changed.health());
         selfFence.setPolicy(changed);
+        admin.setPolicy(now, changed);
     }
 }

@@ -1,5 +1,6 @@
 package heartbeat4j.core.ownership;
 
+import heartbeat4j.core.AdminReport;
 import heartbeat4j.core.Connectivity;
 import heartbeat4j.core.Connectivity.Holder;
 import heartbeat4j.core.Connectivity.Report;
@@ -305,7 +306,7 @@ final class PeerVoice implements OnlyPeer {
 
     @Override
     public boolean mayHold() {
-        return !believed || holdsAny();
+        return !believed || holdsAny() || peer.admin().filter(AdminReport::unprobed).isPresent();
     }
 
     private boolean holdsAny() {

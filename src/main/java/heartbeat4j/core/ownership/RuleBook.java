@@ -28,16 +28,13 @@ import heartbeat4j.core.membership.Transmitter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 /**
  * Decides which groups this node holds: those for which a majority of all members votes, renewed
@@ -61,19 +58,11 @@ public final class RuleBook implements Takeover {
     private final Fences fences;
     private final Tiebreak tiebreak;
     private final Review review = new Review();
-
-    /** By the names of their bundles, as all that nodes tell each other. */
-    private final Map<GroupName, Candidacy> candidacies = new LinkedHashMap<>();
-
-    /** As haresources has them now. */
-    private Bundles bundles;
-
+    private final Candidacies candidacies;
     private Policy policy;
     private final Stage stage;
     private Moment now;
     private boolean wasQuorate;
-
-    private long revision = -1;
 
     private List<Voice.Word> said = List.of();
     private Predicate<GroupName> mayStart = _ -> true;
@@ -95,15 +84,15 @@ public final class RuleBook implements Takeover {
         this.transmitter = context.transmitter();
         this.resources = context.resources();
         this.checks = own.checks();
-        this.bundles = new Bundles(policy, List.of());
         this.now = now;
         this.stage = context.stage();
         this.electorate = new Electorate(policy, peers, context.accord(), transmitter, own);
         Optional<PeerVoice> only = electorate.onlyPeer();
         translated.ifPresent(it -> only.orElseThrow().translate(it));
-        this.sides = new Sides(electorate, candidacies.values(), resources, outbox);
+        this.candidacies = new Candidacies(policy, electorate, resources, outbox);
+        this.sides = new Sides(electorate, candidacies.all(), resources, outbox);
         this.voter = new Voter(electorate, now);
-        this.moves = new Moves(electorate, this::of, transmitter, outbox);
+        this.moves = new Moves(electorate, candidacies::of, transmitter, outbox);
         this.heartbeats = new HeartbeatReader(electorate, sides, moves, review, context);
         this.fences =
                 new Fences(
@@ -121,36 +110,11 @@ public final class RuleBook implements Takeover {
 
     /** Follows haresources. */
     private void bundle() {
-        if (revision != resources.revision()) {
-            revision = resources.revision();
-            Bundles before = bundles;
-            bundles = new Bundles(policy, resources.lines());
-            bundles.all().forEach(bundle -> add(bundle, before.isMerged(bundle.name())));
+        if (candidacies.follow(now, policy, phase())) {
             checks.colocate(policy);
-            // What has got another name is not waited for under its old one.
-            candidacies.values().stream()
-                    .filter(each -> !configured(each))
-                    .forEach(each -> each.redefine(each.bundle().without(bundles::hasGroup)));
             review.all();
             tellFences();
         }
-    }
-
-    private void add(Bundle bundle, boolean splitOff) {
-        Candidacy candidacy =
-                candidacies.computeIfAbsent(
-                        bundle.name(),
-                        _ -> new Candidacy(now, bundle, electorate, resources, outbox));
-        candidacy.redefine(bundle);
-        // A part that is split off must not be reported as idle, even for one heartbeat.
-        if (splitOff && phase().stable()) {
-            candidacy.renamed(now);
-        }
-    }
-
-    /** By the name of a group, or by its own. */
-    private Optional<Candidacy> of(GroupName group) {
-        return Optional.ofNullable(candidacies.get(bundles.nameOf(group)));
     }
 
     @Override
@@ -176,7 +140,7 @@ public final class RuleBook implements Takeover {
         }
         // Before anything else: the end of a script must not let the next one start.
         boolean lapsed = false;
-        for (Candidacy each : candidacies.values()) {
+        for (Candidacy each : candidacies.all()) {
             lapsed |= now.reached(each.lookAt()) && each.lapse(now, ownVote(each));
         }
         if (lapsed) {
@@ -211,7 +175,7 @@ public final class RuleBook implements Takeover {
     @Override
     public void peerChangedLife(Peer peer, Membership.LifeChange change) {
         if (change != Membership.LifeChange.NONE) {
-            candidacies.values().forEach(each -> each.reconsider(now));
+            candidacies.all().forEach(each -> each.reconsider(now));
         }
         switch (change) {
             case NONE -> {}
@@ -223,19 +187,19 @@ public final class RuleBook implements Takeover {
             case FIRST_HEARD, RESTARTED -> {
                 PeerVoice member = electorate.member(peer.name()).orElseThrow();
                 member.beginLife();
-                candidacies.values().forEach(each -> each.voterRestarted(member));
+                candidacies.all().forEach(each -> each.voterRestarted(member));
             }
         }
     }
 
     @Override
     public List<GroupName> coming() {
-        return bundles.groupsOf(electorate.handedToUs());
+        return candidacies.bundles().groupsOf(electorate.handedToUs());
     }
 
     @Override
     public List<GroupName> inheritance(Peer silent) {
-        return candidacies.values().stream()
+        return candidacies.all().stream()
                 .filter(
                         each ->
                                 concerns(silent)
@@ -258,7 +222,12 @@ public final class RuleBook implements Takeover {
         PeerVoice member = electorate.member(message.header().source()).orElseThrow();
         switch (message.body()) {
             case Body.Status status ->
-                    heartbeats.read(policy, bundles, member, message.header().sequence(), status);
+                    heartbeats.read(
+                            policy,
+                            candidacies.bundles(),
+                            member,
+                            message.header().sequence(),
+                            status);
             case Body.MoveRequest request -> {
                 moves.wanted(now, phase(), member.name(), request);
                 review.all();
@@ -364,7 +333,7 @@ public final class RuleBook implements Takeover {
         outbox.add(new Action.DropAddresses());
         fences.fallSilent();
         electorate.lookAtSelf(false);
-        candidacies.values().forEach(each -> each.settle(now, ownVote(each), true));
+        candidacies.all().forEach(each -> each.settle(now, ownVote(each), true));
         want();
     }
 
@@ -384,6 +353,7 @@ public final class RuleBook implements Takeover {
         settlePhase(communicationUp);
         electorate.lookAtSelf(willing());
         settleTiebreak();
+        settleAdmin();
         if (phase() instanceof Phase.Init
                 && electorate.majority().expired(now)
                 && resources.held() != Holdings.NONE) {
@@ -399,8 +369,8 @@ public final class RuleBook implements Takeover {
         partner.filter(other -> !other.translated())
                 .ifPresent(other -> sides.tellHandOver(other, this::settledHere));
         resources.settle(now);
-        electorate.selfFence().settle(now, electorate, candidacies.values());
-        candidacies.values().removeIf(each -> !configured(each) && each.released());
+        electorate.selfFence().settle(now, electorate, candidacies.all());
+        candidacies.forgetRemoved();
         switch (phase()) {
             case Phase.Leaving leaving ->
                     stage.settleLeaving(
@@ -419,13 +389,29 @@ public final class RuleBook implements Takeover {
         }
         electorate.onlyPeer().ifPresent(it -> it.awaitTiebreak(tiebreak.awaited(now)));
         tiebreak.settle(now);
-        electorate.settle(now, tiebreak, candidacies.values());
+        electorate.settle(now, tiebreak, candidacies.all());
+    }
+
+    /** What a probe after maintenance has found is treated as if found at daemon start. */
+    private void settleAdmin() {
+        for (Candidacy each : candidacies.all()) {
+            if (electorate.admin().pinned(each)
+                    && each.bundle().any(resources::takeDiscovered)
+                    && phase().stable()
+                    && !each.stance().occupies()) {
+                each.found(now, false);
+                review.all();
+            }
+        }
+        if (electorate.admin().settle(now)) {
+            review.all();
+        }
     }
 
     /** A start that has failed would be tried again. */
     private boolean holdsAnything() {
         return resources.runs(Holdings.ALL)
-                || candidacies.values().stream()
+                || candidacies.all().stream()
                         .anyMatch(it -> it.stance() == Stance.OWNING && !it.bundle().empty());
     }
 
@@ -437,9 +423,9 @@ public final class RuleBook implements Takeover {
         boolean all = review.begin(now, circumstances, policy.timing());
         Set<GroupName> groups = new LinkedHashSet<>(review.news());
         if (all) {
-            groups.addAll(voter.named(candidacies));
+            groups.addAll(voter.named(candidacies.byName()));
         } else {
-            candidacies.values().stream()
+            candidacies.all().stream()
                     .filter(each -> each.underWay() || now.reached(each.lookAt()))
                     .forEach(each -> groups.add(each.name()));
         }
@@ -447,19 +433,19 @@ public final class RuleBook implements Takeover {
             return;
         }
         List<Candidacy> judged =
-                candidacies.values().stream().filter(each -> groups.contains(each.name())).toList();
+                candidacies.all().stream().filter(each -> groups.contains(each.name())).toList();
         judged.forEach(each -> groups.addAll(each.bundle().parts()));
         boolean changed = true;
         // A stance and the own vote follow from each other; each changes once or twice.
         for (int i = 0; changed && i < 4; i++) {
-            changed = voter.settle(now, groups, chooses, bundles.byPart(candidacies));
+            changed = voter.settle(now, groups, chooses, candidacies.byPart());
             for (Candidacy candidacy : judged) {
                 changed |= candidacy.settle(now, ownVote(candidacy), ends(candidacy));
             }
         }
         judged.forEach(each -> each.judged(now, ownVote(each)));
-        List<Voice.Word> words = words();
-        checks.setFailedStarts(bundles.groupsOf(words, Stance.UNFIT::equals));
+        List<Voice.Word> words = candidacies.words(voter, phase(), policy.pair());
+        checks.setFailedStarts(candidacies.bundles().groupsOf(words, Stance.UNFIT::equals));
         if (!words.equals(said)) {
             said = List.copyOf(words);
             tellFences();
@@ -467,13 +453,12 @@ public final class RuleBook implements Takeover {
     }
 
     private int groupsHeldBy(PeerVoice member) {
-        return bundles.groupsOf(member.occupied()).size();
+        return candidacies.bundles().groupsOf(member.occupied()).size();
     }
 
     private void tellFences() {
-        boolean all =
-                candidacies.values().stream().allMatch(each -> each.stance() == Stance.OWNING);
-        fences.holds(now, bundles.groupsOf(said, Stance::occupies), all);
+        boolean all = candidacies.all().stream().allMatch(each -> each.stance() == Stance.OWNING);
+        fences.holds(now, candidacies.bundles().groupsOf(said, Stance::occupies), all);
     }
 
     /** This node takes groups, once it has a majority. */
@@ -486,27 +471,31 @@ public final class RuleBook implements Takeover {
     private void want() {
         if (phase().joined() || leaving()) {
             // A node that leaves stops all that runs here, whoever owned it.
-            candidacies.values().stream()
-                    .filter(each -> !leaving() && !policy.pair() && configured(each))
+            candidacies.all().stream()
+                    .filter(each -> !leaving() && !policy.pair() && candidacies.configured(each))
                     .forEach(each -> each.renamed(now));
             resources.confirmOwnership(
-                    group -> of(group).filter(it -> it.stance() == Stance.OWNING).isPresent());
+                    group ->
+                            candidacies
+                                    .of(group)
+                                    .filter(it -> it.stance() == Stance.OWNING)
+                                    .isPresent());
             boolean free = electorate.relay().unreachableHolder(now).isEmpty();
             Predicate<GroupName> ready = mayStart.and(sides.stoppedByPeer(now, policy.moves()));
             Predicate<GroupName> allowed = free ? ready : ready.and(resources::proven);
-            resources.wantEach(group -> of(group).orElseThrow().wish(group, allowed.test(group)));
+            resources.wantEach(
+                    group -> candidacies.of(group).orElseThrow().wish(group, allowed.test(group)));
         } else if (resources.probed() && electorate.onlyPeer().isEmpty()) {
-            candidacies.values().forEach(each -> each.yieldWhileStarting(now));
+            candidacies.all().forEach(each -> each.yieldWhileStarting(now));
         }
     }
 
     /** Nothing of the group is wanted here any more. */
     private boolean ends(Candidacy candidacy) {
-        return leaving() || !configured(candidacy) || electorate.selfFence().unarmed().isPresent();
-    }
-
-    private boolean configured(Candidacy candidacy) {
-        return bundles.contains(candidacy.name());
+        return leaving()
+                || !candidacies.configured(candidacy)
+                || electorate.selfFence().unarmed().isPresent()
+                || electorate.admin().evicts(candidacy);
     }
 
     private boolean ownVote(Candidacy candidacy) {
@@ -518,8 +507,9 @@ public final class RuleBook implements Takeover {
         if (!phase().stable()) {
             return List.of();
         }
-        List<Wait> waits = new ArrayList<>(GroupWaits.of(now, electorate, candidacies.values()));
+        List<Wait> waits = new ArrayList<>(GroupWaits.of(now, electorate, candidacies.all()));
         waits.addAll(fences.waits(now));
+        electorate.admin().waits().ifPresent(waits::add);
         electorate
                 .onlyPeer()
                 .map(other -> "Groups of %s are not taken".formatted(other.name()))
@@ -532,7 +522,7 @@ public final class RuleBook implements Takeover {
         if (!(phase() instanceof Phase.Init) || !communicationUp || !resources.probed()) {
             return;
         }
-        candidacies.values().stream()
+        candidacies.all().stream()
                 .filter(candidacy -> !candidacy.released())
                 .forEach(candidacy -> candidacy.found(now, stage.keepsByOrder()));
         stage.joins(electorate.translated() ? new Phase.Starting() : new Phase.Stable());
@@ -556,7 +546,7 @@ public final class RuleBook implements Takeover {
         wake = Moment.earlier(wake, electorate.selfFence().wakeAt());
         wake = Moment.earlier(wake, fences.wakeAt());
         wake = Moment.earlier(wake, tiebreak.wakeAt(now, holdsAnything()));
-        for (Candidacy candidacy : candidacies.values()) {
+        for (Candidacy candidacy : candidacies.all()) {
             wake = Moment.earlier(wake, candidacy.lookAt());
         }
         return Moment.earlier(wake, stage.wakeAt());
@@ -592,24 +582,6 @@ public final class RuleBook implements Takeover {
     /** Before the scripts have been asked, nothing true can be said. */
     private Optional<Phase> speaks() {
         return phase().joined() || resources.probed() ? Optional.of(phase()) : Optional.empty();
-    }
-
-    private List<Voice.Word> words() {
-        List<Voice.Word> words = new ArrayList<>();
-        Map<GroupName, Candidacy> byPart = bundles.byPart(candidacies);
-        for (GroupName group : voter.named(byPart)) {
-            Optional<Candidacy> own = Optional.ofNullable(byPart.get(group));
-            Voice.Word word =
-                    new Voice.Word(
-                            group,
-                            own.map(it -> it.told(phase(), policy.pair())).orElse(Stance.IDLE),
-                            voter.vote(group),
-                            own.flatMap(Candidacy::handing));
-            if (!word.empty() && words.size() < Voice.WORDS_MAX) {
-                words.add(word);
-            }
-        }
-        return words;
     }
 
     @Override
@@ -653,7 +625,7 @@ public final class RuleBook implements Takeover {
 
     @Override
     public boolean handOverIdle() {
-        return candidacies.values().stream().allMatch(Candidacy::settled);
+        return candidacies.all().stream().allMatch(Candidacy::settled);
     }
 
     @Override
@@ -667,15 +639,7 @@ public final class RuleBook implements Takeover {
 
     @Override
     public List<Status.GroupView> explained(List<Status.GroupView> views) {
-        Map<GroupName, UnaryOperator<Status.GroupView>> words = new LinkedHashMap<>();
-        candidacies.forEach((name, each) -> words.put(name, each.explanation().annotation(now)));
-        return views.stream()
-                .map(
-                        it ->
-                                bundles.hasGroup(it.name())
-                                        ? words.get(bundles.nameOf(it.name())).apply(it)
-                                        : it)
-                .toList();
+        return candidacies.explained(now, views);
     }
 
     @Override

@@ -1,0 +1,139 @@
+package heartbeat4j.core;
+
+import static heartbeat4j.core.Invariants.check;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The last administrative command for one target: maintenance, standby or disabled, on or off. One
+ * that is off is kept, so that it overrides the stale copy of a node that was away.
+ *
+ * @param version higher than that of every setting that its node knew
+ * @param node where the command was given
+ * @param setAt Unix seconds, for display only
+ * @param left until it ends by itself; relative, so that the nodes' clocks need not agree
+ */
+public record AdminSetting(
+        Key key,
+        boolean on,
+        long version,
+        NodeName node,
+        String user,
+        long setAt,
+        Optional<Duration> left) {
+    /** The target of maintenance for the whole cluster. */
+    public static final String CLUSTER = "*";
+
+    /** Oldest first. An expired setting keeps its version, so "off" breaks the tie. */
+    public static final Comparator<AdminSetting> BY_AGE =
+            Comparator.comparingLong(AdminSetting::version)
+                    .thenComparing(AdminSetting::node)
+                    .thenComparing(it -> !it.on)
+                    .thenComparing(AdminSetting::key);
+
+    private static final Pattern WORD = Pattern.compile("[^\\x00-\\x20\\x7f]+");
+
+    private static final Pattern ROW =
+            Pattern.compile(
+                    "([a-z]+) (%1$s) (on|off) (\\d{1,18}) (%1$s) (%1$s) (\\d{1,12}) (\\d{1,12}|-)"
+                            .formatted(WORD));
+
+    /** What an operator can switch on and off. */
+    public enum Kind {
+        /** The cluster leaves a group, or all groups, alone. */
+        MAINTENANCE,
+        /** A node runs no groups. */
+        STANDBY,
+        /** A group runs nowhere. */
+        DISABLED;
+
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        public static Optional<Kind> parse(String word) {
+            return Arrays.stream(values()).filter(it -> it.word().equals(word)).findFirst();
+        }
+    }
+
+    /**
+     * What a setting applies to.
+     *
+     * @param target a node, {@link #CLUSTER}, or the {@link ResourceKey#what} of a group's first
+     *     resource, which the files of two nodes may spell differently; "=" and the group's name
+     *     where several lines begin with that resource
+     */
+    public record Key(Kind kind, String target) implements Comparable<Key> {
+        public Key {
+            check(WORD.matcher(target).matches(), "target \"%s\"", target);
+        }
+
+        /** It applies to one group. */
+        public boolean ofGroup() {
+            return kind != Kind.STANDBY && !target.equals(CLUSTER);
+        }
+
+        @Override
+        public int compareTo(Key other) {
+            return kind == other.kind ? target.compareTo(other.target) : kind.compareTo(other.kind);
+        }
+    }
+
+    public AdminSetting {
+        check(WORD.matcher(user).matches(), "user \"%s\"", user);
+        check(version >= 0 && setAt >= 0, "version %d, set at %d", version, setAt);
+        check(left.filter(Duration::isNegative).isEmpty(), "%s left", left);
+    }
+
+    public AdminSetting withLeft(Optional<Duration> changed) {
+        return new AdminSetting(key, on, version, node, user, setAt, changed);
+    }
+
+    /** The same on every node, whichever sees the time run out first. */
+    public AdminSetting expired() {
+        return new AdminSetting(key, false, version, node, user, setAt, Optional.empty());
+    }
+
+    /** Eight words, in heartbeats and on disk; the time left is in milliseconds. */
+    public String row() {
+        return String.join(
+                " ",
+                key.kind().word(),
+                key.target(),
+                on ? "on" : "off",
+                Long.toString(version),
+                node.text(),
+                user,
+                Long.toString(setAt),
+                left.map(it -> Long.toString(it.toMillis())).orElse("-"));
+    }
+
+    /** Empty unless {@link #row} could have written it. */
+    public static Optional<AdminSetting> parse(String row) {
+        Matcher cells = ROW.matcher(row);
+        if (!cells.matches() || !NodeName.isValid(cells.group(5))) {
+            return Optional.empty();
+        }
+        Optional<Duration> left =
+                Optional.of(cells.group(8))
+                        .filter(it -> !it.equals("-"))
+                        .map(it -> Duration.ofMillis(Long.parseLong(it)));
+        return Kind.parse(cells.group(1))
+                .map(
+                        kind ->
+                                new AdminSetting(
+                                        new Key(kind, cells.group(2)),
+                                        cells.group(3).equals("on"),
+                                        Long.parseLong(cells.group(4)),
+                                        NodeName.of(cells.group(5)),
+                                        cells.group(6),
+                                        Long.parseLong(cells.group(7)),
+                                        left));
+    }
+}

@@ -1,0 +1,133 @@
+package heartbeat4j.core.admin;
+
+import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.AdminSetting.Key;
+import heartbeat4j.core.AdminSetting.Kind;
+import heartbeat4j.core.Event.Order.Administer;
+import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupFinder;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Policy;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Validates an operator's command to switch a setting on or off, and applies it. */
+public record AdminCommands(Policy policy, Administration admin) {
+
+    /** The text is what the command has done, or why it is refused. */
+    public record Answer(boolean accepted, String text) {}
+
+    /**
+     * Applies the command unless it is refused.
+     *
+     * @param heartbeat3 the other node is, or was last, addressed in Heartbeat 3's protocol
+     */
+    public Answer run(Moment now, Administer command, boolean heartbeat3) {
+        Optional<Key> key = key(now, command);
+        if (key.isEmpty()) {
+            return new Answer(false, unknownTarget(command));
+        }
+        Optional<String> refusal =
+                command.on() ? refusal(now, key.get(), heartbeat3) : Optional.empty();
+        if (refusal.isPresent()) {
+            return new Answer(false, refusal.get());
+        }
+        if (!command.on() && !admin.store().isOn(key.get())) {
+            return unchanged(now, key.get());
+        }
+        admin.set(now, key.get(), command.on(), command.user(), command.setAt(), command.time());
+        if (!command.on()) {
+            // What a reload has renamed or removed would otherwise be listed for ever.
+            for (Key orphan : orphans(now, command.kind())) {
+                admin.set(now, orphan, false, command.user(), command.setAt(), Optional.empty());
+            }
+        }
+        return new Answer(true, admin.describe(key.get(), command.on()));
+    }
+
+    private Optional<Key> key(Moment now, Administer command) {
+        String name = command.target();
+        if (command.kind() == Kind.STANDBY) {
+            Optional<NodeName> node =
+                    name.isEmpty()
+                            ? Optional.of(policy.self())
+                            : policy.nodes().stream()
+                                    .filter(it -> it.text().equalsIgnoreCase(name))
+                                    .findFirst();
+            return node.map(it -> new Key(Kind.STANDBY, it.text())).or(() -> orphan(now, command));
+        }
+        if (name.isEmpty()) {
+            return Optional.of(new Key(Kind.MAINTENANCE, AdminSetting.CLUSTER))
+                    .filter(it -> it.kind() == command.kind());
+        }
+        List<Group> found = GroupFinder.matches(policy.groups(), name);
+        return found.size() == 1
+                ? Optional.of(new Key(command.kind(), admin.target(found.getFirst())))
+                : orphan(now, command);
+    }
+
+    private Optional<Key> orphan(Moment now, Administer command) {
+        return active(now, command.kind()).stream()
+                .filter(it -> !command.on() && admin.name(it).equals(command.target()))
+                .findFirst();
+    }
+
+    private List<Key> orphans(Moment now, Kind kind) {
+        return active(now, kind).stream()
+                .filter(it -> it.ofGroup() && admin.group(it).isEmpty())
+                .toList();
+    }
+
+    private List<Key> active(Moment now, Kind kind) {
+        return admin.store().active(now).stream()
+                .map(AdminSetting::key)
+                .filter(it -> it.kind() == kind)
+                .toList();
+    }
+
+    private String unknownTarget(Administer command) {
+        if (command.kind() == Kind.STANDBY) {
+            return "there is no node %s; ha.cf has %s".formatted(command.target(), policy.nodes());
+        }
+        return command.target().isEmpty()
+                ? "name a group"
+                : GroupFinder.problem(policy.groups(), command.target());
+    }
+
+    private Optional<String> refusal(Moment now, Key key, boolean heartbeat3) {
+        List<NodeName> old = heartbeat3 ? policy.peers() : admin.unsupported();
+        if (!old.isEmpty()) {
+            return Optional.of(
+                    "%s runs Heartbeat 3 or an earlier heartbeat4j, which would ignore this"
+                                    .formatted(old.getFirst())
+                            + " command; upgrade that node first");
+        }
+        boolean full = admin.store().active(now).size() >= SettingStore.ON_MAX;
+        return full && !admin.store().isOn(key)
+                ? Optional.of(
+                        "%d settings are in force, which is the limit; end one first"
+                                .formatted(SettingStore.ON_MAX))
+                : Optional.empty();
+    }
+
+    /** A repeated command succeeds, unless the operator would be misled. */
+    private Answer unchanged(Moment now, Key key) {
+        List<Key> others = active(now, key.kind());
+        if (key.kind() != Kind.MAINTENANCE) {
+            return new Answer(true, admin.describe(key, false));
+        }
+        if (others.stream().anyMatch(it -> !it.ofGroup())) {
+            return new Answer(
+                    false, "the whole cluster is in maintenance; run: ha maintenance --off");
+        }
+        if (!key.ofGroup() && !others.isEmpty()) {
+            return new Answer(
+                    false,
+                    "only single groups are in maintenance; run: ha maintenance --off "
+                            + admin.name(others.getFirst()));
+        }
+        return new Answer(true, admin.describe(key, true).replace(" is in ", " is not in "));
+    }
+}

@@ -1,0 +1,167 @@
+package heartbeat4j.core.admin;
+
+import heartbeat4j.core.AdminReport;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.groups.ResourceTable;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Keeps groups unmanaged from the start of their maintenance until every node has probed them: an
+ * operator may have stopped, started or moved anything meanwhile. Owners probe first and release
+ * what is gone, so that a node which then finds the group can keep it.
+ *
+ * <pre>
+ * ON --switched off--> ENDED --> PROBING_OWNED --> AWAITING_OWNERS --> PROBING_OTHERS --> managed
+ * </pre>
+ */
+final class Maintenance {
+    private enum Stage {
+        ON,
+        ENDED,
+        PROBING_OWNED,
+        AWAITING_OWNERS,
+        PROBING_OTHERS;
+
+        boolean ownedUnprobed() {
+            return compareTo(AWAITING_OWNERS) < 0;
+        }
+    }
+
+    /**
+     * A peer that may still run resources.
+     *
+     * @param behind it receives this node's heartbeats, but has not reported the same settings
+     */
+    record PeerReport(NodeName node, AdminReport report, boolean behind) {}
+
+    private final ResourceTable resources;
+    private final SortedMap<String, Stage> stages = new TreeMap<>();
+    private GroupTargets targets;
+
+    Maintenance(GroupTargets targets, ResourceTable resources) {
+        this.targets = targets;
+        this.resources = resources;
+    }
+
+    void setTargets(GroupTargets changed) {
+        targets = changed;
+        restartProbes();
+    }
+
+    /** Also for a target whose whole maintenance this node has missed. */
+    void set(String id, boolean on) {
+        if (on || stages.containsKey(id) || stages.size() < AdminReport.ENTRIES_MAX / 4) {
+            stages.put(id, on ? Stage.ON : Stage.ENDED);
+        }
+        restartProbes();
+    }
+
+    /** A probe can lead to a stop, so none goes on for a group that is in maintenance again. */
+    private void restartProbes() {
+        stages.replaceAll((_, stage) -> stage == Stage.ON ? stage : Stage.ENDED);
+        resources.cancelProbes();
+    }
+
+    boolean idle() {
+        return stages.isEmpty();
+    }
+
+    void settle(List<PeerReport> peers) {
+        for (String id : List.copyOf(stages.keySet())) {
+            if (stages.get(id) != Stage.ON) {
+                advance(id, peers);
+            }
+        }
+    }
+
+    private void advance(String id, List<PeerReport> peers) {
+        SortedSet<GroupName> groups = targets.affected(List.of(id));
+        groups.removeAll(targets.affected(ids(it -> it == Stage.ON)));
+        if (stages.get(id) == Stage.ENDED && resources.probed()) {
+            groups.stream().filter(resources::holds).forEach(resources::probe);
+            stages.put(id, Stage.PROBING_OWNED);
+        }
+        if (stages.get(id) == Stage.PROBING_OWNED && probed(groups)) {
+            // Not further in this step: an owner first releases what it no longer runs.
+            stages.put(id, Stage.AWAITING_OWNERS);
+        } else if (stages.get(id) == Stage.AWAITING_OWNERS && !awaitsOwners(id, peers)) {
+            groups.stream().filter(it -> !resources.holds(it)).forEach(resources::probe);
+            stages.put(id, Stage.PROBING_OTHERS);
+        }
+        if (stages.get(id) == Stage.PROBING_OTHERS && probed(groups)) {
+            stages.remove(id);
+        }
+    }
+
+    private boolean probed(Collection<GroupName> groups) {
+        return groups.stream().noneMatch(resources::probing);
+    }
+
+    private static boolean awaitsOwners(String id, List<PeerReport> peers) {
+        return peers.stream()
+                .anyMatch(it -> it.behind() || it.report().unprobedOwned().contains(id));
+    }
+
+    /** A further step would advance, whatever it is about. */
+    boolean due(List<PeerReport> peers) {
+        return ids(it -> it == Stage.AWAITING_OWNERS).stream()
+                .anyMatch(id -> !awaitsOwners(id, peers));
+    }
+
+    List<String> unprobedOwned() {
+        return ids(Stage::ownedUnprobed);
+    }
+
+    List<String> unprobedOthers() {
+        return ids(it -> !it.ownedUnprobed());
+    }
+
+    List<String> unprobed() {
+        return List.copyOf(stages.keySet());
+    }
+
+    /** The targets that this node or a peer has yet to probe. */
+    SortedSet<String> unprobed(List<PeerReport> peers) {
+        SortedSet<String> ids = new TreeSet<>(stages.keySet());
+        for (PeerReport peer : peers) {
+            ids.addAll(peer.report().unprobedOwned());
+            ids.addAll(peer.report().unprobedOthers());
+        }
+        return ids;
+    }
+
+    /** The nodes whose probes are missing for targets that are no longer in maintenance. */
+    SortedSet<NodeName> awaited(NodeName self, List<PeerReport> peers) {
+        Set<String> on = new TreeSet<>(ids(it -> it == Stage.ON));
+        boolean ending = on.size() < stages.size();
+        SortedSet<NodeName> nodes = new TreeSet<>();
+        for (PeerReport peer : peers) {
+            if ((ending && peer.behind())
+                    || !on.containsAll(peer.report().unprobedOwned())
+                    || !on.containsAll(peer.report().unprobedOthers())) {
+                nodes.add(peer.node());
+            }
+        }
+        if (ending && nodes.isEmpty()) {
+            nodes.add(self);
+        }
+        return nodes;
+    }
+
+    private List<String> ids(Predicate<Stage> rule) {
+        return stages.entrySet().stream()
+                .filter(it -> rule.test(it.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+}

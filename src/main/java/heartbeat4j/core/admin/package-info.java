@@ -1,0 +1,2 @@
+/** Cluster-wide administrative settings: maintenance, standby and disabled groups. */
+package heartbeat4j.core.admin;

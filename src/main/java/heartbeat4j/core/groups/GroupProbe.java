@@ -1,0 +1,105 @@
+package heartbeat4j.core.groups;
+
+import heartbeat4j.core.Group;
+import heartbeat4j.core.Resource;
+import heartbeat4j.core.ResourceIdentity;
+import heartbeat4j.core.ResourceStatus;
+import heartbeat4j.core.ScriptResult;
+import heartbeat4j.core.StatusText;
+import heartbeat4j.core.groups.GroupScripts.Work;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Calls the status of every resource of a group, one after the other, after maintenance. */
+final class GroupProbe {
+    private final GroupScripts scripts;
+    private final Map<Resource, ResourceStatus> results = new LinkedHashMap<>();
+    private Optional<Predicate<Resource>> requested = Optional.empty();
+    private boolean begun;
+    private boolean found;
+
+    GroupProbe(GroupScripts scripts) {
+        this.scripts = scripts;
+    }
+
+    /** The result of a call that is still running is not used. */
+    void request(Predicate<Resource> included) {
+        requested = Optional.of(included.and(it -> !is(it, ResourceIdentity.Kind.STATELESS)));
+        begun = false;
+    }
+
+    void end() {
+        requested = Optional.empty();
+        begun = false;
+    }
+
+    boolean pending() {
+        return requested.isPresent();
+    }
+
+    /** The calls so far belong to the present request. */
+    boolean begun() {
+        return begun;
+    }
+
+    /** Returns false if there is nothing to call. */
+    boolean begin(Group line, Duration limit) {
+        begun = true;
+        found = false;
+        results.clear();
+        return call(line, 0, limit);
+    }
+
+    /** Records the call that has ended; returns false if it was the last. */
+    boolean next(Group line, Duration limit) {
+        int at = scripts.results().firstKey();
+        ScriptResult result = scripts.results().get(at);
+        Resource resource = line.resources().get(at);
+        results.put(resource, scripts.status(at));
+        found |=
+                StatusText.running(result)
+                        || (scripts.status(at) == ResourceStatus.FAILED
+                                && !result.setupError()
+                                && is(resource, ResourceIdentity.Kind.STORAGE));
+        return call(line, at + 1, limit);
+    }
+
+    private boolean call(Group line, int from, Duration limit) {
+        for (int at = from; at < line.resources().size(); at++) {
+            if (requested.orElseThrow().test(line.resources().get(at))) {
+                scripts.run(line, Work.SURVEY, at, limit);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean is(Resource resource, ResourceIdentity.Kind kind) {
+        return ResourceIdentity.of(resource).kind() == kind;
+    }
+
+    /** A resource is active, by the rule for a group that the cluster did not start here. */
+    boolean found() {
+        return found;
+    }
+
+    boolean allStopped() {
+        return !results.isEmpty()
+                && results.values().stream().allMatch(ResourceStatus.STOPPED::equals);
+    }
+
+    /** The leftmost resource that is known not to work. */
+    Optional<Resource> missing() {
+        return results.entrySet().stream()
+                .filter(
+                        it ->
+                                it.getValue() == ResourceStatus.STOPPED
+                                        || it.getValue() == ResourceStatus.FAILED)
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+}

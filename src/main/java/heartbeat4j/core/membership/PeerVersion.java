@@ -1,0 +1,42 @@
+package heartbeat4j.core.membership;
+
+import heartbeat4j.core.Body;
+import heartbeat4j.core.Message;
+
+/** The program version that a node advertises in its heartbeats, for display only. */
+public final class PeerVersion {
+    private static final String FIELD = "h4j_version";
+    private static final int LENGTH_MAX = 64;
+
+    /** The releases that advertise no version both have this one. */
+    private static final String UNADVERTISED = "4.0.0-SNAPSHOT (heartbeat4j)";
+
+    private PeerVersion() {}
+
+    public static Message.Text advertise(String version) {
+        return new Message.Text(FIELD, version);
+    }
+
+    /** Empty while a node that advertises none is starting. */
+    static String of(Message heartbeat, Body.Status status) {
+        for (Message.Text text : heartbeat.extra()) {
+            if (text.name().equals(FIELD)) {
+                return printable(text.value()) ? text.value() : "";
+            }
+        }
+        if (status.admin().isPresent() || !status.state().equals(Peer.ACTIVE)) {
+            return "";
+        }
+        return status.claim().isPresent() || status.voice().isPresent()
+                ? UNADVERTISED
+                : "3 or older (Heartbeat)";
+    }
+
+    private static boolean printable(String text) {
+        boolean printable = text.length() <= LENGTH_MAX;
+        for (int i = 0; printable && i < text.length(); i++) {
+            printable = text.charAt(i) >= ' ' && text.charAt(i) <= '~';
+        }
+        return printable;
+    }
+}

@@ -1,0 +1,114 @@
+package heartbeat4j.core.ownership;
+
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Wait;
+import heartbeat4j.core.admin.Administration;
+import heartbeat4j.core.admin.Restrictions;
+import heartbeat4j.core.groups.Wish;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Applies maintenance, standby and disabled groups to bundles. Votes, quorum and the rules that
+ * stop a group to protect data work as always.
+ */
+final class AdminRules {
+    private final Electorate electorate;
+    private final Administration admin;
+    private Restrictions restrictions = Restrictions.NONE;
+
+    AdminRules(Electorate electorate, Administration admin) {
+        this.electorate = electorate;
+        this.admin = admin;
+    }
+
+    /** Returns true when the restrictions have changed. */
+    boolean settle(Moment now) {
+        Restrictions before = restrictions;
+        Restrictions current = admin.settle(now, peer -> gone(now, peer.name()));
+        // Heartbeat 3 takes what this node does not run, and waits for what it has agreed to run.
+        restrictions = electorate.translated() ? Restrictions.NONE : current;
+        return !restrictions.equals(before);
+    }
+
+    private boolean gone(Moment now, NodeName node) {
+        return electorate.member(node).orElseThrow().gone(now);
+    }
+
+    Optional<Wait> waits() {
+        return admin.waits();
+    }
+
+    /** One group in maintenance keeps all that move with it where they are. */
+    boolean pinned(Candidacy candidacy) {
+        return !restrictions.unmanaged().isEmpty()
+                && candidacy.bundle().any(restrictions.unmanaged()::contains);
+    }
+
+    /** Maintenance is ending, and this node knows what is left here of the bundle. */
+    boolean probed(Candidacy candidacy) {
+        return pinned(candidacy) && !candidacy.bundle().any(restrictions.unprobed()::contains);
+    }
+
+    /** Why that node does not take the bundle, as in "bob is in standby". */
+    Optional<String> excludes(NodeName node, Candidacy candidacy) {
+        if (pinned(candidacy)) {
+            return Optional.of("does not take it during maintenance");
+        }
+        return restrictions.standby().contains(node)
+                ? Optional.of("is in standby")
+                : Optional.empty();
+    }
+
+    /** This node has to give the bundle up. Maintenance postpones that. */
+    boolean evicts(Candidacy candidacy) {
+        return restrictions.standby().contains(electorate.self()) && !pinned(candidacy);
+    }
+
+    /** It is not meant to run, although this node may own it. */
+    boolean disabled(GroupName group) {
+        return restrictions.disabled().contains(group);
+    }
+
+    /** Restricts what the ownership rules want of a group. */
+    Wish restrict(GroupName group, Wish wish) {
+        if (restrictions.unmanaged().contains(group)) {
+            return wish == Wish.WANTED ? Wish.UNMANAGED : wish;
+        }
+        return disabled(group) ? Wish.UNWANTED : wish;
+    }
+
+    /** No group would be started after fencing, so it waits until maintenance is switched off. */
+    boolean defersFencing() {
+        return restrictions.wholeCluster();
+    }
+
+    /** Why an operator cannot move these bundles, to that node if one is named. */
+    Optional<String> refusal(List<Candidacy> moved, Optional<NodeName> to) {
+        return moved.stream()
+                .filter(this::pinned)
+                .findFirst()
+                .map(it -> it.bundle() + " cannot move during maintenance; see ha status")
+                .or(
+                        () ->
+                                to.filter(restrictions.standby()::contains)
+                                        .map("%1$s is in standby; run: ha online %1$s"::formatted));
+    }
+
+    /** For operators; may be empty. */
+    String explain(GroupName group, Candidacy candidacy) {
+        if (restrictions.unmanaged().contains(group)) {
+            return "in maintenance";
+        }
+        if (disabled(group)) {
+            return "disabled";
+        }
+        if (pinned(candidacy)) {
+            return "it moves with a group that is in maintenance";
+        }
+        return evicts(candidacy) ? "this node is in standby" : "";
+    }
+}

@@ -1,0 +1,87 @@
+package heartbeat4j.core.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.AdminSetting.Key;
+import heartbeat4j.core.AdminSetting.Kind;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+
+class SettingStoreTest {
+    private static final Moment START = new Moment(0);
+    private static final Key BOB = new Key(Kind.STANDBY, "bob");
+
+    private final SettingStore store = new SettingStore();
+
+    private static AdminSetting setting(Key key, boolean on, long version, String node) {
+        return new AdminSetting(key, on, version, NodeName.of(node), "root", 1, Optional.empty());
+    }
+
+    @Test
+    void aStaleCopyDoesNotUndoALaterCommand() {
+        store.merge(START, setting(BOB, false, 8, "alice"));
+
+        assertFalse(store.merge(START, setting(BOB, true, 7, "bob")));
+
+        assertFalse(store.isOn(BOB));
+    }
+
+    @Test
+    void aCommandOutranksWhatANodeWithAFastClockHasSet() {
+        store.merge(START, setting(BOB, true, 9_000_000_000L, "bob"));
+
+        store.merge(START, setting(BOB, false, store.nextVersion(1_800_000_000L), "alice"));
+
+        assertFalse(store.isOn(BOB));
+    }
+
+    @Test
+    void aSettingExpiresOnceAndItsCopyDoesNotRestartIt() {
+        Duration time = Duration.ofSeconds(30);
+        AdminSetting timed = setting(BOB, true, 7, "bob").withLeft(Optional.of(time));
+        store.merge(START, timed);
+        store.merge(START.plus(Duration.ofSeconds(20)), timed);
+        assertEquals(START.plus(time), store.wakeAt());
+
+        store.expired(START.plus(time)).forEach(it -> store.merge(START.plus(time), it));
+        store.merge(START.plus(time), timed);
+
+        assertFalse(store.isOn(BOB));
+        assertEquals(Moment.NEVER, store.wakeAt());
+    }
+
+    /** With more keys than a store keeps. */
+    @Test
+    void twoStoresConvergeByExchangingTheirSettings() {
+        for (int seed = 0; seed < 20; seed++) {
+            Random random = new Random(seed);
+            List<SettingStore> stores = List.of(new SettingStore(), new SettingStore());
+            for (int i = 0; i < 150; i++) {
+                int node = random.nextInt(2);
+                Key key = new Key(Kind.DISABLED, "group" + random.nextInt(80));
+                long version = stores.get(node).nextVersion(i);
+                stores.get(node)
+                        .merge(START, setting(key, random.nextInt(4) == 0, version, "n" + node));
+            }
+
+            for (int round = 0; round < 4; round++) {
+                SettingStore receiver = stores.get(round % 2);
+                stores.get(1 - round % 2).all(START).forEach(it -> receiver.merge(START, it));
+            }
+
+            assertEquals(stores.get(0).all(START), stores.get(1).all(START), "seed " + seed);
+            assertEquals(stores.get(0).digest(), stores.get(1).digest());
+            assertTrue(stores.get(0).all(START).size() > SettingStore.ON_MAX);
+        }
+    }
+}

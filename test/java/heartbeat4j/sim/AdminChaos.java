@@ -1,0 +1,212 @@
+package heartbeat4j.sim;
+
+import static heartbeat4j.sim.Verifier.require;
+
+import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.AdminSetting.Kind;
+import heartbeat4j.core.AdminStatus;
+import heartbeat4j.core.Event;
+import heartbeat4j.core.Group;
+import heartbeat4j.core.Resource;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Operators switch maintenance, standby and disabled groups on and off amid all other faults. When
+ * the cluster has healed, one of the three is tried again and must do exactly what it promises.
+ */
+final class AdminChaos {
+    /**
+     * Seeds from here on have the same worlds as those of {@link Topology}, plus these commands.
+     */
+    static final long SEEDS_FROM = 1_000_000_000_000_000_000L;
+
+    private final World world;
+    private final Random random;
+    private final Consumer<Machine> start;
+    private boolean healed;
+
+    AdminChaos(World world, long seed, Consumer<Machine> start) {
+        this.world = world;
+        this.random = new Random(seed * 0x9E3779B97F4A7C15L + 41);
+        this.start = start;
+    }
+
+    void begin() {
+        long mean = (1 + random.nextInt(4)) * deadtime() / 2;
+        world.agenda().nowAndThen(random, mean, () -> !healed, this::randomCommand);
+    }
+
+    private void randomCommand() {
+        Machine machine = any(world.machines());
+        List<AdminStatus.Setting> active = settings(machine);
+        if (random.nextInt(3) < active.size()) {
+            end(machine, any(active));
+            return;
+        }
+        Kind kind = any(List.of(Kind.values()));
+        String group = any(world.groups()).name().text();
+        String target =
+                switch (kind) {
+                    case MAINTENANCE -> random.nextBoolean() ? "" : group;
+                    case STANDBY -> any(world.machines()).name().text();
+                    case DISABLED -> group;
+                };
+        Duration time = Duration.ofNanos(deadtime() * (1 + random.nextInt(6)));
+        command(machine, kind, target, true, Optional.of(time).filter(_ -> random.nextBoolean()));
+    }
+
+    private static List<AdminStatus.Setting> settings(Machine machine) {
+        return machine.status().map(it -> it.admin().settings()).orElse(List.of());
+    }
+
+    private void end(Machine machine, AdminStatus.Setting setting) {
+        String target = setting.target().equals(AdminSetting.CLUSTER) ? "" : setting.target();
+        command(machine, setting.kind(), target, false, Optional.empty());
+    }
+
+    private void command(
+            Machine on, Kind kind, String target, boolean set, Optional<Duration> time) {
+        world.trace(on.name(), "OPERATOR %s %s %s %s".formatted(kind, target, set, time));
+        on.order(new Event.Order.Administer(kind, target, set, time, "root", world.wallSeconds()));
+    }
+
+    /** The operator ends what any node shows, until no disk has a setting left. */
+    void heal(long bound) {
+        healed = true;
+        await(
+                bound,
+                "the settings do not end",
+                () -> {
+                    for (Machine machine : world.machines()) {
+                        settings(machine).forEach(it -> end(machine, it));
+                    }
+                    return world.machines().stream().allMatch(it -> it.admin().on().isEmpty());
+                });
+    }
+
+    /** Begins and ends in a healthy cluster that runs everything. */
+    void settingsWork(Runnable awaitLiveness, long bound) {
+        if (world.bySides()) {
+            return;
+        }
+        switch (any(List.of(Kind.values()))) {
+            case MAINTENANCE -> maintenanceWorks(bound);
+            case STANDBY -> standbyWorks(bound);
+            case DISABLED -> disableWorks(bound);
+        }
+        heal(bound);
+        awaitLiveness.run();
+    }
+
+    /** The operator stops a group by hand, and may start it on another node, or a part of it. */
+    private void maintenanceWorks(long bound) {
+        Group group = any(world.groups());
+        set(Kind.MAINTENANCE, "", bound);
+        pass(2);
+        long launches = world.verifier().admin().launches();
+        for (Machine machine : world.machines()) {
+            if (machine.scripts().runsAll(group.name())) {
+                world.trace(machine.name(), "OPERATOR stops " + group.name());
+                for (int i = group.resources().size() - 1; i >= 0; i--) {
+                    machine.scripts().die(group.name(), i, false);
+                }
+            }
+        }
+        pass(1);
+        Machine other = any(world.order(group));
+        for (int i = 0, count = random.nextInt(group.resources().size() + 1); i < count; i++) {
+            world.trace(other.name(), "OPERATOR starts " + group.resources().get(i));
+            other.scripts().startByHand(new Place(group, i));
+        }
+        pass(3);
+        require(
+                world.verifier().admin().launches() == launches,
+                "a script ran during maintenance, before %s s",
+                Time.text(world.now()));
+    }
+
+    private void standbyWorks(long bound) {
+        Machine node = any(world.machines());
+        set(Kind.STANDBY, node.name().text(), bound);
+        BooleanSupplier moved =
+                () ->
+                        node.scripts().active().isEmpty()
+                                && world.groups().stream().allMatch(it -> runsWithout(node, it));
+        await(bound, "the groups do not leave " + node.name(), moved);
+        rebootAll();
+        await(bound, "standby of %s is lost in a reboot".formatted(node.name()), moved);
+    }
+
+    private boolean runsWithout(Machine node, Group group) {
+        return world.order(group).stream().allMatch(it -> it == node)
+                || world.others(node).stream().anyMatch(it -> it.scripts().runsAll(group.name()));
+    }
+
+    private void disableWorks(long bound) {
+        Group group = any(world.groups());
+        set(Kind.DISABLED, group.name().text(), bound);
+        BooleanSupplier stopped =
+                () ->
+                        world.groups().stream()
+                                .allMatch(it -> it.equals(group) ? stopped(it) : runs(it));
+        await(bound, "not only %s is stopped".formatted(group.name()), stopped);
+        rebootAll();
+        await(bound, "%s is not disabled after a reboot".formatted(group.name()), stopped);
+    }
+
+    private boolean runs(Group group) {
+        return world.machines().stream().anyMatch(it -> it.scripts().runsAll(group.name()));
+    }
+
+    /** Apart from resources that another line needs. */
+    private boolean stopped(Group group) {
+        List<Resource> needed =
+                world.groups().stream()
+                        .filter(it -> !it.equals(group))
+                        .flatMap(it -> it.resources().stream())
+                        .toList();
+        return world.machines().stream()
+                .flatMap(it -> it.scripts().active().stream())
+                .allMatch(it -> needed.stream().anyMatch(it.resource()::same));
+    }
+
+    private void rebootAll() {
+        world.trace("world", "POWER CUT");
+        world.machines().forEach(Machine::powerCut);
+        world.machines().forEach(start);
+    }
+
+    private void set(Kind kind, String target, long bound) {
+        command(any(world.machines()), kind, target, true, Optional.empty());
+        await(
+                bound,
+                "not all nodes store " + kind,
+                () -> world.machines().stream().allMatch(it -> it.admin().on().size() == 1));
+    }
+
+    private void await(long bound, String failure, BooleanSupplier reached) {
+        long end = world.now() + bound;
+        while (!reached.getAsBoolean()) {
+            require(world.now() < end, "%s, at %s s", failure, Time.text(world.now()));
+            world.agenda().runUntil(world.now() + world.timing().keepalive().toNanos());
+        }
+    }
+
+    private void pass(int deadtimes) {
+        world.agenda().runUntil(world.now() + deadtimes * deadtime());
+    }
+
+    private long deadtime() {
+        return world.timing().deadtime().toNanos();
+    }
+
+    private <T> T any(List<T> choice) {
+        return choice.get(random.nextInt(choice.size()));
+    }
+}

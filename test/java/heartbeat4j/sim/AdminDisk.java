@@ -1,0 +1,42 @@
+package heartbeat4j.sim;
+
+import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.AdminState;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The administrative state on one machine's disk, and since when each setting has been on. */
+final class AdminDisk {
+    private final World world;
+    private final Map<AdminSetting.Key, Long> onSince = new TreeMap<>();
+    private AdminState state = AdminState.NONE;
+    private long savedAt;
+
+    AdminDisk(World world) {
+        this.world = world;
+    }
+
+    void store(AdminState changed) {
+        state = changed;
+        savedAt = world.wallSeconds();
+        List<AdminSetting.Key> on = on();
+        onSince.keySet().retainAll(on);
+        on.forEach(key -> onSince.putIfAbsent(key, world.now()));
+    }
+
+    AdminState read() {
+        return state.after(world.wallSeconds() - savedAt);
+    }
+
+    List<AdminSetting.Key> on() {
+        return state.settings().stream().filter(AdminSetting::on).map(AdminSetting::key).toList();
+    }
+
+    /** It was switched on before that time, and still is. */
+    boolean onBefore(AdminSetting.Kind kind, String target, long time) {
+        return !onSince.isEmpty()
+                && onSince.getOrDefault(new AdminSetting.Key(kind, target), Long.MAX_VALUE) < time;
+    }
+}
