@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** The cloud's side is a small server that behaves like the provider's API. */
+/** floatip with its default provider, against a mock of DigitalOcean's API and metadata service. */
 class FloatipTest {
     private static final String TOKEN = "dop_v1_secret";
     private static final String OWN_ID = "4711";
@@ -49,6 +49,11 @@ class FloatipTest {
     private int failures;
     private int failureCode = 503;
     private boolean ignoresActions;
+    private String addressPath = PATH;
+    private int dropletCode = 200;
+
+    /** If not empty, replaces the response that describes the address. */
+    private String fixedResponse = "";
 
     @BeforeEach
     void startCloud() throws IOException {
@@ -93,11 +98,15 @@ class FloatipTest {
         if (failures > 0) {
             failures--;
             send(exchange, failureCode, "{\"message\":\"not today\"}");
-        } else if (path.equals(PATH)) {
-            send(exchange, 200, reservedIp());
-        } else {
+        } else if (path.equals(addressPath)) {
+            send(exchange, 200, fixedResponse.isEmpty() ? reservedIp() : fixedResponse);
+        } else if (path.equals(addressPath + "/actions")) {
             act(body);
             send(exchange, 201, "{\"action\":{\"id\":1,\"status\":\"in-progress\"}}");
+        } else if (path.equals("/v2/droplets/" + OWN_ID)) {
+            send(exchange, dropletCode, "{}");
+        } else {
+            send(exchange, 404, "{\"id\":\"not_found\"}");
         }
     }
 
@@ -115,6 +124,9 @@ class FloatipTest {
                         : "{\"image\":{\"id\":1,\"name\":\"a } \\\" b\"},\n \"id\": "
                                 + owner
                                 + ",\"region\":{\"id\":2}}";
+        if (!addressPath.equals(PATH)) {
+            return "{\"reserved_ipv6\":{\"ip\":\"2001:db8::10\",\"droplet\":" + droplet + "}}";
+        }
         return "{\"reserved_ip\":{\"project\":{\"id\":99},\"ip\":\"203.0.113.10\",\"droplet\": "
                 + droplet
                 + ",\"locked\":false},\"links\":{}}";
@@ -152,6 +164,62 @@ class FloatipTest {
                                 + "}",
                         "GET " + PATH),
                 requests);
+    }
+
+    @Test
+    void ipv6AddressIsAssignedAndReleasedThroughItsOwnEndpoint() throws Exception {
+        configure("provider=digitalocean\nip_address=2001:db8::10\nrelease_on_stop=yes");
+        addressPath = "/v2/reserved_ipv6/2001:db8::10";
+
+        assertEquals(new ScriptCall(0, ""), floatip("start"));
+        assertEquals(OWN_ID, owner);
+        assertEquals(new ScriptCall(0, "running\n"), floatip("status"));
+        assertEquals(new ScriptCall(0, ""), floatip("stop"));
+        assertEquals("", owner);
+    }
+
+    /** The API reference does not say whether a hidden droplet is null or omitted. */
+    @ParameterizedTest
+    @ValueSource(strings = {",\"droplet\":null", ""})
+    void tokenThatCannotSeeTheOwnerIsReportedWithTheMissingScope(String droplet) throws Exception {
+        configure("retries=1");
+        fixedResponse = "{\"reserved_ip\":{\"ip\":\"203.0.113.10\"" + droplet + "}}";
+        dropletCode = 403;
+
+        ScriptCall start = floatip("start");
+        ScriptCall status = floatip("status");
+
+        assertEquals(1, start.exitCode());
+        assertTrue(start.output().contains("lacks the scope droplet:read"), start.output());
+        assertEquals(4, status.exitCode());
+        assertTrue(status.output().contains("lacks the scope droplet:read"), status.output());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200,3", "404,3", "429,4", "500,4"})
+    void addressWithoutDropletIsUnknownWhileTheScopeCheckFails(int code, int exitCode)
+            throws Exception {
+        fixedResponse = "{\"reserved_ip\":{\"ip\":\"203.0.113.10\"}}";
+        dropletCode = code;
+
+        assertEquals(exitCode, floatip("status").exitCode());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "<html>maintenance</html>",
+                "{}",
+                "{\"reserved_ip\":{\"ip\":\"203.0.113.10\",\"droplet\":{}}}",
+                "{\"reserved_ip\":{\"ip\":\"203.0.113.10\",\"droplet\":{\"id\":47"
+            })
+    void statusIsUnknownWhenTheResponseIsMalformed(String response) throws Exception {
+        fixedResponse = response;
+
+        ScriptCall call = floatip("status");
+
+        assertEquals(4, call.exitCode());
+        assertTrue(call.output().contains("names no droplet: " + response), call.output());
     }
 
     @Test
@@ -249,7 +317,9 @@ class FloatipTest {
     @CsvSource({
         "ip_address=none, is not an address",
         "token_file=/nowhere, cannot read token_file",
-        "retries=many, is not a number"
+        "retries=many, is not a number",
+        "provider=aws, use digitalocean or hetzner",
+        "ip_address=2001:db8::/64, is not an address"
     })
     void wrongSettingIsExplained(String line, String text) throws Exception {
         configure(line);
