@@ -120,4 +120,14 @@ class SupervisorTest {
         assertTrue(supervisor(WATCHED).present());
         assertFalse(supervisor(Map.of("NOTIFY_SOCKET", "")).present());
     }
+
+    @Test
+    void theStopTimeoutIsExtendedOnlyForRaisedScriptLimits() {
+        Supervisor supervisor = supervisor(WATCHED);
+
+        supervisor.extendStop(Duration.ZERO);
+        supervisor.extendStop(Duration.ofMinutes(55));
+
+        assertEquals(List.of("EXTEND_TIMEOUT_USEC=3600000000"), told);
+    }
 }

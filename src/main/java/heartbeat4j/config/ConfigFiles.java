@@ -4,6 +4,7 @@ import heartbeat4j.config.Problems.Place;
 import heartbeat4j.config.Surroundings.Entry;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.ResourceTimeout;
 import heartbeat4j.core.Voice;
 
 import java.nio.charset.StandardCharsets;
@@ -48,16 +49,19 @@ public record ConfigFiles(
                         .map(text -> HaResourcesParser.parse(HARESOURCES, text, draft))
                         .orElse(List.of());
         count(draft, groups.size(), problems.at(HARESOURCES, 0));
+        HealthOrders health = HealthOrders.NONE;
+        List<ResourceTimeout> timeouts = List.of();
         // Names cannot be judged by a haresources that is itself wrong.
-        HealthOrders health =
-                problems.failed(HARESOURCES)
-                        ? HealthOrders.NONE
-                        : HealthTargets.find(draft, groups);
+        if (!problems.failed(HARESOURCES)) {
+            HealthTargets targets = new HealthTargets(draft, groups);
+            health = targets.orders();
+            timeouts = draft.timeouts.resolve(targets);
+        }
         if (problems.failed() || keys.isEmpty()) {
             return new Checked.Rejected(problems.sorted());
         }
         return new Checked.Accepted(
-                Finish.of(draft, keys.get(), groups, health), problems.sorted());
+                Finish.of(draft, keys.get(), groups, health, timeouts), problems.sorted());
     }
 
     /** A heartbeat has room for so many groups; beyond that a group gets no votes. */

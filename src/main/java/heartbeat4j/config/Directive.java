@@ -86,6 +86,7 @@ public record Directive(
             memreserve              list* none 6500 | KILOBYTES | memory to reserve
             quorum_server           list* none - | HOST | for the membership service
             script_timeout          list* own - | TIME | limit for start and stop of a resource
+            resource_timeout        line  own - | NAME [start=TIME] [stop=TIME] | per resource
             address_lease           list* own - | auto, off, SECONDS | life of addresses without us
             address_probe           list* own - | TIME, off | how long a rival is asked for (200ms)
             address_conflict        list* own - | refuse, take | one outside the cluster (refuse)

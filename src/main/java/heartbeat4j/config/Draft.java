@@ -65,6 +65,7 @@ final class Draft {
     AddressLease lease = new AddressLease.Auto();
     FlapLimit flaps = FlapLimit.DEFAULT;
     final HealthDraft health = new HealthDraft();
+    final TimeoutLines timeouts = new TimeoutLines();
 
     /** In their order. */
     final Set<NodeName> tiebreakers = new LinkedHashSet<>();

@@ -3,7 +3,10 @@ package heartbeat4j.config;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Resource;
+import heartbeat4j.core.ResourceTimeout;
+import heartbeat4j.core.ScriptLimits;
 import heartbeat4j.core.Timing;
+import heartbeat4j.core.Verb;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,6 +56,7 @@ public final class Explanation {
         configuration.daemon().watchdog().ifPresent(device -> lines.add(watchdog(device)));
         configuration.programs().forEach(client -> lines.add(program(client)));
         lines.addAll(groups());
+        lines.addAll(timeouts());
         lines.addAll(HealthWords.of(configuration));
         return lines;
     }
@@ -265,6 +269,23 @@ public final class Explanation {
                         String.join(", ", resources));
     }
 
+    private List<String> timeouts() {
+        ScriptLimits limits = configuration.limits();
+        return withOwnTimeouts(limits).stream()
+                .map(
+                        resource ->
+                                "timeouts of %s: start %s, stop %s"
+                                        .formatted(
+                                                Texts.visible(resource.text()),
+                                                Values.written(limits.of(resource, Verb.START)),
+                                                Values.written(limits.of(resource, Verb.STOP))))
+                .toList();
+    }
+
+    private static List<Resource> withOwnTimeouts(ScriptLimits limits) {
+        return limits.timeouts().stream().map(ResourceTimeout::resource).distinct().toList();
+    }
+
     /** The same for programs: numbers, names and lists. */
     public static Map<String, Object> values(Configuration configuration) {
         Timing timing = configuration.timing();
@@ -279,6 +300,7 @@ public final class Explanation {
         values.put("auto_failback", configuration.failback().name().toLowerCase(Locale.ROOT));
         values.put("guarantee", configuration.guarantee().name().toLowerCase(Locale.ROOT));
         values.put("groups", configuration.groups().stream().map(Explanation::valuesOf).toList());
+        values.put("resource_timeouts", timeoutValues(configuration.limits()));
         values.put("parameters", configuration.parameters());
         return values;
     }
@@ -289,5 +311,17 @@ public final class Explanation {
         values.put("node", group.preferred().text());
         values.put("resources", group.resources().stream().map(Resource::text).toList());
         return values;
+    }
+
+    private static List<Map<String, Object>> timeoutValues(ScriptLimits limits) {
+        List<Map<String, Object>> all = new ArrayList<>();
+        for (Resource resource : withOwnTimeouts(limits)) {
+            Map<String, Object> values = new LinkedHashMap<>();
+            values.put("resource", resource.text());
+            values.put("start_ms", limits.of(resource, Verb.START).toMillis());
+            values.put("stop_ms", limits.of(resource, Verb.STOP).toMillis());
+            all.add(values);
+        }
+        return all;
     }
 }

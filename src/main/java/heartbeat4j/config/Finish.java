@@ -14,6 +14,7 @@ import heartbeat4j.core.GroupMoves;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.PingNodes;
 import heartbeat4j.core.Quorum;
+import heartbeat4j.core.ResourceTimeout;
 import heartbeat4j.core.ScriptLimits;
 import heartbeat4j.core.StopFailure;
 import heartbeat4j.core.Tiebreaker;
@@ -51,11 +52,20 @@ final class Finish {
         this.draft = draft;
     }
 
-    static Configuration of(Draft draft, AuthKeys keys, List<Group> groups, HealthOrders health) {
-        return new Finish(draft).configuration(keys, groups, health);
+    static Configuration of(
+            Draft draft,
+            AuthKeys keys,
+            List<Group> groups,
+            HealthOrders health,
+            List<ResourceTimeout> timeouts) {
+        return new Finish(draft).configuration(keys, groups, health, timeouts);
     }
 
-    private Configuration configuration(AuthKeys keys, List<Group> groups, HealthOrders health) {
+    private Configuration configuration(
+            AuthKeys keys,
+            List<Group> groups,
+            HealthOrders health,
+            List<ResourceTimeout> timeouts) {
         return new Configuration(
                 draft.self,
                 List.copyOf(draft.nodes),
@@ -76,7 +86,7 @@ final class Finish {
                 groups,
                 groupMoves(groups),
                 Guarantee.of(draft),
-                limits(),
+                limits(timeouts),
                 addressRules(),
                 new Quorum(
                         !"off".equals(draft.parameters.get("quorum")),
@@ -171,7 +181,7 @@ final class Finish {
         return all;
     }
 
-    private ScriptLimits limits() {
+    private ScriptLimits limits(List<ResourceTimeout> timeouts) {
         ScriptLimits usual = ScriptLimits.DEFAULT;
         Long limit = draft.millis.get("script_timeout");
         Duration script = limit == null ? usual.start() : Duration.ofMillis(limit);
@@ -180,7 +190,8 @@ final class Finish {
                 limit == null ? usual.stop() : script,
                 usual.status(),
                 stopRetries(usual.stopRetries()),
-                usual.stopRetryDelay());
+                usual.stopRetryDelay(),
+                timeouts);
     }
 
     private FenceOrders fencing() {

@@ -43,7 +43,8 @@ final class HealthDraft {
             Duration timeout,
             int fall,
             int rise,
-            int restarts) {}
+            int restarts,
+            Duration grace) {}
 
     /** A {@code notify} line. */
     record Told(

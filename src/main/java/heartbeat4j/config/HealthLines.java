@@ -19,6 +19,7 @@ final class HealthLines {
 
     private static final Duration TIMEOUT_MIN = Duration.ofMillis(10);
     private static final Duration TIME_MAX = Duration.ofHours(1);
+    private static final Duration GRACE_MAX = Duration.ofHours(24);
 
     private static final Duration MONITOR_INTERVAL = Duration.ofSeconds(5);
     private static final Duration MONITOR_TIMEOUT = Duration.ofSeconds(3);
@@ -57,7 +58,7 @@ final class HealthLines {
     }
 
     private void monitor(Place place, String rest) {
-        List<String> keys = List.of("interval", "timeout", "fall", "rise", "restart");
+        List<String> keys = List.of("interval", "timeout", "fall", "rise", "restart", "grace");
         Settings settings = Settings.among(place, "monitor", rest, keys);
         Optional<String> target =
                 onlyWord(settings, "a group or resource of haresources, as \"monitor httpd\"");
@@ -67,10 +68,18 @@ final class HealthLines {
         settings.judgeTimeout(interval, timeout, fall);
         int rise = row(settings, "rise", 1);
         int restarts = settings.number("restart", RESTARTS, 0, Check.ROW_MAX);
+        Duration grace = settings.time("grace", Duration.ZERO, Duration.ZERO, GRACE_MAX);
         if (settings.good()) {
             draft.health.monitored.add(
                     new Monitored(
-                            place, target.orElseThrow(), interval, timeout, fall, rise, restarts));
+                            place,
+                            target.orElseThrow(),
+                            interval,
+                            timeout,
+                            fall,
+                            rise,
+                            restarts,
+                            grace));
         }
     }
 

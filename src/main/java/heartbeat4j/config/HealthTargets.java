@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the groups and resources that the lines about health name. */
+/** Finds the groups and resources that lines of ha.cf name. */
 final class HealthTargets {
     /** Of a long haresources a message does not list all. */
     private static final int LISTED_MAX = 20;
@@ -44,7 +44,7 @@ final class HealthTargets {
     /** Filled when the first word is wrong. */
     private final Map<String, String> byAddress = new LinkedHashMap<>();
 
-    private HealthTargets(Draft all, List<Group> groups) {
+    HealthTargets(Draft all, List<Group> groups) {
         this.all = all;
         this.draft = all.health;
         this.groups = groups;
@@ -63,20 +63,18 @@ final class HealthTargets {
         }
     }
 
-    static HealthOrders find(Draft all, List<Group> groups) {
-        HealthTargets targets = new HealthTargets(all, groups);
-        HealthDraft draft = all.health;
+    HealthOrders orders() {
         return new HealthOrders(
-                targets.watches(),
+                watches(),
                 draft.addressInterfaces,
-                targets.monitors(),
+                monitors(),
                 draft.failbackAfter.or(() -> draft.preemptDelay).orElse(Duration.ZERO),
                 draft.failbackWindow,
-                targets.notifies());
+                notifies());
     }
 
     /** A group, or one resource of it. */
-    private record Target(Group group, Optional<Resource> resource) {
+    record Target(Group group, Optional<Resource> resource) {
         private GroupName name() {
             return group.name();
         }
@@ -127,7 +125,8 @@ final class HealthTargets {
                         line.timeout(),
                         line.fall(),
                         line.rise(),
-                        line.restarts());
+                        line.restarts(),
+                        line.grace());
         HealthChecks.status(all, line, target.group(), monitor);
         return monitor;
     }
@@ -161,7 +160,7 @@ final class HealthTargets {
     }
 
     /** By the first resource of a line, by a resource, or by the script of a resource. */
-    private Optional<Target> find(Place place, String word) {
+    Optional<Target> find(Place place, String word) {
         if (byName.containsKey(word)) {
             return Optional.of(byName.get(word));
         }

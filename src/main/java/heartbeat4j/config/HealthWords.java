@@ -57,7 +57,7 @@ final class HealthWords {
                         .orElse("all of " + group + " is");
         Duration hanging = monitor.interval().plus(monitor.timeout()).multipliedBy(monitor.fall());
         String moves = monitor.resource().isPresent() ? group + " moves" : "the group moves";
-        return "%s looked at every %s; after %s %s"
+        return "%s looked at every %s; after %s %s%s"
                 .formatted(
                         asked,
                         time(monitor.interval()),
@@ -68,7 +68,15 @@ final class HealthWords {
                             default ->
                                     "it is restarted, %d times at most, then %s"
                                             .formatted(monitor.restarts(), moves);
-                        });
+                        },
+                        grace(monitor));
+    }
+
+    private static String grace(Monitor monitor) {
+        return monitor.grace().isZero()
+                ? ""
+                : "; after a start, failures do not count for %s or until the first success"
+                        .formatted(Values.written(monitor.grace()));
     }
 
     /** From a failure just before a look to one just after it, or to a check that hangs. */

@@ -45,6 +45,7 @@ final class LineDirectives {
                     health.apply(place, name, rest);
             case "notify", "notify_master", "notify_backup", "notify_fault", "notify_stop" ->
                     health.apply(place, name, rest);
+            case "resource_timeout" -> draft.timeouts.add(place, rest);
             case "preempt_delay" -> new FailbackLines(draft).preemptDelay(place, Texts.words(rest));
             default -> throw new IllegalStateException("directive " + name + " has no rule");
         }

@@ -29,7 +29,8 @@ final class Settings {
     private static final String GROUPS = "groups";
 
     private static final String WITHOUT_BLANK = "write %s without a blank";
-    private static final List<String> TIMES = List.of("interval", "timeout");
+    private static final List<String> TIMES =
+            List.of("interval", "timeout", "grace", "start", "stop");
 
     private final Place place;
     private final String subject;
@@ -192,6 +193,11 @@ final class Settings {
             return time.get();
         }
         return usual;
+    }
+
+    /** Absent when the line does not set it. */
+    Optional<Duration> time(String key, Duration least, Duration most) {
+        return Optional.of(key).filter(values::containsKey).map(_ -> time(key, least, least, most));
     }
 
     /** Warns of a timeout that makes a check that hangs the last to be noticed. */

@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param fall so many failures in a row are too many
  * @param rise this node is fit for the group again after so many good answers in a row
  * @param restarts so often the resource is started again in place before the group is handed over
+ * @param grace failures do not count for this long after a start of the resource, or until its
+ *     first successful check; zero: they always count
  */
 public record Monitor(
         GroupName group,
@@ -22,12 +24,26 @@ public record Monitor(
         Duration timeout,
         int fall,
         int rise,
-        int restarts) {
+        int restarts,
+        Duration grace) {
     public Monitor {
         check(interval.isPositive(), "%s: interval %s", group, interval);
         check(timeout.isPositive(), "%s: timeout %s", group, timeout);
         check(1 <= fall && fall <= Check.ROW_MAX, "%s: fall %d", group, fall);
         check(1 <= rise && rise <= Check.ROW_MAX, "%s: rise %d", group, rise);
         check(0 <= restarts && restarts <= Check.ROW_MAX, "%s: %d restarts", group, restarts);
+        check(!grace.isNegative(), "%s: grace %s", group, grace);
+    }
+
+    /** Without a grace period. */
+    public Monitor(
+            GroupName group,
+            Optional<Resource> resource,
+            Duration interval,
+            Duration timeout,
+            int fall,
+            int rise,
+            int restarts) {
+        this(group, resource, interval, timeout, fall, rise, restarts, Duration.ZERO);
     }
 }

@@ -121,6 +121,8 @@ final class Helpers {
 
     /** This node was told to stop. */
     void leave() {
+        Configuration configuration = site.configuration();
+        supervisor.extendStop(configuration.limits().raisedShutdownTime(configuration.groups()));
         programs.leave();
     }
 

@@ -7,6 +7,7 @@ import heartbeat4j.core.Event;
 import heartbeat4j.core.JobId;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.Resource;
+import heartbeat4j.core.ScriptLimits;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Verb;
 import heartbeat4j.core.address.AddressAction;
@@ -195,9 +196,17 @@ final class ResourceCalls implements AutoCloseable {
 
     /** Agents spend much of their limit on a graceful stop, so the long default is not passed. */
     private Map<String, String> environment(Action.RunScript job) {
-        return site.parameter("script_timeout").isPresent()
+        return site.parameter("script_timeout").isPresent() || hasOwnTimeout(job)
                 ? site.environment().forResource(job.limit())
                 : site.environment().forResources();
+    }
+
+    /** A resource that a reload has removed still has its timeout, but no line in ha.cf. */
+    private boolean hasOwnTimeout(Action.RunScript job) {
+        ScriptLimits limits = site.configuration().limits();
+        return job.verb() != Verb.STATUS
+                && (limits.own(job.resource(), job.verb()).isPresent()
+                        || !job.limit().equals(limits.of(job.verb())));
     }
 
     private void runBuiltIn(List<Call> calls) {

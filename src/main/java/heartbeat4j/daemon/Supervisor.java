@@ -21,6 +21,9 @@ final class Supervisor {
     /** A machine that is busy starting things holds up a healthy daemon for less than this. */
     private static final Duration LIMIT_MIN = Duration.ofSeconds(2);
 
+    /** For the rest of a shutdown: status calls, the hand-over, notify commands. */
+    private static final Duration STOP_MARGIN = Duration.ofMinutes(5);
+
     /** Takes one word for systemd. */
     @FunctionalInterface
     interface Ear {
@@ -81,6 +84,18 @@ final class Supervisor {
     /** From now on systemd waits for the end, and for no signs of life. */
     void stopping() {
         systemd.tell("STOPPING=1");
+    }
+
+    /**
+     * Asks systemd to wait for the scripts of a shutdown even beyond the unit's TimeoutStopSec,
+     * which this never shortens. Only after {@link #stopping}: it would delay the watchdog too.
+     *
+     * @param scripts how long they may take; zero leaves the unit's timeout as it is
+     */
+    void extendStop(Duration scripts) {
+        if (scripts.isPositive()) {
+            systemd.tell("EXTEND_TIMEOUT_USEC=" + scripts.plus(STOP_MARGIN).toMillis() * 1000);
+        }
     }
 
     /** Shown by {@code systemctl status}. */

@@ -24,6 +24,7 @@ import java.util.OptionalInt;
  *                             |
  *                             +--none are left--> this node is UNFIT --rise good answers--> WELL
  * UNFIT: started again every RETRY as long as the group stays; forgotten PAST after it has left
+ * after each start: bad answers do not count until a good one, or the end of the grace period
  * </pre>
  */
 final class MonitoredService {
@@ -50,6 +51,9 @@ final class MonitoredService {
     private String words = "";
     private String failure = "";
 
+    /** Its last check failed within the grace period. */
+    private boolean starting;
+
     /**
      * Has never answered.
      *
@@ -63,6 +67,18 @@ final class MonitoredService {
 
     int index() {
         return index;
+    }
+
+    Resource resource() {
+        return resource;
+    }
+
+    Duration grace() {
+        return monitor.grace();
+    }
+
+    boolean starting() {
+        return starting;
     }
 
     Duration timeout() {
@@ -84,18 +100,31 @@ final class MonitoredService {
         return due;
     }
 
-    void answered(Moment now, ScriptResult result) {
+    /**
+     * Counts the result of a check.
+     *
+     * @param inGrace a failure does not count
+     */
+    void answered(Moment now, ScriptResult result, boolean inGrace) {
         ResourceStatus status = ResourceStatus.of(resource, result);
         due = now.plus(monitor.interval());
         turnedAt = Moment.earlier(turnedAt, now);
         answeredAt = Optional.of(now);
         words = words(result);
+        starting &= inGrace;
         if (status == ResourceStatus.UNKNOWN) {
             // Counts towards neither fall nor rise, and triggers no restart.
             down = false;
             return;
         }
         boolean runs = status == ResourceStatus.RUNNING;
+        starting = inGrace && !runs;
+        if (starting) {
+            words = "in its start grace period: " + words;
+            // A long start must not pass for the quiet time after which restarts are forgotten.
+            troubleAt = now;
+            return;
+        }
         down = !runs;
         row = runs == well ? 0 : row + 1;
         if (row >= (well ? monitor.fall() : monitor.rise())) {
@@ -163,6 +192,7 @@ final class MonitoredService {
     void interrupted() {
         well |= !exhausted();
         due = Moment.NEVER;
+        starting = false;
         row = 0;
         down = false;
     }
@@ -231,7 +261,7 @@ final class MonitoredService {
                         List.of(monitor.group()));
         return new Status.CheckView(
                 check,
-                answeredAt.map(_ -> well),
+                answeredAt.filter(_ -> !(starting && well)).map(_ -> well),
                 answeredAt.map(_ -> now.since(turnedAt)),
                 row,
                 words,

@@ -2,18 +2,23 @@ package heartbeat4j.core.groups;
 
 import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.core.Notice.Level.WARN;
 
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Monitor;
 import heartbeat4j.core.Outbox;
 import heartbeat4j.core.Resource;
+import heartbeat4j.core.ResourceStatus;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Status;
+import heartbeat4j.core.Words;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The monitored resources of one group: which to ask next, and which to start again. */
@@ -21,6 +26,13 @@ final class ServiceWatch {
     private final GroupName group;
     private final Outbox outbox;
     private List<MonitoredService> services = List.of();
+
+    /**
+     * When each resource was started that has passed no check since. Kept here, so that a grace
+     * period outlives a reload that changes its rule.
+     */
+    private final Map<Resource, Moment> launched = new LinkedHashMap<>();
+
     private boolean unfit;
     private boolean cleared;
 
@@ -40,6 +52,7 @@ final class ServiceWatch {
             }
         }
         services = List.copyOf(next);
+        launched.keySet().retainAll(resources);
         unfit = unfit().isPresent();
     }
 
@@ -63,10 +76,43 @@ final class ServiceWatch {
         return services.stream().anyMatch(service -> service.index() == index);
     }
 
+    /** The start script of that resource has ended, which begins its grace period. */
+    void launched(Moment now, Resource resource) {
+        launched.put(resource, now);
+    }
+
     void answered(Moment now, int index, ScriptResult result) {
         // A reload may have ended the watch meanwhile.
-        services.stream().filter(s -> s.index() == index).forEach(s -> s.answered(now, result));
+        services.stream().filter(s -> s.index() == index).forEach(s -> answered(now, s, result));
         tell("its services answer well");
+    }
+
+    private void answered(Moment now, MonitoredService service, ScriptResult result) {
+        Resource resource = service.resource();
+        boolean waited = service.starting();
+        Moment start = launched.get(resource);
+        service.answered(now, result, start != null && !now.reached(start.plus(service.grace())));
+        boolean runs = ResourceStatus.of(resource, result) == ResourceStatus.RUNNING;
+        if (runs) {
+            launched.remove(resource);
+        }
+        if (waited == service.starting()) {
+            return;
+        }
+        String period = "its start grace period of " + Words.round(service.grace());
+        if (service.starting()) {
+            outbox.decide(
+                    INFO,
+                    "Waiting for %s to pass a check".formatted(resource),
+                    "failures do not count in " + period);
+        } else if (runs) {
+            outbox.decide(INFO, "%s is ready".formatted(resource), "it has passed a check");
+        } else {
+            outbox.decide(
+                    WARN,
+                    "Failed checks of %s count from now on".formatted(resource),
+                    "it has passed none in " + period);
+        }
     }
 
     /** The leftmost that is to be started again; whatever stands to its right depends on it. */
@@ -86,6 +132,9 @@ final class ServiceWatch {
      * @param here the group may be running on this node
      */
     void settle(Moment now, boolean here) {
+        if (!here) {
+            launched.clear();
+        }
         services.forEach(service -> service.settle(now, here));
         tell("its failure there is long ago");
     }

@@ -1,0 +1,13 @@
+package heartbeat4j.core;
+
+import static heartbeat4j.core.Invariants.check;
+
+import java.time.Duration;
+
+/** The time limit of one resource's start or stop, which overrides the general one. */
+public record ResourceTimeout(Resource resource, Verb verb, Duration limit) {
+    public ResourceTimeout {
+        check(verb != Verb.STATUS, "%s: timeout for status", resource);
+        check(limit.isPositive(), "%s: %s timeout %s", resource, verb, limit);
+    }
+}
