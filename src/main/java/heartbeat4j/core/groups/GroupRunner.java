@@ -229,7 +229,7 @@ public final class GroupRunner {
 
     /** Follows haresources, where something of it has changed. */
     void redefine(Group changed, ScriptLimits changedLimits, List<Monitor> monitors) {
-        limits = changedLimits;
+        limits = changedLimits.retaining(limits, group(), changed);
         change.want(changed, monitors);
     }
 
@@ -577,6 +577,9 @@ public final class GroupRunner {
     }
 
     private void started(Moment now) {
+        scripts.results()
+                .keySet()
+                .forEach(at -> services.launched(now, group().resources().get(at)));
         Optional<Map.Entry<Integer, ScriptResult>> failed =
                 scripts.results().entrySet().stream()
                         .filter(each -> !each.getValue().succeeded())

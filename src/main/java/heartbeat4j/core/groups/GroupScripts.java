@@ -7,6 +7,7 @@ import heartbeat4j.core.Notice;
 import heartbeat4j.core.Outbox;
 import heartbeat4j.core.Resource;
 import heartbeat4j.core.ResourceStatus;
+import heartbeat4j.core.ScriptLimits;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Status;
 import heartbeat4j.core.StatusText;
@@ -21,6 +22,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -117,7 +119,7 @@ final class GroupScripts {
     }
 
     void run(Group group, Work next, int at, Duration limit) {
-        run(group, next, List.of(at), limit);
+        run(group, next, List.of(at), _ -> limit);
     }
 
     /**
@@ -125,7 +127,12 @@ final class GroupScripts {
      *
      * @param places one, or such as may have their turn {@link #together}
      */
-    void run(Group group, Work next, List<Integer> places, Duration limit) {
+    void run(Group group, Work next, List<Integer> places, ScriptLimits limits) {
+        run(group, next, places, resource -> limits.of(resource, next.verb()));
+    }
+
+    private void run(
+            Group group, Work next, List<Integer> places, Function<Resource, Duration> limit) {
         work = Optional.of(next);
         resources = group.resources();
         aborted = false;
@@ -134,8 +141,10 @@ final class GroupScripts {
         for (int at : places) {
             JobId job = jobIds.get();
             open.put(job, at);
+            Resource resource = resources.get(at);
             calls.accept(
-                    new Action.RunScript(job, group.name(), resources.get(at), next.verb(), limit));
+                    new Action.RunScript(
+                            job, group.name(), resource, next.verb(), limit.apply(resource)));
         }
     }
 

@@ -69,7 +69,7 @@ final class GroupStarts {
         if (next == Work.START) {
             mark();
         }
-        scripts.run(line.here(), next, places, limits.of(next.verb()));
+        scripts.run(line.here(), next, places, limits);
     }
 
     private void mark() {

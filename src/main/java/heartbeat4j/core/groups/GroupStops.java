@@ -93,7 +93,7 @@ final class GroupStops {
 
     private void run(Work work) {
         retryAt = Moment.NEVER;
-        scripts.run(line, work, List.copyOf(left.subList(0, turn)), limits.of(work.verb()));
+        scripts.run(line, work, List.copyOf(left.subList(0, turn)), limits);
     }
 
     Kind kind() {
