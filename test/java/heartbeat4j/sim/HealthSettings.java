@@ -57,7 +57,9 @@ final class HealthSettings {
         return new Check(new CheckName(words[1]), fall, rise, weight, groups);
     }
 
-    /** {@code monitor GROUP INTERVAL FALL RESTARTS}: all of it; rise 1, killed after 3 s. */
+    /**
+     * {@code monitor GROUP INTERVAL FALL RESTARTS [GRACE]}: all of it; rise 1, killed after 3 s.
+     */
     private static Monitor monitor(String... words) {
         return new Monitor(
                 new GroupName(words[1]),
@@ -66,7 +68,8 @@ final class HealthSettings {
                 Duration.ofSeconds(3),
                 Integer.parseInt(words[3]),
                 1,
-                Integer.parseInt(words[4]));
+                Integer.parseInt(words[4]),
+                Duration.ofSeconds(words.length > 5 ? Integer.parseInt(words[5]) : 0));
     }
 
     void watchCarrier(SimulatedChecks watched) {
