@@ -1,8 +1,11 @@
 package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
+
+import java.util.List;
 
 /** A service dies while its node lives. */
 @LabTest
@@ -48,6 +51,51 @@ class MonitorIT {
             cluster.awaitOwner("p", cluster.primary);
             cluster.awaitHoldings("local", "local");
             SvcLog.of(cluster.lab).assertNeverOnTwoHosts();
+        }
+    }
+
+    @Test
+    void aSlowServiceGetsItsGracePeriodAndAnAgentItsOwnTimeouts() {
+        String grace = "monitor Svc::p interval=100ms timeout=5s restart=0 grace=1h";
+        try (Cluster cluster = Cluster.build("off", 1, grace, "resource_timeout Agent start=20m")) {
+            LabHost primary = cluster.primary;
+            for (LabHost host : cluster.lab.hosts()) {
+                host.write(
+                        "ha.d/haresources",
+                        "rw-r--r--",
+                        Cluster.RESOURCES.replace("Svc::p", "Agent Svc::p"));
+                host.write(
+                        "ha.d/resource.d/Agent",
+                        "rwxr-xr-x",
+                        """
+                        #!/bin/sh
+                        [ $1 = status ] || echo $1 $OCF_RESKEY_CRM_meta_timeout >>/var/log/timeouts
+                        exec /etc/ha.d/resource.d/Svc agent $1
+                        """);
+            }
+            primary.order("p", "status", "exit", "3");
+            cluster.started();
+            cluster.lab.await(
+                    "many checks have failed",
+                    () -> SvcLog.of(cluster.lab).count("primary", "p", "status") > 6);
+            assertEquals(0, SvcLog.of(cluster.lab).count("primary", "p", "stop"));
+            String status = primary.command("ha", "status").text();
+            assertTrue(status.contains("in its start grace period"), status);
+
+            primary.cancelOrder("p", "status", "exit");
+            cluster.lab.await(
+                    "it is ready", () -> primary.log("ha-log").contains("Svc::p is ready"));
+            primary.write(
+                    "ha.d/ha.cf",
+                    "rw-r--r--",
+                    primary.read("ha.d/ha.cf").replace("start=20m", "stop=90"));
+            primary.command("ha", "reload").mustSucceed();
+            dies(primary, "p");
+
+            cluster.awaitOwner("p", cluster.secondary);
+            assertEquals(
+                    List.of("start 1200000", "stop 90000"),
+                    primary.log("timeouts").lines().toList());
         }
     }
 }

@@ -14,6 +14,9 @@ import heartbeat4j.core.GroupName;
 import heartbeat4j.core.JobId;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Outbox;
+import heartbeat4j.core.Resource;
+import heartbeat4j.core.ResourceTimeout;
+import heartbeat4j.core.ScriptLimits;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Status.GroupState;
 import heartbeat4j.core.Verb;
@@ -486,5 +489,63 @@ class GroupRunnerTest {
     @Test
     void theEndOfAnotherGroupsScriptIsNotTaken() {
         assertFalse(runner.finished(now, new JobId(77), new ScriptResult(0, false, "", "")));
+    }
+
+    private static ScriptLimits webTimeouts(int start, int stop) {
+        ScriptLimits usual = Fixture.LIMITS;
+        Resource web = Resource.parse("web");
+        return new ScriptLimits(
+                usual.start(),
+                usual.stop(),
+                usual.status(),
+                usual.stopRetries(),
+                usual.stopRetryDelay(),
+                List.of(
+                        new ResourceTimeout(web, Verb.START, Fixture.seconds(start)),
+                        new ResourceTimeout(web, Verb.STOP, Fixture.seconds(stop))));
+    }
+
+    private List<String> limitsOfCalls() {
+        return Fixture.runs(seen).stream()
+                .filter(run -> run.verb() != Verb.STATUS)
+                .map(
+                        run ->
+                                run.verb().word()
+                                        + " "
+                                        + run.resource()
+                                        + " "
+                                        + run.limit().toSeconds())
+                .toList();
+    }
+
+    @Test
+    void eachCallHasTheTimeoutOfItsResourceAsOfTheLastReload() {
+        runner.redefine(Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 90), List.of());
+        work(Wish.WANTED);
+        runner.redefine(Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 7), List.of());
+        work(Wish.UNWANTED);
+        runner.redefine(Fixture.group(ALICE, "ip", "web"), Fixture.LIMITS, List.of());
+        work(Wish.WANTED);
+
+        assertEquals(
+                List.of(
+                        "start ip 20",
+                        "start web 600",
+                        "stop web 7",
+                        "stop ip 20",
+                        "start ip 20",
+                        "start web 20"),
+                limitsOfCalls());
+    }
+
+    @Test
+    void aResourceThatAReloadRemovesIsStoppedWithItsFormerTimeout() {
+        runner.redefine(Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 90), List.of());
+        work(Wish.WANTED);
+
+        runner.redefine(Fixture.group(ALICE, "ip"), Fixture.LIMITS, List.of());
+        work(Wish.WANTED);
+
+        assertEquals("stop web 90", limitsOfCalls().getLast());
     }
 }

@@ -297,4 +297,111 @@ class ServiceWatchTest {
 
         assertTrue(calls.contains("start web"), calls.toString());
     }
+
+    /** Checked every 5 s; two failures restart it, once. */
+    private void monitorWithGrace(int graceSeconds) {
+        Monitor web =
+                new Monitor(
+                        GROUP,
+                        Optional.of(Resource.parse("web")),
+                        seconds(5),
+                        seconds(3),
+                        2,
+                        1,
+                        1,
+                        seconds(graceSeconds));
+        runner.redefine(RESOURCES, Fixture.LIMITS, List.of(web));
+    }
+
+    private long restarts() {
+        return calls.stream().filter("start web"::equals).count();
+    }
+
+    @Test
+    void failuresCountOnlyAfterTheGracePeriod() {
+        monitorWithGrace(60);
+        start();
+        hangs = true;
+
+        pass(Wish.WANTED, seconds(59));
+        var view = runner.services().views(now).getFirst();
+        assertEquals(Optional.empty(), view.good());
+        assertTrue(view.words().startsWith("in its start grace period: "), view.words());
+        pass(Wish.WANTED, seconds(5));
+        assertEquals(0, restarts());
+
+        pass(Wish.WANTED, seconds(1));
+        assertEquals(1, restarts());
+    }
+
+    @Test
+    void theFirstSuccessfulCheckEndsTheGracePeriod() {
+        monitorWithGrace(600);
+        start();
+        pass(Wish.WANTED, seconds(5));
+
+        running.remove("web");
+        pass(Wish.WANTED, seconds(10));
+
+        assertEquals(1, restarts());
+    }
+
+    @Test
+    void anUnknownStatusDoesNotEndTheGracePeriod() {
+        monitorWithGrace(600);
+        start();
+        unknown = true;
+        pass(Wish.WANTED, seconds(5));
+
+        unknown = false;
+        hangs = true;
+        pass(Wish.WANTED, seconds(60));
+
+        assertEquals(0, restarts());
+    }
+
+    @Test
+    void aResourceThatWasFoundRunningHasNoGracePeriod() {
+        monitorWithGrace(600);
+        running.add("web");
+        start();
+
+        running.remove("web");
+        pass(Wish.WANTED, seconds(10));
+
+        assertEquals(1, restarts());
+    }
+
+    @Test
+    void aReloadChangesARunningGracePeriodWithoutRestartingIt() {
+        monitorWithGrace(30);
+        start();
+        hangs = true;
+        pass(Wish.WANTED, seconds(20));
+
+        monitorWithGrace(60);
+
+        pass(Wish.WANTED, seconds(44));
+        assertEquals(0, restarts());
+        pass(Wish.WANTED, seconds(1));
+        assertEquals(1, restarts());
+    }
+
+    @Test
+    void aRestartHasItsOwnGracePeriodAndIsNotForgottenDuringIt() {
+        monitorWithGrace(600);
+        start();
+        pass(Wish.WANTED, seconds(5));
+        hangs = true;
+        pass(Wish.WANTED, MonitoredService.PAST.plusSeconds(60));
+        assertEquals(Optional.empty(), runner.services().unfit());
+        hangs = false;
+        pass(Wish.WANTED, seconds(5));
+
+        running.remove("web");
+        pass(Wish.WANTED, seconds(10));
+
+        assertEquals(1, restarts());
+        assertTrue(runner.services().unfit().isPresent());
+    }
 }
