@@ -230,4 +230,72 @@ class NotifierTest {
 
         assertEquals(List.of("begun"), told());
     }
+
+    private Notify recording(String name, Optional<Role> role) throws IOException {
+        String text =
+                "echo \"%s $HA_SEQUENCE $HA_GROUP [$HA_OLD_ROLE] $HA_ROLE\" >>told".formatted(name);
+        return notify(role, script(name, text));
+    }
+
+    @Test
+    void onlyCommandsThatAReloadAddsGetTheCurrentRole() throws Exception {
+        Notify old = recording("old", Optional.empty());
+        Notify master = recording("master", Optional.of(Role.MASTER));
+        Notify backup = recording("backup", Optional.of(Role.BACKUP));
+        Notify added = recording("added", Optional.empty());
+        keep(old);
+        tell(WEB, Role.BACKUP);
+        await(lines -> lines.size() == 1);
+        tell(WEB, Role.MASTER);
+        await(lines -> lines.size() == 2);
+
+        Notify edited = notify(old.role(), Optional.of(WEB), old.command(), LONG.plusSeconds(1));
+        keep(edited, backup, master, added);
+
+        await(lines -> lines.size() >= 4);
+        assertEquals(
+                List.of("master 2 192.0.2.10 [] MASTER", "added 2 192.0.2.10 [] MASTER"),
+                told().subList(2, 4));
+    }
+
+    @Test
+    void theFirstCommandOfAClusterIsNotToldOfGroupsThatTheReloadRemoves() throws Exception {
+        keep();
+        tell(WEB, Role.BACKUP);
+        tell(MAIL, Role.MASTER);
+
+        keep(recording("added", Optional.empty()));
+        tell(MAIL, Role.STOP);
+
+        await(lines -> lines.size() >= 2);
+        assertEquals(
+                List.of("added 1 192.0.2.10 [] BACKUP", "added 3 192.0.2.11 [MASTER] STOP"),
+                told().stream().sorted().toList());
+    }
+
+    @Test
+    void anAddedCommandWaitsForItsTurnAndGetsOnlyTheNewestRole() throws Exception {
+        Notify slow =
+                notify(
+                        Optional.of(Role.MASTER),
+                        script("slow", "echo slow >>told; while [ ! -e go ]; do sleep 0.01; done"));
+        Notify added = recording("added", Optional.empty());
+        keep(slow);
+        tell(WEB, Role.MASTER);
+        await(lines -> lines.size() == 1);
+
+        keep(slow, added);
+        tell(WEB, Role.BACKUP);
+        Files.createFile(folder.resolve("go"));
+
+        await(lines -> lines.size() >= 2);
+        tell(WEB, Role.STOP);
+        notifier.close();
+        assertEquals(
+                List.of(
+                        "slow",
+                        "added 2 192.0.2.10 [MASTER] BACKUP",
+                        "added 3 192.0.2.10 [BACKUP] STOP"),
+                told());
+    }
 }

@@ -46,6 +46,22 @@ final class Notifier implements AutoCloseable {
     private final Map<GroupName, AtomicReference<Turn>> turns = new ConcurrentHashMap<>();
     private final Map<GroupName, Told> last = new ConcurrentHashMap<>();
 
+    /** An entry is used only by the thread that has its group's turn. */
+    private final Map<GroupName, Delivery> deliveries = new ConcurrentHashMap<>();
+
+    /** The last role of a group, and the lines that have been run for it. */
+    private record Delivery(Role role, long sequence, List<Notify> informed) {
+        /** A line whose timeout or groups were edited is still the same command. */
+        boolean includes(Notify notify) {
+            return informed.stream()
+                    .anyMatch(
+                            it ->
+                                    it.role().equals(notify.role())
+                                            && it.command().equals(notify.command())
+                                            && it.user().equals(notify.user()));
+        }
+    }
+
     /**
      * What ha.cf says.
      *
@@ -70,18 +86,33 @@ final class Notifier implements AutoCloseable {
         this.stopMax = stopMax;
     }
 
-    /** From now on these are told. */
+    /** From now on these are told; added commands get the current role of each group. */
     void keep(Orders changed) {
-        orders.set(changed);
+        if (orders.getAndSet(changed).notifies().equals(changed.notifies())) {
+            return;
+        }
+        // Groups that have left haresources have no priority.
+        for (GroupName group : changed.priorities().keySet()) {
+            AtomicReference<Turn> turn = turns.get(group);
+            if (turn != null && turn.get().current().isPresent()) {
+                Turn before = turn.getAndUpdate(Turn::reloaded);
+                if (!before.busy()) {
+                    begin(turn, before.told().orElseThrow());
+                }
+            }
+        }
     }
 
     /** Returns at once. */
     void tell(Action.TellRole change) {
         AtomicReference<Turn> turn =
                 turns.computeIfAbsent(change.group(), _ -> new AtomicReference<>(Turn.NONE));
-        if (turn.getAndUpdate(now -> now.changed(change)).busy()) {
-            return;
+        if (!turn.getAndUpdate(now -> now.changed(change)).busy()) {
+            begin(turn, change);
         }
+    }
+
+    private void begin(AtomicReference<Turn> turn, Action.TellRole change) {
         if (concerned(orders.get().notifies(), change).isEmpty()) {
             // Nothing is run, and a takeover of hundreds of groups needs no thread for each.
             work(turn);
@@ -106,14 +137,23 @@ final class Notifier implements AutoCloseable {
 
     private void tell(Action.TellRole change, Optional<Role> before) throws InterruptedException {
         Orders now = orders.get();
+        Delivery earlier = deliveries.get(change.group());
+        // Consecutive changes differ in their role, so the same role means a reload.
+        boolean catchUp = earlier != null && earlier.role() == change.role();
+        long number = catchUp ? earlier.sequence() : sequence.incrementAndGet();
+        List<Notify> concerned = concerned(now.notifies(), change);
+        deliveries.put(change.group(), new Delivery(change.role(), number, concerned));
         int priority = now.priorities().getOrDefault(change.group(), 0);
         Map<String, String> environment = new LinkedHashMap<>(now.environment());
         environment.put("HA_GROUP", change.group().text());
         environment.put("HA_ROLE", change.role().name());
-        environment.put("HA_OLD_ROLE", before.map(Role::name).orElse(""));
+        environment.put("HA_OLD_ROLE", catchUp ? "" : before.map(Role::name).orElse(""));
         environment.put("HA_REASON", change.because());
-        environment.put("HA_SEQUENCE", Long.toString(sequence.incrementAndGet()));
-        for (Notify notify : concerned(now.notifies(), change)) {
+        environment.put("HA_SEQUENCE", Long.toString(number));
+        for (Notify notify : concerned) {
+            if (catchUp && earlier.includes(notify)) {
+                continue;
+            }
             List<String> further =
                     notify.role().isPresent() ? List.of() : arguments(change, priority);
             run(notify, change, further, environment);

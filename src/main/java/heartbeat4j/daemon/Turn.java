@@ -13,24 +13,37 @@ import java.util.Optional;
  * @param before what they knew before
  * @param told what they know, or are learning now
  * @param busy commands run, or are about to
+ * @param catchUp a reload has changed the commands, so some may not know {@code told}
  */
 record Turn(
         Optional<Role> before,
         Optional<Action.TellRole> told,
         Optional<Action.TellRole> waiting,
-        boolean busy) {
-    static final Turn NONE = new Turn(Optional.empty(), Optional.empty(), Optional.empty(), false);
+        boolean busy,
+        boolean catchUp) {
+    static final Turn NONE =
+            new Turn(Optional.empty(), Optional.empty(), Optional.empty(), false, false);
 
     Turn changed(Action.TellRole change) {
         boolean known = told.map(it -> it.role() == change.role()).orElse(false);
-        return new Turn(before, told, known ? Optional.empty() : Optional.of(change), true);
+        return new Turn(
+                before, told, known ? Optional.empty() : Optional.of(change), true, catchUp);
     }
 
-    /** The commands for {@code told} are over: the next ones, or none. */
+    Turn reloaded() {
+        return new Turn(before, told, waiting, true, true);
+    }
+
+    /** The commands for {@code told} are over: those for the next change, added ones, or none. */
     Turn next() {
         return waiting.isPresent()
-                ? new Turn(told.map(Action.TellRole::role), waiting, Optional.empty(), true)
-                : new Turn(before, told, Optional.empty(), false);
+                ? new Turn(told.map(Action.TellRole::role), waiting, Optional.empty(), true, false)
+                : new Turn(before, told, Optional.empty(), catchUp, false);
+    }
+
+    /** The newest role, unless that is STOP, which is not a state to catch up with. */
+    Optional<Role> current() {
+        return waiting.or(() -> told).map(Action.TellRole::role).filter(it -> it != Role.STOP);
     }
 
     /** The last word of a daemon that ends is still to be told, or being told. */
