@@ -67,7 +67,8 @@ final class TimeoutLines {
             if (earlier.isPresent()) {
                 line.place()
                         .error(
-                                "%s %s: line %d sets its timeouts too; write start= and stop= in one line",
+                                "%s %s: line %d sets its timeouts too;"
+                                        + " write start= and stop= in one line",
                                 DIRECTIVE,
                                 Texts.visible(line.name()),
                                 earlier.get().place().line());
