@@ -5,6 +5,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -30,6 +31,8 @@ final class FakeSurroundings implements Surroundings {
     final Map<String, NetworkInterface> interfaces = new TreeMap<>();
     final Map<String, Inet4Address> hosts = new HashMap<>();
     final Map<String, FileKind> files = new HashMap<>();
+
+    final Set<Capability> lacking = EnumSet.noneOf(Capability.class);
 
     /** By the path of an agent. */
     final Map<String, AgentInterface> metadata = new HashMap<>();
@@ -209,6 +212,11 @@ final class FakeSurroundings implements Surroundings {
     @Override
     public Optional<Entry> authkeys() {
         return authkeys;
+    }
+
+    @Override
+    public boolean lacks(Capability capability) {
+        return lacking.contains(capability);
     }
 
     @Override

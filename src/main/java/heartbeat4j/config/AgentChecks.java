@@ -4,12 +4,13 @@ import heartbeat4j.config.Problems.Place;
 import heartbeat4j.config.Surroundings.FileKind;
 import heartbeat4j.core.Resource;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Warns of OCF agents that are not installed, and of parameters that do not fit them. */
+/** Finds OCF agents that are not installed, and parameters that do not fit them. */
 final class AgentChecks {
     private static final String PROVIDERS = "/usr/lib/ocf/resource.d";
     private static final String DEFAULT_PROVIDER = PROVIDERS + "/heartbeat";
@@ -31,44 +32,64 @@ final class AgentChecks {
     }
 
     /** For a script name of Heartbeat. */
-    void adapted(Place place, Resource resource, AgentAdapter adapter) {
+    List<String> missing(Resource resource, AgentAdapter adapter) {
+        List<String> findings = new ArrayList<>();
         if (adapter.translate(resource.arguments()).isEmpty()) {
-            place.warn(
-                    "%s has a wrong number of arguments; write %s",
-                    Texts.quoted(resource.text()), adapter.usage());
+            findings.add(
+                    "%s has a wrong number of arguments; write %s"
+                            .formatted(Texts.quoted(resource.text()), adapter.usage()));
         }
         String agent = DEFAULT_PROVIDER + "/" + adapter.type();
         if (host.file(agent) != FileKind.EXECUTABLE) {
-            place.warn(
-                    "%s needs the OCF agent %s; install the package resource-agents",
-                    adapter.type(), agent);
+            findings.add(
+                    "%s needs the OCF agent %s; install the package resource-agents"
+                            .formatted(adapter.type(), agent));
         }
+        return findings;
     }
 
     /** For {@code OCF::[provider::]type::instance}. */
-    void ocf(Place place, Resource resource) {
-        List<String> arguments = resource.arguments();
+    Optional<String> missing(Resource resource) {
         String shown = Texts.quoted(resource.text());
-        if (arguments.size() < 2 || arguments.size() > 3) {
-            place.warn("%s: write OCF::[PROVIDER::]TYPE::INSTANCE", shown);
-            return;
+        Optional<String> file = parameterFile(resource);
+        if (file.isEmpty()) {
+            return Optional.of(shown + ": write OCF::[PROVIDER::]TYPE::INSTANCE");
         }
-        String type = arguments.get(arguments.size() - 2);
-        String file = "%s/conf/OCF/%s/%s".formatted(host.folder(), type, arguments.getLast());
-        Optional<String> agent = find(arguments, type);
-        if (agent.isEmpty()) {
-            place.warn(
-                    "%s: there is no such agent below %s; install the package resource-agents, or"
-                            + " correct the name",
-                    shown, PROVIDERS);
-        } else if (host.file(file) == FileKind.MISSING) {
-            place.warn("%s: create %s with lines NAME=value", shown, Texts.visible(file));
-        } else {
-            host.text(file).ifPresent(text -> parameters(place, agent.get(), file, text));
+        if (find(resource.arguments()).isEmpty()) {
+            return Optional.of(
+                    ("%s: there is no such agent below %s; install the package resource-agents, or"
+                                    + " correct the name")
+                            .formatted(shown, PROVIDERS));
         }
+        return file.filter(path -> host.file(path) == FileKind.MISSING)
+                .map(
+                        path ->
+                                "%s: create %s with lines NAME=value"
+                                        .formatted(shown, Texts.visible(path)));
     }
 
-    private Optional<String> find(List<String> arguments, String type) {
+    /** Empty for any other form than {@code OCF::[provider::]type::instance}. */
+    Optional<String> parameterFile(Resource resource) {
+        List<String> arguments = resource.arguments();
+        if (!resource.script().equals("OCF") || arguments.size() < 2 || arguments.size() > 3) {
+            return Optional.empty();
+        }
+        String type = arguments.get(arguments.size() - 2);
+        return Optional.of("%s/conf/OCF/%s/%s".formatted(host.folder(), type, arguments.getLast()));
+    }
+
+    /** For an OCF resource of which nothing is missing. */
+    void parameters(Place place, Resource resource) {
+        String file = parameterFile(resource).orElseThrow();
+        find(resource.arguments())
+                .ifPresent(
+                        agent ->
+                                host.text(file)
+                                        .ifPresent(text -> parameters(place, agent, file, text)));
+    }
+
+    private Optional<String> find(List<String> arguments) {
+        String type = arguments.get(arguments.size() - 2);
         Stream<String> providers =
                 arguments.size() == 3
                         ? Stream.of(PROVIDERS + "/" + arguments.getFirst())

@@ -6,6 +6,7 @@ import heartbeat4j.core.AddressLease;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.Resource;
 
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -30,9 +31,8 @@ final class ResourceRemarks {
     private final ExclusionChecks exclusion;
     private final Map<String, Place> places = new HashMap<>();
 
-    /** Each script is looked for once. */
-    private final Map<String, Optional<String>> scripts = new HashMap<>();
-
+    private final Prerequisites prerequisites;
+    private final Set<Capability> needed = EnumSet.noneOf(Capability.class);
     private final Set<String> judged = new HashSet<>();
 
     ResourceRemarks(Draft draft) {
@@ -43,6 +43,7 @@ final class ResourceRemarks {
         this.boot = new BootServices(host);
         this.units = new SystemdUnits(host);
         this.agents = new AgentChecks(host);
+        this.prerequisites = new Prerequisites(host);
     }
 
     void on(Place place, Group group) {
@@ -55,6 +56,7 @@ final class ResourceRemarks {
                     Texts.quoted(key));
         }
         group.resources().forEach(resource -> on(place, resource));
+        capabilities(place, group);
         exclusion.on(place, group);
     }
 
@@ -65,20 +67,23 @@ final class ResourceRemarks {
             place.warn("%s: a backslash continues a line only as its very last character", shown);
             return;
         }
-        Optional<String> path = scripts.computeIfAbsent(script, host::resourceScriptPath);
-        if (script.equals("director") || (path.isEmpty() && script.equals("ldirectord"))) {
-            // The daemon itself is the load balancer.
+        if (prerequisites.builtIn(resource)) {
             return;
         }
+        List<String> missing = prerequisites.missingFiles(resource);
+        missing.forEach(finding -> place.warn("%s", finding));
+        Optional<String> path = prerequisites.script(resource);
         if (path.isEmpty()) {
-            withoutScript(place, resource);
+            if (missing.isEmpty() && AgentAdapter.named(script).isEmpty()) {
+                units.unitOf(resource).ifPresent(unit -> unit(place, unit));
+            }
         } else if (judged.add(script)) {
             SafeFiles.warn(host, place, path.get(), true);
             boot.starting(script).ifPresent(where -> startsAtBoot(place, script, where));
             AddressArgument.of(resource).ifPresent(_ -> lease(place, script, path.get()));
         }
-        if (script.equals("OCF") && path.isPresent() && host.filesAreKnown()) {
-            agents.ocf(place, resource);
+        if (script.equals("OCF") && missing.isEmpty() && path.isPresent() && host.filesAreKnown()) {
+            agents.parameters(place, resource);
         }
         if (script.startsWith("IPv6addr") && resource.arguments().size() != 1) {
             place.warn("%s: \"::\" separates arguments; write the IPv6 address in full", shown);
@@ -86,40 +91,25 @@ final class ResourceRemarks {
         AddressArgument.of(resource).ifPresent(argument -> addresses.on(place, resource, argument));
     }
 
-    private void withoutScript(Place place, Resource resource) {
-        Optional<AgentAdapter> adapter = AgentAdapter.named(resource.script());
-        Optional<String> unit = units.unitOf(resource);
-        if (adapter.isPresent()) {
-            agents.adapted(place, resource, adapter.get());
-        } else if (unit.isPresent()) {
-            unit(place, unit.get());
-        } else {
-            place.warn(
-                    "there is no executable script %s in resource.d or /etc/init.d; starting"
-                            + " this resource fails%s",
-                    Texts.quoted(resource.script()), hint(resource));
+    /** Each capability is reported once, at the first group that needs it on this node. */
+    private void capabilities(Place place, Group group) {
+        boolean listed = group.order().size() == 1 || group.order().contains(draft.self);
+        if (!listed || draft.witnesses.contains(draft.self)) {
+            return;
+        }
+        for (Resource resource : group.resources()) {
+            for (Capability capability : Capability.neededBy(resource)) {
+                if (needed.add(capability) && host.lacks(capability)) {
+                    place.warn("%s", capability.whenMissing());
+                }
+            }
         }
     }
 
     private void unit(Place place, String unit) {
-        String shown = Texts.quoted(unit);
-        if (!units.installed(unit)) {
-            place.warn("there is no systemd unit %s; install it, or correct the name", shown);
-        } else if (units.masked(unit)) {
-            place.warn(
-                    "%s is masked and cannot start; say \"systemctl unmask %s\"",
-                    shown, Texts.visible(unit));
-        } else if (!units.systemdRuns()) {
-            place.warn("%s is a systemd unit, but this host does not run systemd", shown);
-        } else if (judged.add(unit)) {
+        if (judged.add(unit)) {
             boot.starting(unit).ifPresent(where -> startsAtBoot(place, unit, where));
         }
-    }
-
-    /** An address of the other family stands bare as well, and its colons tear it apart. */
-    private static String hint(Resource resource) {
-        String address = Texts.untilFirst("/", resource.text());
-        return Addresses.v6(address).isPresent() ? "; write IPv6addr:: before an IPv6 address" : "";
     }
 
     /** Of scripts that came with this program, all know of leases. */

@@ -69,6 +69,11 @@ public interface Surroundings {
         return "root";
     }
 
+    /** The daemon would run without it; false when that is unknown. */
+    default boolean lacks(Capability capability) {
+        return false;
+    }
+
     /** All addresses of this host; of one interface in the order in which they came. */
     default List<HostAddress> addresses() {
         return List.of();

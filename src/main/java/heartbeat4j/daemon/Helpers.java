@@ -17,7 +17,8 @@ import java.util.Optional;
 
 /**
  * What ha.cf puts beside the event loop on this machine: the watchdog, the device that resets
- * others, the programs of respawn lines, and route backups. Called on the event loop's thread.
+ * others, the programs of respawn lines, route backups, and the takeover check. Called on the event
+ * loop's thread.
  */
 final class Helpers {
     /** The daemon's exit code when it has told the machine to reboot. */
@@ -30,6 +31,7 @@ final class Helpers {
     private final RespawnedPrograms programs;
     private final Reboot reboot;
     private final RouteBackups routes;
+    private final TakeoverCheck takeover;
     private boolean joined;
 
     Helpers(Site site, Supervisor supervisor, Path run, Path state) {
@@ -42,6 +44,7 @@ final class Helpers {
                 new RespawnedPrograms(
                         run.resolve("respawn"), state.resolve("cores"), site::say, this::reboot);
         this.routes = RouteBackups.start(site::floats, site::say);
+        this.takeover = new TakeoverCheck(site);
         programs.endedAtStart().forEach(this::ended);
     }
 
@@ -94,6 +97,7 @@ final class Helpers {
             joined = true;
             fencer.watch();
             keepPrograms();
+            takeover.start();
         }
     }
 
@@ -116,6 +120,7 @@ final class Helpers {
                 fencer.watch();
             }
             keepPrograms();
+            takeover.start();
         }
     }
 
@@ -131,6 +136,7 @@ final class Helpers {
         guard.view(unarmed).ifPresent(all::add);
         fencer.view(status.fences()).ifPresent(all::add);
         programs.view().forEach(program -> all.add(view(program)));
+        all.addAll(takeover.view());
         return all;
     }
 
@@ -160,6 +166,7 @@ final class Helpers {
 
     /** The programs end now, in reverse order; blocks until they have. */
     void close() {
+        takeover.close();
         programs.close();
         fencer.close();
         routes.close();

@@ -1,6 +1,7 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.config.AgentInterface;
+import heartbeat4j.config.Capability;
 import heartbeat4j.config.HostAddress;
 import heartbeat4j.config.Surroundings;
 import heartbeat4j.host.Account;
@@ -262,6 +263,12 @@ public final class LocalSurroundings implements Surroundings {
     @Override
     public String runsAs() {
         return System.getProperty("user.name");
+    }
+
+    /** The capabilities of this process say nothing about a node that was named. */
+    @Override
+    public boolean lacks(Capability capability) {
+        return nodeName.isEmpty() && ProcessCapabilities.ofThisProcess().lacksAsRoot(capability);
     }
 
     @Override
