@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /** Judges the configuration files of a node and says in words what they mean. */
 @Command(
@@ -96,12 +97,19 @@ public final class CheckCommand implements Callable<Integer> {
             case ControlResult.Answered(List<String> lines) ->
                     StatusJson.read(String.join("", lines))
                                     instanceof StatusJson.Read.Understood(StatusDocument document)
-                            ? document.condition().waits().stream()
-                                    .map(wait -> "running now: " + wait)
-                                    .toList()
+                            ? concerns(document).map(it -> "running now: " + it).toList()
                             : List.of();
             case ControlResult.Unanswered _ -> List.of();
         };
+    }
+
+    /** The daemon may lack what this command has, such as a capability. */
+    private static Stream<String> concerns(StatusDocument document) {
+        return Stream.concat(
+                document.condition().waits().stream(),
+                document.helpers().stream()
+                        .filter(StatusDocument.Helper::attention)
+                        .map(it -> it.name() + " is " + it.state() + ": " + it.reason()));
     }
 
     static Path usualFolder() {
