@@ -1,0 +1,75 @@
+package heartbeat4j.live;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/** A standby reports what it lacks for a takeover while the owner is still healthy. */
+@LabTest
+class TakeoverCheckIT {
+    private static final int NEEDS_ATTENTION = 6;
+    private static final String WITHOUT_NET_ADMIN = "--bounding-set=-net_admin";
+    private static final String AT_RISK = "of group " + Cluster.FLOATING + "/24/eth0 is at risk: ";
+
+    private static void assertReported(Cluster cluster, String finding) {
+        LabHost standby = cluster.secondary;
+        String line = AT_RISK + finding;
+        cluster.lab.await(
+                "the log has it", () -> standby.log("ha-log").contains("WARN: Takeover " + line));
+        Shell.Output status = standby.command("ha", "status");
+        assertEquals(NEEDS_ATTENTION, status.exit(), status::text);
+        assertTrue(status.text().contains(line), status::text);
+        String check = standby.command("ha", "check").text();
+        assertTrue(check.contains("running now: takeover " + line), check);
+        cluster.awaitHoldings("local", "local");
+    }
+
+    @Test
+    void aMissingCapabilityIsReported() {
+        try (Cluster cluster = Cluster.build("off", 1)) {
+            LabHost standby = cluster.secondary;
+            String daemon = standby.program().daemon();
+            String ha = Path.of(daemon).resolveSibling("ha").toString();
+            String finding = "without the capability CAP_NET_ADMIN";
+            String check =
+                    standby.run("setpriv", WITHOUT_NET_ADMIN, "--inh-caps=-all", ha, "check")
+                            .text();
+            assertTrue(check.contains("haresources:1: warning: " + finding), check);
+
+            standby.setDaemon(
+                    List.of("setpriv", WITHOUT_NET_ADMIN, "--inh-caps=-all", daemon, "-f"));
+            cluster.started();
+
+            assertReported(cluster, finding);
+        }
+    }
+
+    @Test
+    void aScriptThatIsRemovedIsReportedUntilItIsBack() {
+        try (Cluster cluster = Cluster.build("off", 1)) {
+            LabHost standby = cluster.secondary;
+            for (LabHost host : cluster.lab.hosts()) {
+                host.write(
+                        "ha.d/haresources",
+                        "rw-r--r--",
+                        Cluster.RESOURCES.replace("Svc::p", "App::p"));
+                host.write("ha.d/resource.d/App", "rwxr-xr-x", Cluster.svc());
+            }
+            cluster.started();
+
+            standby.remove("ha.d/resource.d/App");
+
+            assertReported(cluster, "there is no executable script \"App\"");
+
+            standby.write("ha.d/resource.d/App", "rwxr-xr-x", Cluster.svc());
+            standby.command("ha", "reload").mustSucceed();
+
+            cluster.lab.await("all is well", () -> standby.command("ha", "status").exit() == 0);
+            assertTrue(standby.log("ha-log").contains("Takeover is no longer at risk"));
+        }
+    }
+}
