@@ -1,6 +1,7 @@
 package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -195,5 +196,22 @@ class SystemdIT {
 
     private static List<String> result(LabHost host) {
         return List.of(property(host, "Result"), property(host, "NRestarts"));
+    }
+
+    @Test
+    void systemdWaitsBeyondItsStopTimeoutForAResourceWithARaisedOne() {
+        try (Cluster cluster =
+                Cluster.withSystemd(
+                        "off", "initdead 120\ndeadtime 10", "resource_timeout Svc::p stop=1h")) {
+            cluster.lab.hosts().forEach(host -> install(host, "TimeoutStopSec=8"));
+            cluster.lab.hosts().forEach(host -> systemctl(host, "start").mustSucceed());
+            cluster.awaitOwner("p", cluster.primary);
+            cluster.primary.order("p", "stop", "sleep", "9");
+
+            systemctl(cluster.primary, "stop").mustSucceed();
+
+            assertEquals("success", property(cluster.primary, "Result"));
+            assertFalse(cluster.primary.serves("p"));
+        }
     }
 }
