@@ -25,6 +25,9 @@ final class Campaign {
     /** One of so many has three nodes; of these, two of three have ping nodes, one no quorum. */
     private static final int COUNCIL_EVERY = 64;
 
+    /** In one of so many, operators use maintenance, standby and disabled groups. */
+    private static final int ADMINISTERED_EVERY = 7;
+
     private final OptionalInt nodes;
     private final Optional<Row> row;
     private final boolean heartbeat;
@@ -109,9 +112,8 @@ final class Campaign {
         if (nodes.isPresent()) {
             return council(number, nodes.getAsInt());
         }
-        return number % 4 == 3
-                ? featureSeed(number / 4)
-                : Topology.SEEDS_FROM + number - number / 4;
+        long first = number % ADMINISTERED_EVERY == 0 ? AdminChaos.SEEDS_FROM : Topology.SEEDS_FROM;
+        return number % 4 == 3 ? featureSeed(number / 4) : first + number - number / 4;
     }
 
     /**

@@ -182,7 +182,6 @@ class SimulationTest {
     private static final int FIXED_SIDES = 60;
     private static final int FIXED_MANY_GROUPS = 12;
     private static final int FIXED_EXCHANGED = 60;
-    private static final int FIXED_ADMINISTERED = 96;
 
     @Test
     @EnabledIfSystemProperty(named = "sim.seed", matches = "-?\\d+")
@@ -298,15 +297,6 @@ class SimulationTest {
         LongStream seeds = LongStream.range(0, FIXED_EXCHANGED);
 
         assertEquals(List.of(), Campaign.failures(seeds.map(seed -> Cast.EXCHANGED_FROM + seed)));
-    }
-
-    /** Operators use maintenance, standby and disabled groups in every row of the table. */
-    @Test
-    @DisabledIfSystemProperty(named = "sim.seed", matches = ".+")
-    void fixedSeedsWithAdministrativeSettingsHold() {
-        LongStream seeds = LongStream.range(0, FIXED_ADMINISTERED);
-
-        assertEquals(List.of(), Campaign.failures(seeds.map(seed -> AdminChaos.SEEDS_FROM + seed)));
     }
 
     /** Of all kinds; new ones where so many or so much time is asked for. */

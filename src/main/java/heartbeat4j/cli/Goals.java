@@ -24,7 +24,20 @@ final class Goals {
     static List<String> runsOn(StatusDocument status, GroupView group) {
         return status.owners(group).stream()
                 .filter(node -> status.admin().transition(group.name(), node).isEmpty())
+                .filter(node -> !dead(status, node))
                 .toList();
+    }
+
+    /** Owners that are silent, and have not been fenced or waited out yet. */
+    static List<String> silentOwners(StatusDocument status, GroupView group) {
+        return group.standing().stream()
+                .flatMap(it -> it.owners().stream())
+                .filter(node -> dead(status, node))
+                .toList();
+    }
+
+    private static boolean dead(StatusDocument status, String node) {
+        return status.node(node).filter(it -> it.state().equals("dead")).isPresent();
     }
 
     /** Each of these groups is disabled, or runs on one node that satisfies the rule. */
@@ -44,7 +57,11 @@ final class Goals {
         return status ->
                 status.groups().stream()
                         .filter(it -> groups.contains(it.name()))
-                        .filter(it -> !status.disabled(it) || inTransition(status, it))
+                        .filter(
+                                it ->
+                                        !status.disabled(it)
+                                                || inTransition(status, it)
+                                                || !silentOwners(status, it).isEmpty())
                         .findFirst();
     }
 

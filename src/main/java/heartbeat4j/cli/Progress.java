@@ -135,6 +135,7 @@ final class Progress {
     private static String state(StatusDocument status, GroupView group) {
         List<String> states = new ArrayList<>();
         Goals.runsOn(status, group).forEach(node -> states.add("running on " + node));
+        Goals.silentOwners(status, group).forEach(node -> states.add("unknown on " + node));
         status.admin().transitions().stream()
                 .filter(it -> it.group().equals(group.name()))
                 .forEach(it -> states.add(it.state() + " on " + it.node()));

@@ -133,8 +133,15 @@ final class SettingCommands {
 
         @Override
         List<String> warnings(StatusDocument status) {
+            if (off) {
+                return status.admin().settings().stream()
+                        .filter(it -> it.kind().equals("maintenance"))
+                        .map(it -> it.target().map("group "::concat).orElse("the whole cluster"))
+                        .map(it -> it + " is still in maintenance")
+                        .toList();
+            }
             List<String> all = status.admin().unmanaged();
-            return off || group.isEmpty() || all.size() == 1
+            return group.isEmpty() || all.size() == 1
                     ? List.of()
                     : List.of("these groups are in maintenance now: " + String.join(", ", all));
         }
@@ -163,12 +170,29 @@ final class SettingCommands {
         }
 
         private Goal goal(StatusDocument before) {
-            String name = node.isEmpty() ? before.self() : node;
-            return Goals.runOn(
+            String name = before.node(node).map(StatusDocument.Node::name).orElse(before.self());
+            List<String> groups =
                     Goals.where(
                             before,
-                            it -> before.owners(it).stream().anyMatch(name::equalsIgnoreCase)),
-                    owner -> !owner.equalsIgnoreCase(name));
+                            it ->
+                                    before.owners(it).contains(name)
+                                            || before.admin()
+                                                    .transition(it.name(), name)
+                                                    .isPresent());
+            Goal moved = Goals.runOn(groups, owner -> !owner.equals(name));
+            // A disabled group runs nowhere else, but must have stopped there too.
+            return status ->
+                    moved.missed(status)
+                            .or(
+                                    () ->
+                                            status.groups().stream()
+                                                    .filter(
+                                                            it ->
+                                                                    status.admin()
+                                                                            .transition(
+                                                                                    it.name(), name)
+                                                                            .isPresent())
+                                                    .findFirst());
         }
 
         @Override

@@ -24,7 +24,7 @@ public record AdminReport(
     /** A report with more settings or targets is rejected. */
     public static final int ENTRIES_MAX = 128;
 
-    /** Further groups are left out, so a full list proves nothing about them. */
+    /** Further groups are left out, stopped ones first. */
     public static final int TRANSITIONS_MAX = 8;
 
     public AdminReport {

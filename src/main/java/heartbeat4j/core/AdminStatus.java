@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param ignoring live peers whose version does not support them
  * @param unmanaged groups in maintenance, including those that are being probed after it
  * @param probing maintenance has ended for some of them, and a node has yet to report its probes
- * @param transitionsComplete no node has more groups in transition than it can report
+ * @param transitionsComplete no node has left out a group on which it works, or that has failed
  */
 public record AdminStatus(
         List<Setting> settings,

@@ -13,8 +13,12 @@ import heartbeat4j.core.Policy;
 import java.util.List;
 import java.util.Optional;
 
-/** Validates an operator's command to switch a setting on or off, and applies it. */
-public record AdminCommands(Policy policy, Administration admin) {
+/**
+ * Validates an operator's command to switch a setting on or off, and applies it.
+ *
+ * @param sameFiles all live nodes have this haresources, so a group that it lacks is gone
+ */
+public record AdminCommands(Policy policy, boolean sameFiles, Administration admin) {
 
     /** The text is what the command has done, or why it is refused. */
     public record Answer(boolean accepted, String text) {}
@@ -34,11 +38,9 @@ public record AdminCommands(Policy policy, Administration admin) {
         if (refusal.isPresent()) {
             return new Answer(false, refusal.get());
         }
-        if (!command.on() && !admin.store().isOn(key.get())) {
-            return unchanged(now, key.get());
-        }
+        // Also where it is off already: a node that is down may have it on.
         admin.set(now, key.get(), command.on(), command.user(), command.setAt(), command.time());
-        if (!command.on()) {
+        if (!command.on() && sameFiles) {
             // What a reload has renamed or removed would otherwise be listed for ever.
             for (Key orphan : orphans(now, command.kind())) {
                 admin.set(now, orphan, false, command.user(), command.setAt(), Optional.empty());
@@ -110,24 +112,5 @@ public record AdminCommands(Policy policy, Administration admin) {
                         "%d settings are in force, which is the limit; end one first"
                                 .formatted(SettingStore.ON_MAX))
                 : Optional.empty();
-    }
-
-    /** A repeated command succeeds, unless the operator would be misled. */
-    private Answer unchanged(Moment now, Key key) {
-        List<Key> others = active(now, key.kind());
-        if (key.kind() != Kind.MAINTENANCE) {
-            return new Answer(true, admin.describe(key, false));
-        }
-        if (others.stream().anyMatch(it -> !it.ofGroup())) {
-            return new Answer(
-                    false, "the whole cluster is in maintenance; run: ha maintenance --off");
-        }
-        if (!key.ofGroup() && !others.isEmpty()) {
-            return new Answer(
-                    false,
-                    "only single groups are in maintenance; run: ha maintenance --off "
-                            + admin.name(others.getFirst()));
-        }
-        return new Answer(true, admin.describe(key, true).replace(" is in ", " is not in "));
     }
 }

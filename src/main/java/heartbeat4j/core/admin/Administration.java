@@ -24,6 +24,7 @@ import heartbeat4j.core.membership.Peer;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -178,14 +179,19 @@ public final class Administration {
      * Comes before the groups are evaluated.
      *
      * @param gone that peer runs nothing any more, so its probes are not waited for
+     * @param leaving this node stops everything; its next generation probes
      */
-    public Restrictions settle(Moment now, Predicate<Peer> gone) {
+    public Restrictions settle(Moment now, Predicate<Peer> gone, boolean leaving) {
         if (now.reached(store.wakeAt())) {
             store.expired(now).forEach(it -> merge(now, it));
         }
         if (!idle()) {
             List<PeerReport> reports = reports(now, gone);
-            maintenance.settle(reports);
+            if (leaving) {
+                maintenance.restartProbes();
+            } else {
+                maintenance.settle(reports);
+            }
             stepAt = maintenance.due(reports) ? now : Moment.NEVER;
             awaited = maintenance.awaited(policy.self(), reports);
             update(now, maintenance.unprobed(reports));
@@ -293,6 +299,7 @@ public final class Administration {
         unsent = false;
         SortedMap<String, GroupState> transitions = new TreeMap<>();
         resources.transitions().entrySet().stream()
+                .sorted(Comparator.comparing(it -> it.getValue() == GroupState.STOPPED))
                 .limit(AdminReport.TRANSITIONS_MAX)
                 .forEach(it -> transitions.put(id(it.getKey()), it.getValue()));
         return new AdminReport(
@@ -335,7 +342,9 @@ public final class Administration {
         for (Peer peer : peers) {
             if (peer.alive() && !peer.leaves() && peer.admin().isPresent()) {
                 SortedMap<String, GroupState> reported = peer.admin().get().transitions();
-                complete &= reported.size() < AdminReport.TRANSITIONS_MAX;
+                complete &=
+                        reported.size() < AdminReport.TRANSITIONS_MAX
+                                || reported.containsValue(GroupState.STOPPED);
                 reported.forEach(
                         (id, state) -> transition(id, peer, state).ifPresent(transitions::add));
             }

@@ -34,7 +34,8 @@ final class GroupTargets {
             Map<String, Integer> uses = new TreeMap<>();
             groups.forEach(it -> uses.merge(first(it), 1, Integer::sum));
             for (Group it : groups) {
-                targets.put(it.name(), uses.get(first(it)) == 1 ? first(it) : "=" + it.name());
+                String target = uses.get(first(it)) == 1 ? first(it) : "=" + it.name();
+                targets.put(it.name(), target.replaceAll("\\p{Cntrl}", "?"));
             }
         }
         return targets.getOrDefault(group, "=" + group);

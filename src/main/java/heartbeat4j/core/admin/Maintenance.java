@@ -67,7 +67,7 @@ final class Maintenance {
     }
 
     /** A probe can lead to a stop, so none goes on for a group that is in maintenance again. */
-    private void restartProbes() {
+    void restartProbes() {
         stages.replaceAll((_, stage) -> stage == Stage.ON ? stage : Stage.ENDED);
         resources.cancelProbes();
     }

@@ -9,7 +9,9 @@ import heartbeat4j.core.StatusText;
 import heartbeat4j.core.groups.GroupScripts.Work;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -19,6 +21,7 @@ final class GroupProbe {
     private final GroupScripts scripts;
     private final Map<Resource, ResourceStatus> results = new LinkedHashMap<>();
     private Optional<Predicate<Resource>> requested = Optional.empty();
+    private final List<Resource> inconclusive = new ArrayList<>();
     private boolean begun;
     private boolean found;
 
@@ -51,6 +54,7 @@ final class GroupProbe {
         begun = true;
         found = false;
         results.clear();
+        inconclusive.clear();
         return call(line, 0, limit);
     }
 
@@ -60,11 +64,11 @@ final class GroupProbe {
         ScriptResult result = scripts.results().get(at);
         Resource resource = line.resources().get(at);
         results.put(resource, scripts.status(at));
-        found |=
-                StatusText.running(result)
-                        || (scripts.status(at) == ResourceStatus.FAILED
-                                && !result.setupError()
-                                && is(resource, ResourceIdentity.Kind.STORAGE));
+        if (StatusText.running(result)) {
+            found = true;
+        } else if (scripts.status(at) != ResourceStatus.STOPPED && !result.setupError()) {
+            inconclusive.add(resource);
+        }
         return call(line, at + 1, limit);
     }
 
@@ -82,9 +86,19 @@ final class GroupProbe {
         return ResourceIdentity.of(resource).kind() == kind;
     }
 
-    /** A resource is active, by the rule for a group that the cluster did not start here. */
+    /** A status said in so many words that its resource runs. */
     boolean found() {
         return found;
+    }
+
+    /** A status showed neither that, nor that its resource is stopped. */
+    boolean inconclusive() {
+        return !inconclusive.isEmpty();
+    }
+
+    /** Of those, storage counts as active until a stop succeeds. */
+    List<Resource> doubtfulStorage() {
+        return inconclusive.stream().filter(it -> is(it, ResourceIdentity.Kind.STORAGE)).toList();
     }
 
     boolean allStopped() {

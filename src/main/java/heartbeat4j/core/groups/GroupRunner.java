@@ -25,7 +25,6 @@ import heartbeat4j.core.Verb;
 import heartbeat4j.core.groups.GroupScripts.Work;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -72,10 +71,7 @@ public final class GroupRunner {
     private final GroupStops stops;
     private final GroupChange change;
     private final GroupProbe probe;
-
-    /** Addresses that the cluster's own rules took away; maintenance does not keep them down. */
-    private final List<Resource> withdrawn = new ArrayList<>();
-
+    private final WithdrawnAddresses withdrawn;
     private boolean discovered;
     private ScriptLimits limits;
     private Wish wish = Wish.UNDECIDED;
@@ -114,6 +110,7 @@ public final class GroupRunner {
         this.standing = new GroupStanding(line, outbox);
         this.starts = new GroupStarts(scripts, outbox, line, limits);
         this.stops = new GroupStops(scripts, outbox, group, limits);
+        this.withdrawn = new WithdrawnAddresses(line);
         this.probe = new GroupProbe(scripts);
         this.services = new ServiceWatch(group.name(), outbox);
         this.change = new GroupChange(leftRunning, line, standing, scripts, services, outbox);
@@ -130,6 +127,11 @@ public final class GroupRunner {
         return standing.state();
     }
 
+    /** As {@link #state}, but a group of which a resource is gone does not count as running. */
+    GroupState progress() {
+        return lost && wanted() && standing.is(GroupState.RUNNING) ? GroupState.STOPPED : state();
+    }
+
     String reason() {
         return standing.reason();
     }
@@ -139,11 +141,16 @@ public final class GroupRunner {
         return standing.mayRun();
     }
 
+    /** It may run here, or the first status call has yet to show that it does not. */
+    boolean present() {
+        return mayRun() || (busy() && standing.is(GroupState.UNKNOWN));
+    }
+
     /** Nothing is left to do for the present wish, or nothing can be done before a retry. */
     boolean settled() {
         return switch (standing.state()) {
             case RUNNING -> wish != Wish.UNWANTED && (whole() || wish != Wish.WANTED);
-            case STOPPED -> wish != Wish.WANTED && wish != Wish.UNDECIDED;
+            case STOPPED -> wish != Wish.WANTED && wish != Wish.UNDECIDED && !busy();
             case FAILED, BLOCKED -> !busy();
             case UNKNOWN, STARTING, STOPPING -> false;
         };
@@ -156,10 +163,7 @@ public final class GroupRunner {
 
     /** Put back as soon as it may be, with whatever else of the group does not run any more. */
     void lost(String address, String how, boolean expired) {
-        withdrawn.removeAll(withKey(address));
-        if (expired) {
-            withdrawn.addAll(withKey(address));
-        }
+        withdrawn.lost(withKey(address), expired);
         withKey(address).forEach(scripts.states()::lost);
         restore("Address", address, how);
     }
@@ -310,8 +314,8 @@ public final class GroupRunner {
                     settleWanted(now);
                 } else if (wish == Wish.CUT_OFF && !unaddressed) {
                     giveUpAddresses();
-                } else if (wish == Wish.UNMANAGED && !withdrawn.isEmpty()) {
-                    restoreAddress();
+                } else if (wish == Wish.UNMANAGED) {
+                    withdrawn.take().ifPresent(this::restoreAddress);
                 }
             }
             case STOPPING -> stops.settle(now);
@@ -338,15 +342,7 @@ public final class GroupRunner {
         }
         probe.end();
         if (!mayRun()) {
-            discovered = probe.found();
-            if (discovered) {
-                group().resources().forEach(scripts.states()::assumeActive);
-                outbox.add(new Action.GroupHeld(group()));
-                standing.complete(false);
-                standing.enter(GroupState.RUNNING, "it was found running after maintenance");
-            } else {
-                standing.enter(GroupState.STOPPED, "it was not running after maintenance");
-            }
+            surveyedElsewhere();
         } else if (probe.allStopped()) {
             // The stop scripts still run, since a status may lie.
             beginStopping(GroupState.STOPPED, "it was stopped during maintenance");
@@ -359,18 +355,27 @@ public final class GroupRunner {
         }
     }
 
-    private void restoreAddress() {
-        unaddressed = false;
-        List<Integer> places =
-                line.addresses().reversed().stream()
-                        .filter(at -> withdrawn.contains(group().resources().get(at)))
-                        .toList();
-        if (places.isEmpty()) {
-            withdrawn.clear();
+    /** The cluster did not start the group here, but an operator may have. */
+    private void surveyedElsewhere() {
+        if (probe.found()) {
+            group().resources().forEach(scripts.states()::assumeActive);
+            standing.complete(false);
+            standing.enter(GroupState.RUNNING, "it was found running after maintenance");
+        } else if (probe.inconclusive()) {
+            probe.doubtfulStorage().forEach(scripts.states()::assumeActive);
+            beginStopping(GroupState.STOPPED, "its status after maintenance is inconclusive");
         } else {
-            withdrawn.remove(group().resources().get(places.getFirst()));
-            scripts.run(group(), Work.RESTORE, places.getFirst(), limits.of(Verb.START));
+            standing.enter(GroupState.STOPPED, "it was not running after maintenance");
         }
+        discovered = mayRun();
+        if (discovered) {
+            outbox.add(new Action.GroupHeld(group()));
+        }
+    }
+
+    private void restoreAddress(int at) {
+        unaddressed = false;
+        scripts.run(group(), Work.RESTORE, List.of(at), limits);
     }
 
     private void restored() {
@@ -401,8 +406,7 @@ public final class GroupRunner {
     private void giveUpAddresses() {
         unaddressed = true;
         List<Integer> places = line.addresses();
-        withdrawn.clear();
-        places.forEach(at -> withdrawn.add(group().resources().get(at)));
+        withdrawn.addAll();
         if (!places.isEmpty()) {
             outbox.decide(WARN, "Giving up the address of group " + group().name(), CUT_OFF);
             beginStops(GroupStops.Kind.AGAIN, GroupState.RUNNING, places, CUT_OFF);

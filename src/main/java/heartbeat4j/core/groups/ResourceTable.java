@@ -353,8 +353,8 @@ public final class ResourceTable {
         SortedMap<GroupName, GroupState> states = new TreeMap<>();
         for (GroupRunner runner : runners.values()) {
             GroupState due = runner.wanted() ? GroupState.RUNNING : GroupState.STOPPED;
-            if (runner.state() != due && runner.state() != GroupState.UNKNOWN) {
-                states.put(runner.group().name(), runner.state());
+            if (runner.progress() != due && runner.state() != GroupState.UNKNOWN) {
+                states.put(runner.group().name(), runner.progress());
             }
         }
         return states;
@@ -404,7 +404,7 @@ public final class ResourceTable {
     /** Nothing of this group runs here. */
     public boolean released(GroupName name) {
         GroupRunner runner = runners.get(name);
-        return runner == null || !(runner.mayRun() || runner.busy());
+        return runner == null || !runner.present();
     }
 
     /** All scripts for the groups of these sides have done what can be done now. */
@@ -431,11 +431,7 @@ public final class ResourceTable {
     /** Something of these sides runs here, or is on its way to, and could be stopped. */
     public boolean runs(Holdings scope) {
         return runners.values().stream()
-                .anyMatch(
-                        r ->
-                                within(r, scope)
-                                        && (r.mayRun() || r.busy())
-                                        && r.state() != GroupState.BLOCKED);
+                .anyMatch(r -> within(r, scope) && r.present() && r.state() != GroupState.BLOCKED);
     }
 
     /** A group of these sides cannot be stopped. */

@@ -161,7 +161,8 @@ public final class Node implements ClusterView {
                         takeover,
                         ipfail);
         this.commands =
-                new OperatorRequests(takeover, resources, condition.admin(), ipfail, outbox);
+                new OperatorRequests(
+                        takeover, resources, accord, condition.admin(), ipfail, outbox);
         this.foresight = new Foresight(membership, outbox);
         this.roles = new Roles(policy, resources, condition.checks()::unfit, outbox);
         this.nextBeat = now;

@@ -14,6 +14,7 @@ import heartbeat4j.core.RequestId;
 import heartbeat4j.core.admin.AdminCommands;
 import heartbeat4j.core.admin.AdminCommands.Answer;
 import heartbeat4j.core.admin.Administration;
+import heartbeat4j.core.groups.Accord;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.ownership.Ipfail;
 import heartbeat4j.core.ownership.Motive;
@@ -28,6 +29,7 @@ import java.util.function.Function;
 record OperatorRequests(
         Takeover takeover,
         ResourceTable resources,
+        Accord accord,
         Administration admin,
         Ipfail ipfail,
         Outbox outbox) {
@@ -84,6 +86,7 @@ record OperatorRequests(
         if (takeover.quorum().filter(it -> !it.present()).isPresent()) {
             return new Answer(false, "this node has no quorum; run the command on one that has");
         }
-        return new AdminCommands(policy, admin).run(now, command, takeover.bySides());
+        return new AdminCommands(policy, accord.agreed(), admin)
+                .run(now, command, takeover.bySides());
     }
 }

@@ -26,9 +26,9 @@ final class AdminRules {
     }
 
     /** Returns true when the restrictions have changed. */
-    boolean settle(Moment now) {
+    boolean settle(Moment now, boolean leaving) {
         Restrictions before = restrictions;
-        Restrictions current = admin.settle(now, peer -> gone(now, peer.name()));
+        Restrictions current = admin.settle(now, peer -> gone(now, peer.name()), leaving);
         // Heartbeat 3 takes what this node does not run, and waits for what it has agreed to run.
         restrictions = electorate.translated() ? Restrictions.NONE : current;
         return !restrictions.equals(before);

@@ -403,7 +403,7 @@ public final class RuleBook implements Takeover {
                 review.all();
             }
         }
-        if (electorate.admin().settle(now)) {
+        if (electorate.admin().settle(now, leaving())) {
             review.all();
         }
     }
