@@ -480,7 +480,7 @@
                     <data>
                       <src>${project.build.directory}/heartbeat</src>
                       <type>directory</type>
-                      <includes>bin/**,lib/make-archives,share/heartbeat/**,share/lab/hosts.sh,share/heartbeat.init,etc/ha.d/resource.d/**</includes>
+                      <includes>bin/**,libexec/**,lib/make-archives,share/heartbeat/**,share/lab/hosts.sh,share/heartbeat.init,etc/ha.d/resource.d/**</includes>
                       <mapper>
                         <type>perm</type>
                         <prefix>/usr/lib/heartbeat4j</prefix>
@@ -490,7 +490,7 @@
                     <data>
                       <src>${project.build.directory}/heartbeat</src>
                       <type>directory</type>
-                      <excludes>bin/**,lib/make-archives,share/heartbeat/**,share/lab/hosts.sh,share/heartbeat.init,etc/ha.d/resource.d/**,lib/*.aot,share/lab/**,etc/ha.d/*,etc/ha.d/rc.d/**,share/doc/**,share/man/**,share/bash-completion/**,share/zsh/**</excludes>
+                      <excludes>bin/**,libexec/**,lib/make-archives,share/heartbeat/**,share/lab/hosts.sh,share/heartbeat.init,etc/ha.d/resource.d/**,lib/*.aot*,share/lab/**,etc/ha.d/*,etc/ha.d/rc.d/**,share/doc/**,share/man/**,share/bash-completion/**,share/zsh/**</excludes>
                       <mapper>
                         <type>perm</type>
                         <prefix>/usr/lib/heartbeat4j</prefix>
@@ -677,6 +677,30 @@
                       <symlink>true</symlink>
                     </data>
                     <!-- Scripts written for the package heartbeat call these. -->
+                    <data>
+                      <type>link</type>
+                      <linkName>/etc/heartbeat</linkName>
+                      <linkTarget>ha.d</linkTarget>
+                      <symlink>true</symlink>
+                    </data>
+                    <data>
+                      <type>link</type>
+                      <linkName>/usr/bin/cl_respawn</linkName>
+                      <linkTarget>/usr/lib/heartbeat4j/libexec/cl_respawn</linkTarget>
+                      <symlink>true</symlink>
+                    </data>
+                    <data>
+                      <type>link</type>
+                      <linkName>/usr/libexec/heartbeat/dopd</linkName>
+                      <linkTarget>/usr/lib/heartbeat4j/libexec/dopd</linkTarget>
+                      <symlink>true</symlink>
+                    </data>
+                    <data>
+                      <type>link</type>
+                      <linkName>/usr/libexec/heartbeat/drbd-peer-outdater</linkName>
+                      <linkTarget>/usr/lib/heartbeat4j/libexec/drbd-peer-outdater</linkTarget>
+                      <symlink>true</symlink>
+                    </data>
                     <data>
                       <type>link</type>
                       <linkName>/usr/libexec/heartbeat/heartbeat</linkName>

@@ -35,6 +35,12 @@
       </includes>
       <fileMode>0755</fileMode>
     </fileSet>
+    <!-- Heartbeat's helper programs: dopd, drbd-peer-outdater and cl_respawn. -->
+    <fileSet>
+      <directory>src/main/libexec</directory>
+      <outputDirectory>libexec</outputDirectory>
+      <fileMode>0755</fileMode>
+    </fileSet>
     <!-- What scripts find by HA_NOARCHBIN, which is /usr/share/heartbeat for Heartbeat. -->
     <fileSet>
       <directory>src/main/scripts</directory>

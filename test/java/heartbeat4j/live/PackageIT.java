@@ -26,6 +26,12 @@ class PackageIT {
     /** One host waits for the other while that installs. */
     private static final String PATIENT = "initdead 120\ndeadtime 10";
 
+    private static final String DOPD =
+            """
+            respawn hacluster /usr/libexec/heartbeat/dopd
+            apiauth dopd gid=haclient uid=hacluster\
+            """;
+
     /** The package that this build has made. */
     static Path built() throws IOException {
         Path target = Program.HOME.toAbsolutePath().getParent();
@@ -66,6 +72,10 @@ class PackageIT {
         // The tests' own Java would come first.
         String version = host.run("env", "-u", "JAVA_HOME", "ha", "version").text();
         assertTrue(version.contains("/usr/lib/heartbeat4j/runtime"), version);
+        assertEquals("ha.d", host.run("readlink", "/etc/heartbeat").line());
+        assertEquals(
+                "heartbeat4j: /etc/heartbeat", host.run("dpkg", "-S", "/etc/heartbeat").line());
+        host.run("cl_respawn", "-m", "0", "/bin/true").mustSucceed();
         String check = host.run("ha", "check").mustSucceed().text();
         assertFalse(check.contains("restricted method"), check);
         String names = ". /usr/share/bash-completion/completions/ha; _heartbeat_groups";
@@ -81,7 +91,7 @@ class PackageIT {
     @Test
     void itTakesHeartbeatsPlaceMovesNothingWhenUpdatedAndGoesWithoutATrace() throws IOException {
         Path built = built();
-        try (Cluster cluster = Cluster.withPackage("off", PATIENT)) {
+        try (Cluster cluster = Cluster.withPackage("off", PATIENT, DOPD)) {
             prepare(cluster, built);
             LabHost host = cluster.primary;
             // As on a machine that never had Heartbeat.
@@ -91,8 +101,10 @@ class PackageIT {
             cluster.awaitHoldings("local", "local");
             cluster.lab.hosts().forEach(PackageIT::assertInstalled);
             assertEquals("enabled", host.run("systemctl", "is-enabled", UNIT).line());
+            assertPeerIsOutdated(cluster, host, cluster.secondary);
 
             assertUpdateMovesNothing(cluster, host);
+            assertPeerIsOutdated(cluster, cluster.secondary, host);
 
             String files = host.run("dpkg", "-L", "heartbeat4j").mustSucceed().text();
             dpkg(host, "-r", "heartbeat4j");
@@ -101,6 +113,14 @@ class PackageIT {
             assertEquals(List.of(), left(host, files));
             assertTrue(host.has("ha.d/ha.cf"), "what the operator wrote stays");
         }
+    }
+
+    private static void assertPeerIsOutdated(Cluster cluster, LabHost host, LabHost peer) {
+        peer.run("ln", "-sf", "/bin/true", "/usr/sbin/drbdadm").mustSucceed();
+        String outdater = "/usr/libexec/heartbeat/drbd-peer-outdater";
+        cluster.lab.await(
+                "dopd outdates " + peer.name(),
+                () -> host.run(outdater, "-t", "2", "-p", peer.name(), "-r", "r0").exit() == 4);
     }
 
     private static void assertUpdateMovesNothing(Cluster cluster, LabHost host) {

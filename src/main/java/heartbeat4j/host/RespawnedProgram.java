@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 
 /**
  * Keeps one program of a respawn or failfast line running, as its user and in a process group of
@@ -30,11 +31,18 @@ import java.util.concurrent.atomic.AtomicReference;
 final class RespawnedProgram {
     private static final Duration START_MAX = Duration.ofSeconds(5);
 
-    // $1 is the record, $2 the user, $3 the command.
+    // $1 is the record, $2 the user, $3 the command, $4 the daemon's runtime directory.
     private static final String PROLOGUE =
-            "umask 022; r=$1 u=$2 c=$3; set -- \"$c\"; "
+            "umask 022; r=$1 u=$2 c=$3 d=$4; set -- \"$c\"; "
                     + RunRecord.SHELL
                     + "exec </dev/null >/dev/null 2>&1; set --; ";
+
+    private static final Pattern DOPD = Pattern.compile("/dopd(\\s|$)");
+
+    // dopd cannot create the directory of its socket, and systemd resets the owner of one that
+    // tmpfiles.d has made. "-h": the parent may belong to hacluster, so no link is followed.
+    private static final String DOPD_PROLOGUE =
+            "export HA_RUN_DIR=\"$d\"; mkdir -m 750 \"$d/dopd\"; chown -h \"$u:\" \"$d/dopd\"; ";
 
     private sealed interface Wake {
         record Exited(int code) implements Wake {}
@@ -126,12 +134,14 @@ final class RespawnedProgram {
     }
 
     private void execute(CompletableFuture<Process> begun) {
+        String prologue = DOPD.matcher(line.command()).find() ? PROLOGUE + DOPD_PROLOGUE : PROLOGUE;
+        String run = record.getParent().getParent().toString();
         try {
             int code =
                     Launch.shell(
                             around.setsid(),
-                            PROLOGUE + UserCommand.shell(line.user()),
-                            List.of(record.toString(), line.user(), line.command()),
+                            prologue + UserCommand.shell(line.user()),
+                            List.of(record.toString(), line.user(), line.command(), run),
                             around.workingDirectory(),
                             environment,
                             begun);

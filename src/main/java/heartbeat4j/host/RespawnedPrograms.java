@@ -84,7 +84,7 @@ public final class RespawnedPrograms implements AutoCloseable {
     /**
      * Programs that a killed daemon has left running in this folder are ended first.
      *
-     * @param folder of its own, where the running ones are recorded
+     * @param folder where the running ones are recorded, directly below the runtime directory
      * @param log called on any thread
      * @param rebooter reboots this machine at once, and says why
      */
