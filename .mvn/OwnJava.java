@@ -36,6 +36,8 @@ public final class OwnJava {
                                 "--compress=zip-9");
         if (code == 0) {
             stripNames(folder.resolve("lib/server/libjvm.so"));
+            // The GPL requires a pointer to the source, and jlink drops the fields that name it.
+            Files.copy(Path.of(System.getProperty("java.home"), "release"), folder.resolve("legal/jdk-release"));
         }
         System.exit(code);
     }

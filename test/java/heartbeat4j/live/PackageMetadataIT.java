@@ -1,0 +1,41 @@
+package heartbeat4j.live;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The version and the copyright file of the Debian package. */
+@LabTest
+class PackageMetadataIT {
+    @Test
+    void everyLibraryHasACopyrightEntryAndEveryLicenceItsText() throws IOException {
+        String copyright = Files.readString(Path.of("src/main/deb/copyright"));
+        List<String> prefixes = matches("lib/heartbeat4j/lib/(\\S+)\\*\\.jar", copyright);
+        try (Stream<Path> files = Files.list(Program.HOME.resolve("lib"))) {
+            List<String> unlisted =
+                    files.map(file -> file.getFileName().toString())
+                            .filter(name -> name.endsWith(".jar"))
+                            .filter(name -> !name.startsWith("heartbeat4j-"))
+                            .filter(name -> prefixes.stream().noneMatch(name::startsWith))
+                            .toList();
+            assertEquals(List.of(), unlisted);
+        }
+        for (String choice : matches("\nLicense: (.*)", copyright)) {
+            for (String licence : choice.split(" or ")) {
+                assertTrue(copyright.contains("\nLicense: " + licence + "\n "), licence);
+            }
+        }
+    }
+
+    private static List<String> matches(String regex, String text) {
+        return Pattern.compile(regex).matcher(text).results().map(it -> it.group(1)).toList();
+    }
+}
