@@ -103,6 +103,7 @@ class PackageIT {
             assertEquals("enabled", host.run("systemctl", "is-enabled", UNIT).line());
             assertPeerIsOutdated(cluster, host, cluster.secondary);
 
+            assertPolicyPreventsRestart(host);
             assertUpdateMovesNothing(cluster, host);
             assertPeerIsOutdated(cluster, cluster.secondary, host);
 
@@ -121,6 +122,23 @@ class PackageIT {
         cluster.lab.await(
                 "dopd outdates " + peer.name(),
                 () -> host.run(outdater, "-t", "2", "-p", peer.name(), "-r", "r0").exit() == 4);
+    }
+
+    /** Runs only the two maintainer scripts of an update. */
+    private static void assertPolicyPreventsRestart(LabHost host) {
+        String before = pid(host);
+        String update =
+                """
+                printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d
+                chmod 755 /usr/sbin/policy-rc.d
+                PATH=/var/log/bin:$PATH
+                /var/lib/dpkg/info/heartbeat4j.prerm upgrade 1
+                /var/lib/dpkg/info/heartbeat4j.postinst configure 1
+                rm /usr/sbin/policy-rc.d
+                """;
+        String output = host.run("sh", "-ec", update).mustSucceed().text();
+        assertTrue(output.contains("does not allow a restart"), output);
+        assertEquals(before, pid(host));
     }
 
     private static void assertUpdateMovesNothing(Cluster cluster, LabHost host) {
