@@ -6,7 +6,7 @@
 
   <groupId>heartbeat4j</groupId>
   <artifactId>heartbeat4j</artifactId>
-  <version>4.0.0-SNAPSHOT</version>
+  <version>4.1.0</version>
   <packaging>jar</packaging>
   <name>heartbeat4j</name>
   <description>Keeps an IP address and its services alive on two machines; drop-in successor of Linux-HA Heartbeat</description>

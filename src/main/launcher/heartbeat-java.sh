@@ -53,7 +53,10 @@ set_class_path() {
         echo "${0##*/}: no heartbeat4j jar in $home/lib; the installation is not complete." >&2
         exit 1
     fi
+    own_jar=$class_path
     for jar in "$home"/lib/*.jar; do
+        # Copying a new version over an old one leaves the old jar behind.
+        case $jar in "$home"/lib/heartbeat4j-*) [ "$jar" = "$own_jar" ] || continue ;; esac
         class_path=$class_path:$jar
     done
 }

@@ -49,6 +49,17 @@ class LauncherTest extends LauncherLayout {
     }
 
     @Test
+    void jarOfAnOlderVersionIsNotOnTheClassPath() throws Exception {
+        installPrintingJava("jvm/new", "25");
+        Files.writeString(folder.resolve("home/lib/heartbeat4j-0-SNAPSHOT.jar"), "");
+
+        String output = run("ha").output();
+
+        assertTrue(output.contains("heartbeat4j-1.jar"), output);
+        assertFalse(output.contains("SNAPSHOT"), output);
+    }
+
+    @Test
     void tooOldJavaHomeIsPassedOver() throws Exception {
         environment.put("JAVA_HOME", installPrintingJava("old", "21.0.2").toString());
         Path other = installPrintingJava("jvm/other", "25-ea");

@@ -37,7 +37,8 @@ class PackageIT {
         Path target = Program.HOME.toAbsolutePath().getParent();
         Optional<Path> found;
         try (Stream<Path> files = Files.list(target)) {
-            found = files.filter(file -> file.toString().endsWith(".deb")).findFirst();
+            // One of an older version may be left over.
+            found = files.filter(file -> file.toString().endsWith(".deb")).max(Path::compareTo);
         }
         LabCondition.need(found.isPresent(), "no package in " + target + "; build it with -Pdeb");
         return found.orElseThrow();

@@ -15,6 +15,20 @@ import java.util.stream.Stream;
 /** The version and the copyright file of the Debian package. */
 @LabTest
 class PackageMetadataIT {
+    /** What the packages of both earlier releases carry. */
+    private static final String RELEASED = "4.0.0~SNAPSHOT";
+
+    @Test
+    void versionIsNewerThanThatOfTheReleasesAndIsWhatTheProgramReports() throws IOException {
+        String built = PackageIT.built().toString();
+        String version = Shell.run(List.of("dpkg-deb", "-f", built, "Version")).line();
+
+        assertTrue(version.matches("\\d+\\.\\d+\\.\\d+"), version);
+        Shell.run(List.of("dpkg", "--compare-versions", version, "gt", RELEASED)).mustSucceed();
+        String reported = Shell.run(List.of(Program.JAVA.daemon(), "-V")).text();
+        assertTrue(reported.contains(version + " (heartbeat4j)"), reported);
+    }
+
     @Test
     void everyLibraryHasACopyrightEntryAndEveryLicenceItsText() throws IOException {
         String copyright = Files.readString(Path.of("src/main/deb/copyright"));
