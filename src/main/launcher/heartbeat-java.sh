@@ -63,12 +63,13 @@ set_class_path() {
 
 # Sets archive to the option for archive $1, which makes a start much cheaper: the daemon has one, the
 # commands share one. It belongs to one Java and one set of jars: lib/make-archives writes it after an
-# installation. Without one, or with one that does not fit, the program is only slower.
+# installation. Without one, or with one that does not fit, the program is only slower. A damaged one crashes
+# the JVM, even with -XX:+VerifySharedSpaces, so it is used only if it matches the checksum that was written last.
 set_archive() {
     archive=-Xshare:auto
     if [ -n "${HEARTBEAT_MAKE_ARCHIVE:-}" ]; then
         archive=-XX:AOTCacheOutput=$home/lib/$1.aot
-    elif [ -r "$home/lib/$1.aot" ]; then
+    elif { read -r checksum <"$home/lib/$1.aot.cksum" && [ "$(cksum <"$home/lib/$1.aot")" = "$checksum" ]; } 2>/dev/null; then
         archive=-XX:AOTCache=$home/lib/$1.aot
     fi
 }

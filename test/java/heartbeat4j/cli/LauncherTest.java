@@ -113,11 +113,36 @@ class LauncherTest extends LauncherLayout {
         Path archive = folder.resolve("home/lib/commands.aot");
 
         assertFalse(run("ha").output().contains("AOTCache"));
-        Files.writeString(archive, "");
+        writeArchive(archive);
         assertTrue(run("ha").java().contains("-XX:AOTCache=" + archive));
         environment.put("HEARTBEAT_MAKE_ARCHIVE", "yes");
         assertTrue(run("ha").java().contains("-XX:AOTCacheOutput=" + archive));
         assertTrue(run("ha").java().contains("-XX:-AOTAdapterCaching"), "no CPU-specific code");
+    }
+
+    /** With the output of cksum(1) for this content. */
+    private static void writeArchive(Path archive) throws IOException {
+        Files.writeString(archive, "123456789");
+        Files.writeString(Path.of(archive + ".cksum"), "930766865 9\n");
+    }
+
+    @Test
+    void damagedOrUnfinishedArchiveIsIgnoredSilently() throws Exception {
+        installPrintingJava("jvm/new", "25");
+        Path archive = folder.resolve("home/lib/heartbeat-daemon.aot");
+        Outcome without = run("heartbeat", "-f");
+        writeArchive(archive);
+        assertTrue(run("heartbeat", "-f").java().contains("-XX:AOTCache=" + archive));
+
+        Files.writeString(archive, "123406789");
+        assertEquals(without, run("heartbeat", "-f"));
+
+        Files.delete(archive);
+        assertEquals(without, run("heartbeat", "-f"));
+
+        writeArchive(archive);
+        Files.delete(Path.of(archive + ".cksum"));
+        assertEquals(without, run("heartbeat", "-f"));
     }
 
     @Test
@@ -251,6 +276,9 @@ class LauncherTest extends LauncherLayout {
                     .forEach(file -> command.add(file.toString()));
         }
         command.add("src/main/deb/heartbeat.init");
+        for (String script : List.of("postinst", "prerm", "postrm")) {
+            command.add("src/main/deb/control/" + script);
+        }
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
 
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
