@@ -70,6 +70,37 @@ class InheritanceIT {
         }
     }
 
+    private static final String OOM_REPORTER =
+            """
+            #!/bin/sh
+            case $1 in start | respawn) cat /proc/self/oom_score_adj >"/var/log/oom-$1" ;; esac
+            [ "$1" != respawn ] || exit 100
+            """;
+
+    /** Starts from a positive score, which can be lowered to 0 without CAP_SYS_RESOURCE. */
+    @Test
+    void onlyTheDaemonIsProtectedFromTheOomKiller() {
+        String respawn = "respawn root /etc/ha.d/resource.d/Oom respawn";
+        try (Cluster cluster = Cluster.build("off", 1, respawn)) {
+            for (LabHost host : cluster.lab.hosts()) {
+                host.write("ha.d/resource.d/Oom", "rwxr-xr-x", OOM_REPORTER);
+                host.write("ha.d/haresources", "rw-r--r--", "primary Oom\n");
+                host.setDaemon(List.of("choom", "-n", "300", "--", host.program().daemon()));
+                host.startDaemon();
+            }
+            LabHost host = cluster.primary;
+            cluster.lab.await(
+                    "the script and the program have run",
+                    () -> !host.log("oom-start").isEmpty() && !host.log("oom-respawn").isEmpty());
+
+            assertEquals("300\n", host.log("oom-start"));
+            assertEquals("300\n", host.log("oom-respawn"));
+            boolean privileged = host.run("choom", "-n", "-900", "--", "true").exit() == 0;
+            String score = "cat /proc/$(tr -d ' ' </run/heartbeat.pid)/oom_score_adj";
+            assertEquals(privileged ? "-900" : "0", host.run("sh", "-c", score).line());
+        }
+    }
+
     /** Name, niceness, realtime priority and class of each thread; the name may have blanks. */
     private static final String THREADS =
             "set -- $(cat /run/heartbeat.pid); for t in /proc/$1/task/*; do"

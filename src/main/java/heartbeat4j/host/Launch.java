@@ -16,6 +16,12 @@ import java.util.concurrent.CompletableFuture;
 
 /** Runs a program that redirects its streams itself, and hands out its process at its start. */
 final class Launch {
+    /** Drops the daemon's protection from the OOM killer, which a service would inherit. */
+    private static final String RESET_OOM_SCORE =
+            "{ echo "
+                    + Integer.getInteger("heartbeat.child.oom", 0)
+                    + " >/proc/self/oom_score_adj; } 2>/dev/null; ";
+
     private Launch() {}
 
     /**
@@ -35,7 +41,7 @@ final class Launch {
             CompletableFuture<Process> process)
             throws IOException {
         CommandLine command = new CommandLine(setsid.toString());
-        command.addArguments(new String[] {"/bin/sh", "-c", line, "sh"}, false);
+        command.addArguments(new String[] {"/bin/sh", "-c", RESET_OOM_SCORE + line, "sh"}, false);
         command.addArguments(arguments.toArray(String[]::new), false);
         boolean there = Files.isDirectory(workingDirectory);
         return run(command, there ? workingDirectory : Path.of("/"), environment, process);
