@@ -490,10 +490,20 @@
                     <data>
                       <src>${project.build.directory}/heartbeat</src>
                       <type>directory</type>
-                      <excludes>bin/**,libexec/**,lib/make-archives,share/heartbeat/**,share/lab/hosts.sh,share/heartbeat.init,etc/ha.d/resource.d/**,lib/*.aot*,share/lab/**,etc/ha.d/*,etc/ha.d/rc.d/**,share/doc/**,share/man/**,share/bash-completion/**,share/zsh/**</excludes>
+                      <excludes>bin/**,libexec/**,lib/make-archives,share/heartbeat/**,share/lab/hosts.sh,share/heartbeat.init,etc/ha.d/resource.d/**,lib/*.aot*,lib/heartbeat4j-*.jar,share/lab/**,etc/ha.d/*,etc/ha.d/rc.d/**,share/doc/**,share/man/**,share/bash-completion/**,share/zsh/**</excludes>
                       <mapper>
                         <type>perm</type>
                         <prefix>/usr/lib/heartbeat4j</prefix>
+                        <filemode>644</filemode>
+                      </mapper>
+                    </data>
+                    <!-- By name: the directory may still hold the jar of an earlier version. -->
+                    <data>
+                      <src>${project.build.directory}/heartbeat/lib/${project.build.finalName}.jar</src>
+                      <type>file</type>
+                      <dst>/usr/lib/heartbeat4j/lib/${project.build.finalName}.jar</dst>
+                      <mapper>
+                        <type>perm</type>
                         <filemode>644</filemode>
                       </mapper>
                     </data>
