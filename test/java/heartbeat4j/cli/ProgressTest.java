@@ -101,7 +101,8 @@ class ProgressTest {
 
         assertEquals(
                 List.of(
-                        "failed: group 192.0.2.11 is blocked on secondary; see: ha explain 192.0.2.11"),
+                        "failed: group 192.0.2.11 is blocked on secondary;"
+                                + " see: ha explain 192.0.2.11"),
                 errors);
     }
 
@@ -117,14 +118,14 @@ class ProgressTest {
     void theStatusShowsWhoDisabledAGroupAndDoesNotCallItAProblem() {
         StatusView view = new StatusView(disabled(List.of()), false);
 
-        assertTrue(
+        String line =
                 view.text()
                         .lines()
-                        .anyMatch(
-                                it ->
-                                        it.matches(
-                                                "Group 192.0.2.11 is disabled: set by carol on secondary at 2027-01-1.*, ends in 2 h 30 min")),
-                view.text());
+                        .filter(it -> it.startsWith("Group 192"))
+                        .findFirst()
+                        .orElseThrow();
+        assertTrue(line.contains("is disabled: set by carol on secondary at 2027-01-1"), line);
+        assertTrue(line.endsWith(", ends in 2 h 30 min"), line);
         assertEquals(List.of(), view.problems());
     }
 }

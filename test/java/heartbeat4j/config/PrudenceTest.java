@@ -36,10 +36,11 @@ class PrudenceTest {
         assertEquals(
                 new FlapLimit(3, Duration.ofSeconds(90)), policy("flap_damping 3 90\n").flaps());
         assertEquals(new FlapLimit(2, Duration.ofHours(1)), policy("flap_damping 2 1h\n").flaps());
+        assertEquals(new FlapLimit(2, Duration.ofDays(5)), policy("flap_damping 2 5d\n").flaps());
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "4", "1 5m", "17 5m", "4 0", "4 5d", "4 5m more", "four 5m"})
+    @ValueSource(strings = {"", "4", "1 5m", "17 5m", "4 0", "4 5w", "4 5m more", "four 5m"})
     void aDampingThatMeansNothingIsRefused(String words) {
         List<String> errors = errors(checked("flap_damping " + words + "\n"));
 

@@ -13,7 +13,7 @@ class GroupFinderTest {
     private static final List<Group> GROUPS =
             Stream.of(
                             "alice 192.0.2.1/24/eth0 web MailTo::ops",
-                            "alice drbddisk::r0 Filesystem::/dev/drbd0::/srv IPaddr2::192.0.2.10 MailTo::dba",
+                            "alice drbddisk::r0 Filesystem::d IPaddr2::192.0.2.10 MailTo::x",
                             "bob IPv6addr::2001:db8::7/64/eth0 mail",
                             "bob web")
                     .map(it -> Group.parse(new GroupName(it.split(" ")[1]), it).orElseThrow())

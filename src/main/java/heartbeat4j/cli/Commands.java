@@ -111,7 +111,7 @@ public final class Commands {
                         give
                                 ? "Gives groups to the other node."
                                 : "Takes groups of the other node.")
-                .customSynopsis(name + " [--wait] " + HandOver.SCOPES);
+                .customSynopsis(name + " " + HandOver.SCOPES);
         spec.addOption(option(HandOver.WAIT + " || Show each step, and exit with the result."));
         List<String> words = List.of("all", "foreign", "local", "failback");
         spec.addPositional(

@@ -65,13 +65,11 @@ final class SettingCommands {
                 return ExitCode.FAILURE;
             }
             StatusDocument status = answer.get();
-            status.nodes().stream()
-                    .filter(it -> !it.ping() && it.state().equals("dead"))
-                    .forEach(
-                            it ->
-                                    err.println(
-                                            "ha: node %s is down; it gets the setting when it is back"
-                                                    .formatted(it.name())));
+            for (StatusDocument.Node node : status.nodes()) {
+                if (!node.ping() && node.state().equals("dead")) {
+                    err.println("ha: node " + node.name() + " is down; it gets the setting later");
+                }
+            }
             warnings(status).forEach(it -> err.println("ha: " + it));
             List<String> missing = status.admin().unconfirmed();
             missing.forEach(

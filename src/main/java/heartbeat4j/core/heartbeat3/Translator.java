@@ -166,21 +166,10 @@ public final class Translator extends Forwarding {
     public void arrived(Message message) {
         long sequence = message.header().sequence();
         switch (message.body()) {
-            case Body.Status(
-                            String state,
-                            _,
-                            _,
-                            Optional<Body.Claim> claim,
-                            _,
-                            _,
-                            _,
-                            _,
-                            _,
-                            _,
-                            _) -> {
-                if (claim.isPresent()) {
-                    claimed(sequence, claim.get());
-                } else if (state.equals(Peer.ACTIVE)) {
+            case Body.Status status -> {
+                if (status.claim().isPresent()) {
+                    claimed(sequence, status.claim().get());
+                } else if (status.state().equals(Peer.ACTIVE)) {
                     other.heardPlain();
                 }
             }
