@@ -90,8 +90,8 @@ class ProgressTest {
 
         assertEquals(
                 List.of(
-                        "  1.0 s  192.0.2.11: stopping on secondary",
-                        "  3.0 s  192.0.2.11: stopped"),
+                        "  2.0 s  192.0.2.11: stopping on secondary",
+                        "  4.0 s  192.0.2.11: stopped"),
                 steps);
     }
 

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /** The administrative state on one machine's disk, and since when each setting has been on. */
 final class AdminDisk {
     private final World world;
-    private final Map<AdminSetting.Key, Long> onSince = new TreeMap<>();
+    private final Map<AdminSetting.SettingKey, Long> onSince = new TreeMap<>();
     private AdminState state = AdminState.NONE;
     private long savedAt;
 
@@ -21,7 +21,7 @@ final class AdminDisk {
     void store(AdminState changed) {
         state = changed;
         savedAt = world.wallSeconds();
-        List<AdminSetting.Key> on = on();
+        List<AdminSetting.SettingKey> on = on();
         onSince.keySet().retainAll(on);
         on.forEach(key -> onSince.putIfAbsent(key, world.now()));
     }
@@ -30,13 +30,14 @@ final class AdminDisk {
         return state.after(world.wallSeconds() - savedAt);
     }
 
-    List<AdminSetting.Key> on() {
+    List<AdminSetting.SettingKey> on() {
         return state.settings().stream().filter(AdminSetting::on).map(AdminSetting::key).toList();
     }
 
     /** It was switched on before that time, and still is. */
     boolean onBefore(AdminSetting.Kind kind, String target, long time) {
         return !onSince.isEmpty()
-                && onSince.getOrDefault(new AdminSetting.Key(kind, target), Long.MAX_VALUE) < time;
+                && onSince.getOrDefault(new AdminSetting.SettingKey(kind, target), Long.MAX_VALUE)
+                        < time;
     }
 }

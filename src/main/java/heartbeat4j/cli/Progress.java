@@ -68,14 +68,15 @@ final class Progress {
             return failure;
         }
         before.get().groups().forEach(it -> shown.put(it.name(), state(before.get(), it)));
+        long began = nextPoll.getAsLong();
         ExitCode code = command.get();
-        return code == ExitCode.OK ? await(goal.apply(before.get()), limit) : code;
+        return code == ExitCode.OK ? await(goal.apply(before.get()), began, limit) : code;
     }
 
-    private ExitCode await(Goal goal, Duration limit) {
-        long began = nextPoll.getAsLong();
-        long busyAt = began;
-        for (long now = began; now - began < limit.toNanos(); now = nextPoll.getAsLong()) {
+    private ExitCode await(Goal goal, long began, Duration limit) {
+        long first = nextPoll.getAsLong();
+        long busyAt = first;
+        for (long now = first; now - began < limit.toNanos(); now = nextPoll.getAsLong()) {
             Optional<StatusDocument> status = status();
             if (status.isEmpty()) {
                 return failure;
@@ -104,12 +105,10 @@ final class Progress {
 
     /** Polls until all live peers have the settings, or the limit is over; returns the status. */
     Optional<StatusDocument> awaitPeers(Duration limit) {
+        long began = nextPoll.getAsLong();
         Optional<StatusDocument> status = status();
-        for (long polls = limit.dividedBy(POLL); polls > 0; polls--) {
-            if (status.filter(it -> !it.admin().unconfirmed().isEmpty()).isEmpty()) {
-                break;
-            }
-            nextPoll.getAsLong();
+        while (status.filter(it -> !it.admin().unconfirmed().isEmpty()).isPresent()
+                && nextPoll.getAsLong() - began < limit.toNanos()) {
             status = status();
         }
         return status;

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * @param left until it ends by itself; relative, so that the nodes' clocks need not agree
  */
 public record AdminSetting(
-        Key key,
+        SettingKey key,
         boolean on,
         long version,
         NodeName node,
@@ -69,8 +69,8 @@ public record AdminSetting(
      *     resource, which the files of two nodes may spell differently; "=" and the group's name
      *     where several lines begin with that resource
      */
-    public record Key(Kind kind, String target) implements Comparable<Key> {
-        public Key {
+    public record SettingKey(Kind kind, String target) implements Comparable<SettingKey> {
+        public SettingKey {
             check(WORD.matcher(target).matches(), "target \"%s\"", target);
         }
 
@@ -80,7 +80,7 @@ public record AdminSetting(
         }
 
         @Override
-        public int compareTo(Key other) {
+        public int compareTo(SettingKey other) {
             return kind == other.kind ? target.compareTo(other.target) : kind.compareTo(other.kind);
         }
     }
@@ -128,7 +128,7 @@ public record AdminSetting(
                 .map(
                         kind ->
                                 new AdminSetting(
-                                        new Key(kind, cells.group(2)),
+                                        new SettingKey(kind, cells.group(2)),
                                         cells.group(3).equals("on"),
                                         Long.parseLong(cells.group(4)),
                                         NodeName.of(cells.group(5)),

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.AdminSetting.Key;
 import heartbeat4j.core.AdminSetting.Kind;
+import heartbeat4j.core.AdminSetting.SettingKey;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 
@@ -19,11 +19,11 @@ import java.util.Random;
 
 class SettingStoreTest {
     private static final Moment START = new Moment(0);
-    private static final Key BOB = new Key(Kind.STANDBY, "bob");
+    private static final SettingKey BOB = new SettingKey(Kind.STANDBY, "bob");
 
     private final SettingStore store = new SettingStore();
 
-    private static AdminSetting setting(Key key, boolean on, long version, String node) {
+    private static AdminSetting setting(SettingKey key, boolean on, long version, String node) {
         return new AdminSetting(key, on, version, NodeName.of(node), "root", 1, Optional.empty());
     }
 
@@ -68,7 +68,7 @@ class SettingStoreTest {
             List<SettingStore> stores = List.of(new SettingStore(), new SettingStore());
             for (int i = 0; i < 150; i++) {
                 int node = random.nextInt(2);
-                Key key = new Key(Kind.DISABLED, "group" + random.nextInt(80));
+                SettingKey key = new SettingKey(Kind.DISABLED, "group" + random.nextInt(80));
                 long version = stores.get(node).nextVersion(i);
                 stores.get(node)
                         .merge(START, setting(key, random.nextInt(4) == 0, version, "n" + node));

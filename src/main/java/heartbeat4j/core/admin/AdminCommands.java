@@ -1,8 +1,8 @@
 package heartbeat4j.core.admin;
 
 import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.AdminSetting.Key;
 import heartbeat4j.core.AdminSetting.Kind;
+import heartbeat4j.core.AdminSetting.SettingKey;
 import heartbeat4j.core.Event.Order.Administer;
 import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupFinder;
@@ -29,7 +29,7 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
      * @param heartbeat3 the other node is, or was last, addressed in Heartbeat 3's protocol
      */
     public Answer run(Moment now, Administer command, boolean heartbeat3) {
-        Optional<Key> key = key(now, command);
+        Optional<SettingKey> key = key(now, command);
         if (key.isEmpty()) {
             return new Answer(false, unknownTarget(command));
         }
@@ -42,14 +42,14 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
         admin.set(now, key.get(), command.on(), command.user(), command.setAt(), command.time());
         if (!command.on() && sameFiles) {
             // What a reload has renamed or removed would otherwise be listed for ever.
-            for (Key orphan : orphans(now, command.kind())) {
+            for (SettingKey orphan : orphans(now, command.kind())) {
                 admin.set(now, orphan, false, command.user(), command.setAt(), Optional.empty());
             }
         }
         return new Answer(true, admin.describe(key.get(), command.on()));
     }
 
-    private Optional<Key> key(Moment now, Administer command) {
+    private Optional<SettingKey> key(Moment now, Administer command) {
         String name = command.target();
         if (command.kind() == Kind.STANDBY) {
             Optional<NodeName> node =
@@ -58,31 +58,32 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
                             : policy.nodes().stream()
                                     .filter(it -> it.text().equalsIgnoreCase(name))
                                     .findFirst();
-            return node.map(it -> new Key(Kind.STANDBY, it.text())).or(() -> orphan(now, command));
+            return node.map(it -> new SettingKey(Kind.STANDBY, it.text()))
+                    .or(() -> orphan(now, command));
         }
         if (name.isEmpty()) {
-            return Optional.of(new Key(Kind.MAINTENANCE, AdminSetting.CLUSTER))
+            return Optional.of(new SettingKey(Kind.MAINTENANCE, AdminSetting.CLUSTER))
                     .filter(it -> it.kind() == command.kind());
         }
         List<Group> found = GroupFinder.matches(policy.groups(), name);
         return found.size() == 1
-                ? Optional.of(new Key(command.kind(), admin.target(found.getFirst())))
+                ? Optional.of(new SettingKey(command.kind(), admin.target(found.getFirst())))
                 : orphan(now, command);
     }
 
-    private Optional<Key> orphan(Moment now, Administer command) {
+    private Optional<SettingKey> orphan(Moment now, Administer command) {
         return active(now, command.kind()).stream()
                 .filter(it -> !command.on() && admin.name(it).equals(command.target()))
                 .findFirst();
     }
 
-    private List<Key> orphans(Moment now, Kind kind) {
+    private List<SettingKey> orphans(Moment now, Kind kind) {
         return active(now, kind).stream()
                 .filter(it -> it.ofGroup() && admin.group(it).isEmpty())
                 .toList();
     }
 
-    private List<Key> active(Moment now, Kind kind) {
+    private List<SettingKey> active(Moment now, Kind kind) {
         return admin.store().active(now).stream()
                 .map(AdminSetting::key)
                 .filter(it -> it.kind() == kind)
@@ -98,7 +99,7 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
                 : GroupFinder.problem(policy.groups(), command.target());
     }
 
-    private Optional<String> refusal(Moment now, Key key, boolean heartbeat3) {
+    private Optional<String> refusal(Moment now, SettingKey key, boolean heartbeat3) {
         List<NodeName> old = heartbeat3 ? policy.peers() : admin.unsupported();
         if (!old.isEmpty()) {
             return Optional.of(

@@ -5,8 +5,8 @@ import static heartbeat4j.core.Notice.Level.INFO;
 import heartbeat4j.core.Action;
 import heartbeat4j.core.AdminReport;
 import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.AdminSetting.Key;
 import heartbeat4j.core.AdminSetting.Kind;
+import heartbeat4j.core.AdminSetting.SettingKey;
 import heartbeat4j.core.AdminState;
 import heartbeat4j.core.AdminStatus;
 import heartbeat4j.core.Group;
@@ -86,7 +86,7 @@ public final class Administration {
         for (AdminSetting old : store.active(now)) {
             for (Group renamed :
                     old.key().ofGroup() ? targets.successors(before, id(old)) : List.<Group>of()) {
-                Key key = new Key(old.key().kind(), target(renamed));
+                SettingKey key = new SettingKey(old.key().kind(), target(renamed));
                 // With the old version, so that a node that reloads late undoes no newer command.
                 merge(
                         now,
@@ -103,7 +103,13 @@ public final class Administration {
     }
 
     /** A new command on this node. */
-    void set(Moment now, Key key, boolean on, String user, long setAt, Optional<Duration> left) {
+    void set(
+            Moment now,
+            SettingKey key,
+            boolean on,
+            String user,
+            long setAt,
+            Optional<Duration> left) {
         long version = store.nextVersion(setAt);
         merge(now, new AdminSetting(key, on, version, policy.self(), user, setAt, left));
     }
@@ -141,7 +147,7 @@ public final class Administration {
     }
 
     /** As in "Node bob is in standby". */
-    String describe(Key key, boolean on) {
+    String describe(SettingKey key, boolean on) {
         String subject =
                 key.kind() == Kind.STANDBY
                         ? "Node " + key.target()
@@ -155,7 +161,7 @@ public final class Administration {
     }
 
     /** The target as operators know it. */
-    String name(Key key) {
+    String name(SettingKey key) {
         return group(key).map(it -> it.name().text()).orElse(GroupTargets.spelled(key.target()));
     }
 
@@ -163,7 +169,7 @@ public final class Administration {
         return targets.target(group.name());
     }
 
-    Optional<Group> group(Key key) {
+    Optional<Group> group(SettingKey key) {
         return key.ofGroup() ? targets.group(GroupTargets.id(key.target())) : Optional.empty();
     }
 
@@ -257,7 +263,7 @@ public final class Administration {
         SortedSet<NodeName> standby = new TreeSet<>();
         SortedSet<GroupName> disabled = new TreeSet<>();
         for (AdminSetting setting : store.active(now)) {
-            Key key = setting.key();
+            SettingKey key = setting.key();
             if (key.kind() == Kind.STANDBY && NodeName.isValid(key.target())) {
                 standby.add(NodeName.of(key.target()));
             } else if (key.kind() == Kind.DISABLED) {
@@ -269,7 +275,7 @@ public final class Administration {
                 disabled,
                 targets.affected(inputs.anywhere()),
                 targets.affected(inputs.owned()),
-                store.isOn(new Key(Kind.MAINTENANCE, AdminSetting.CLUSTER)));
+                store.isOn(new SettingKey(Kind.MAINTENANCE, AdminSetting.CLUSTER)));
     }
 
     public Moment wakeAt() {

@@ -28,7 +28,7 @@ final class GroupTargets {
         this.groups = groups;
     }
 
-    /** See {@link AdminSetting.Key#target}. */
+    /** See {@link AdminSetting.SettingKey#target}. */
     String target(GroupName group) {
         if (targets.isEmpty()) {
             Map<String, Integer> uses = new TreeMap<>();

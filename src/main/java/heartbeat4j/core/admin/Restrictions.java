@@ -4,7 +4,7 @@ import heartbeat4j.core.GroupName;
 import heartbeat4j.core.NodeName;
 
 import java.util.Collections;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -15,19 +15,19 @@ import java.util.TreeSet;
  * @param wholeCluster maintenance is on for all groups, so nothing is gained by fencing
  */
 public record Restrictions(
-        SortedSet<NodeName> standby,
-        SortedSet<GroupName> disabled,
-        SortedSet<GroupName> unmanaged,
-        SortedSet<GroupName> unprobed,
+        Set<NodeName> standby,
+        Set<GroupName> disabled,
+        Set<GroupName> unmanaged,
+        Set<GroupName> unprobed,
         boolean wholeCluster) {
     public static final Restrictions NONE =
             new Restrictions(
                     new TreeSet<>(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>(), false);
 
     public Restrictions {
-        standby = Collections.unmodifiableSortedSet(standby);
-        disabled = Collections.unmodifiableSortedSet(disabled);
-        unmanaged = Collections.unmodifiableSortedSet(unmanaged);
-        unprobed = Collections.unmodifiableSortedSet(unprobed);
+        standby = Collections.unmodifiableSet(standby);
+        disabled = Collections.unmodifiableSet(disabled);
+        unmanaged = Collections.unmodifiableSet(unmanaged);
+        unprobed = Collections.unmodifiableSet(unprobed);
     }
 }

@@ -2,7 +2,7 @@ package heartbeat4j.core.admin;
 
 import heartbeat4j.core.AdminReport;
 import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.AdminSetting.Key;
+import heartbeat4j.core.AdminSetting.SettingKey;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.groups.FileSums;
@@ -28,7 +28,7 @@ final class SettingStore {
 
     private record Entry(AdminSetting setting, Moment end) {}
 
-    private final Map<Key, Entry> entries = new TreeMap<>();
+    private final Map<SettingKey, Entry> entries = new TreeMap<>();
     private String digest = FileSums.sum("");
 
     /** Equal on two nodes if their settings are. */
@@ -36,12 +36,12 @@ final class SettingStore {
         return digest;
     }
 
-    boolean isOn(Key key) {
+    boolean isOn(SettingKey key) {
         return on(key).isPresent();
     }
 
     /** The setting with that key, if it is on. */
-    Optional<AdminSetting> on(Key key) {
+    Optional<AdminSetting> on(SettingKey key) {
         return Optional.ofNullable(entries.get(key)).map(Entry::setting).filter(AdminSetting::on);
     }
 
