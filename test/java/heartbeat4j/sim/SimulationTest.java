@@ -171,6 +171,10 @@ class SimulationTest {
         13457742760882247L, // a starting daemon kept what its peer had taken over
         1727374354520324L, // a restarted Heartbeat 3 was sent the hand-overs of its past again
         10971544749777892L, // a group went on starting while another one removed its address
+        11440320508370637L, // the same, when that stop was a retry
+        1003499691218976412L, // a probe after maintenance ran on a node that had left
+        1003499691218976466L, // a node rejoined while such a probe ran
+        1002846949099768234L, // a setting could not be ended after a reload changed its target
     };
 
     private static final int FIXED = 300;

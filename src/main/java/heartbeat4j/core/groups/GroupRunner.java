@@ -224,6 +224,11 @@ public final class GroupRunner {
         wish = next;
     }
 
+    /** Nothing more is started until the next wish. */
+    void holdBack() {
+        wish = wish == Wish.WANTED ? Wish.UNDECIDED : wish;
+    }
+
     /** Aborts a call that delays the stop; the whole group is stopped when the call has ended. */
     void abort(String because) {
         if (change.holds()) {

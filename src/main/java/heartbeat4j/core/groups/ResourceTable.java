@@ -262,6 +262,10 @@ public final class ResourceTable {
                                         || runner.change().holds())
                 .forEach(runner -> runner.settle(now));
         finishSkippedStops(now);
+        // A stop may just have begun, and the next status result arrives before the next wish.
+        if (shared.stopping()) {
+            runners.values().stream().filter(this::awaitsAddress).forEach(GroupRunner::holdBack);
+        }
         if (!vanished.isEmpty()) {
             runners.values().removeIf(r -> !configured(r) && !r.mayRun() && !r.busy());
             vanished.retainAll(runners.keySet());

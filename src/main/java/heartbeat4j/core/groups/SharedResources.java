@@ -151,6 +151,10 @@ final class SharedResources {
         Optional.ofNullable(usages.get(resource.key())).ifPresent(it -> it.users.add(group));
     }
 
+    boolean stopping() {
+        return !stops.isEmpty();
+    }
+
     /** Another group is removing one of this line's addresses right now. */
     boolean removesAddressOf(Group line) {
         for (Action.RunScript stop : stops.values()) {
