@@ -17,8 +17,12 @@ import heartbeat4j.core.Verb;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -48,6 +52,9 @@ final class SharedResources {
 
         boolean busy;
 
+        /** The group whose start of it is running. */
+        Optional<GroupName> starter = Optional.empty();
+
         /** As last reported. A failed resource is really stopped, so that a restart works. */
         boolean healthy;
     }
@@ -57,6 +64,7 @@ final class SharedResources {
     private final Map<ResourceKey, Usage> usages = new LinkedHashMap<>();
     private final Map<JobId, Action.RunScript> running = new TreeMap<>();
     private final Map<JobId, Action.RunScript> stops = new TreeMap<>();
+    private final Set<Usage> congested = new LinkedHashSet<>();
     private final Deque<JobId> skipped = new ArrayDeque<>();
 
     SharedResources(Outbox outbox, Groups groups) {
@@ -79,6 +87,7 @@ final class SharedResources {
         Usage usage = usages.computeIfAbsent(resource.key(), _ -> new Usage());
         if (usage.busy) {
             usage.waiting.add(call);
+            congested.add(usage);
         } else {
             dispatch(call, usage);
         }
@@ -93,19 +102,42 @@ final class SharedResources {
             usage.users.removeIf(
                     it -> it.equals(call.group()) || !groups.holds(it, call.resource()));
             if (usage.healthy && !usage.users.isEmpty()) {
-                outbox.decide(
-                        Notice.Level.INFO,
-                        "Not stopping %s with group %s".formatted(call.resource(), call.group()),
-                        "group %s still uses it".formatted(usage.users.first()));
-                usage.users.forEach(it -> groups.inherits(it, call.resource()));
-                skipped.add(call.job());
+                leave(call, usage.users);
                 return;
             }
             stops.put(call.job(), call);
         }
         usage.busy = true;
+        usage.starter = Optional.of(call.group()).filter(_ -> call.verb() == Verb.START);
         running.put(call.job(), call);
         outbox.add(call);
+    }
+
+    private void leave(Action.RunScript stop, SortedSet<GroupName> users) {
+        outbox.decide(
+                Notice.Level.INFO,
+                "Not stopping %s with group %s".formatted(stop.resource(), stop.group()),
+                "group %s still uses it".formatted(users.first()));
+        users.forEach(it -> groups.inherits(it, stop.resource()));
+        skipped.add(stop.job());
+    }
+
+    /**
+     * A group that has to stop must not wait for another group's start, which may hang while a
+     * second node runs the rest of its line. Returns true if the queued call is skipped.
+     */
+    private boolean skipQueued(Action.RunScript call, Usage usage) {
+        if (groups.aborted(call.group())) {
+            skipped.add(call.job());
+            return true;
+        }
+        Optional<GroupName> heir =
+                usage.starter.filter(it -> call.verb() == Verb.STOP && !groups.aborted(it));
+        if (heir.isPresent()) {
+            usage.users.remove(call.group());
+            leave(call, new TreeSet<>(List.of(heir.get())));
+        }
+        return heir.isPresent();
     }
 
     /**
@@ -122,6 +154,7 @@ final class SharedResources {
         }
         Usage usage = usages.get(call.resource().key());
         usage.busy = false;
+        usage.starter = Optional.empty();
         usage.healthy =
                 switch (call.verb()) {
                     case START -> result.succeeded() || usage.healthy;
@@ -175,6 +208,12 @@ final class SharedResources {
 
     /** A call that was not run: a stop left to another group, or one aborted while queued. */
     Optional<JobId> nextSkipped() {
+        for (Usage usage : congested) {
+            List.copyOf(usage.waiting).stream()
+                    .filter(call -> skipQueued(call, usage))
+                    .forEach(usage.waiting::remove);
+        }
+        congested.removeIf(usage -> usage.waiting.isEmpty());
         return Optional.ofNullable(skipped.poll());
     }
 }
