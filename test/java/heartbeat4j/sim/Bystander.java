@@ -48,16 +48,18 @@ final class Bystander {
 
     /** What did not start at home goes there when that is forgotten, whatever else happens then. */
     void awaitFailedStartsForgotten() {
-        if (world.machines().stream().anyMatch(Bystander::failedLately)) {
+        if (world.machines().stream().anyMatch(it -> failedStarts(it) > 0)) {
             world.agenda().runUntil(world.now() + Fitness.UNFIT_FOR.toNanos());
             pass(3);
         }
     }
 
-    private static boolean failedLately(Machine machine) {
+    /** How many groups that machine still refuses because they did not start there. */
+    static long failedStarts(Machine machine) {
         return machine.status().stream()
                 .flatMap(status -> status.groups().stream())
-                .anyMatch(group -> group.reason().contains("it did not start here"));
+                .filter(group -> group.reason().contains("it did not start here"))
+                .count();
     }
 
     private boolean runsNothing(Machine machine) {

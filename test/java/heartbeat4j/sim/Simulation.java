@@ -373,7 +373,13 @@ final class Simulation {
         }
         // What is settled stays settled, but for a failback that was said to be held.
         boolean held = world.cast().mixed() && present.stream().anyMatch(Simulation::holdsAMove);
+        long failedStarts = failedStarts(present);
         world.agenda().runUntil(world.now() + timing.deadtime().toNanos() * 2);
+        if (failedStarts(present) < failedStarts && world.verifier().missing(present).isPresent()) {
+            // A failed start has just been forgotten, so a failback is due: check again after it.
+            awaitLiveness(present);
+            return;
+        }
         if (held && world.verifier().missing(present).isPresent()) {
             world.agenda().runUntil(world.now() + Duration.ofMinutes(1).toNanos());
         }
@@ -383,6 +389,10 @@ final class Simulation {
                         text -> {
                             throw new Violation("did not stay settled: " + text);
                         });
+    }
+
+    private static long failedStarts(List<Machine> machines) {
+        return machines.stream().mapToLong(Bystander::failedStarts).sum();
     }
 
     private static boolean holdsAMove(Machine machine) {

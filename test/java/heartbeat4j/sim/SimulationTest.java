@@ -176,6 +176,7 @@ class SimulationTest {
         1003499691218976466L, // a node rejoined while such a probe ran
         1002846949099768234L, // a setting could not be ended after a reload changed its target
         10091092056293611L, // a stop waited for another line's hung start of a shared service
+        14152073096102028L, // the check for a settled cluster fell into a failback that was due
     };
 
     private static final int FIXED = 300;
