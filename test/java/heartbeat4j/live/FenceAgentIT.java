@@ -144,6 +144,21 @@ class FenceAgentIT {
     }
 
     @Test
+    void aDryRunWaitsForADeviceThatIsSlowerThanOtherCommandsMayBe() {
+        try (Cluster cluster = cluster(PASSWORD + " ipmitool_path=/etc/ha.d/slow")) {
+            String slow = "#!/bin/sh\nsleep 11\nexec /usr/bin/ipmitool \"$@\"\n";
+            cluster.secondary.write("ha.d/slow", "rwxr-xr-x", slow);
+            startBmc(cluster, true);
+            cluster.started();
+
+            String answer = cluster.secondary.command("ha", "fence", "--dry-run", "primary").text();
+
+            assertTrue(answer.contains("the device  answers"), answer);
+            assertEquals(List.of(), requests(cluster));
+        }
+    }
+
+    @Test
     void haCheckFindsAMisspelledOption() {
         try (Cluster cluster = cluster(PASSWORD + " lanpuls=1")) {
             String findings = cluster.primary.command("ha", "check").text();

@@ -104,14 +104,10 @@ final class DaemonCommands implements Commands {
                                                     given.value("--until"),
                                                     given.value("--reason")));
             case "clear" -> PlainWords.read(words, 1).map(given -> Order.clear(given.operand(0)));
+            // Not --dry-run: the device may take longer than the launcher waits for this answer.
             case "fence" ->
-                    PlainWords.read(words, 1, "--dry-run", "--yes")
-                            .map(
-                                    given ->
-                                            Order.fence(
-                                                    given.operand(0),
-                                                    given.has("--dry-run"),
-                                                    given.has("--yes")));
+                    PlainWords.read(words, 1, "--yes")
+                            .map(given -> Order.fence(given.operand(0), false, given.has("--yes")));
             case "fence-confirm" ->
                     PlainWords.read(words, 1).map(given -> Order.confirmFence(given.operand(0)));
             default -> Optional.empty();

@@ -22,7 +22,7 @@ import java.util.concurrent.Callable;
             " 0:the reset was begun, or the answer was given",
             " 1:refused, or heartbeat is not running; the reason is said",
             " 2:wrong switches",
-            "12:heartbeat runs and gave no answer within 5 s"
+            "12:heartbeat runs and gave no answer within 5 s (45 s with --dry-run)"
         })
 final class FenceCommand implements Callable<Integer> {
     @Parameters(

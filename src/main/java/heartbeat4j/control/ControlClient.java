@@ -42,7 +42,7 @@ public final class ControlClient {
     }
 
     public static ControlResult ask(Path socket, ControlRequest request) {
-        return ask(socket, request, LIMIT);
+        return ask(socket, request, LIMIT.plus(request.deviceTimeout()));
     }
 
     public static ControlResult ask(Path socket, ControlRequest request, Duration limit) {

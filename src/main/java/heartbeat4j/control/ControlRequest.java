@@ -6,10 +6,16 @@ import heartbeat4j.core.AddressLease;
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.NodeName;
 
+import java.time.Duration;
 import java.util.List;
 
 /** What an operator's command asks of the daemon, one line on the control socket. */
 public sealed interface ControlRequest {
+    /** How long the daemon may wait for a device before it answers; added to the usual limits. */
+    default Duration deviceTimeout() {
+        return Duration.ZERO;
+    }
+
     /** Everything that {@code ha status} shows, as one line of JSON. */
     record Status() implements ControlRequest {}
 
@@ -38,8 +44,15 @@ public sealed interface ControlRequest {
      * @param dryRun only say what that would do
      */
     record Fence(String node, boolean dryRun) implements ControlRequest {
+        public static final Duration DRY_RUN_TIMEOUT = Duration.ofSeconds(40);
+
         public Fence {
             check(NodeName.isValid(node) && isWord(node), "node name \"%s\"", node);
+        }
+
+        @Override
+        public Duration deviceTimeout() {
+            return dryRun ? DRY_RUN_TIMEOUT : Duration.ZERO;
         }
     }
 

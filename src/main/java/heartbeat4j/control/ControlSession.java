@@ -118,11 +118,12 @@ final class ControlSession implements Guest {
                     owes = true;
                     answer.complete(given);
                 });
+        Duration limit = limits.answer().plus(request.deviceTimeout());
         try {
-            return answer.get(limits.answer().toNanos(), TimeUnit.NANOSECONDS);
+            return answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             return new ControlAnswer.Failed(
-                    "the daemon gave no answer within " + limits.answer().toSeconds() + " s");
+                    "the daemon gave no answer within " + limit.toSeconds() + " s");
         } catch (ExecutionException | InterruptedException e) {
             throw new IllegalStateException("answers are only completed, never failed", e);
         }

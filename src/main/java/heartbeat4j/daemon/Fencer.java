@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import heartbeat4j.config.FenceMeans;
 import heartbeat4j.control.AwaitedReset;
 import heartbeat4j.control.ControlAnswer;
+import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.StatusDocument;
 import heartbeat4j.core.Action;
 import heartbeat4j.core.FenceId;
@@ -31,9 +32,6 @@ import java.util.function.Consumer;
 final class Fencer implements AutoCloseable {
     private static final Duration CHECK_EVERY = Duration.ofHours(1);
     private static final Duration CHECK_LIMIT = Duration.ofMinutes(1);
-
-    /** Whoever asks waits for 5 s. */
-    private static final Duration REHEARSAL_LIMIT = Duration.ofSeconds(4);
 
     private final Site site;
     private final StonithCommand command;
@@ -234,7 +232,7 @@ final class Fencer implements AutoCloseable {
         look(
                 means.get(),
                 List.of(node),
-                REHEARSAL_LIMIT,
+                ControlRequest.Fence.DRY_RUN_TIMEOUT,
                 result ->
                         reply.accept(
                                 ControlAnswer.Ok.of(
