@@ -1,0 +1,41 @@
+#!/bin/bash
+# Failover time, switchover time and memory of heartbeat4j and of Pacemaker with Corosync, in turn,
+# in one run.
+#
+#   usage: pacemaker.sh [ROUNDS]     default: 5, about four minutes; as root
+#
+# Both clusters run one group of a virtual IP, an ext4 file system and nginx, without fencing and
+# with the same detection time. A client at the switch requests the page every 10 ms.
+# Result: target/bench/pacemaker.txt.
+set -u
+# shellcheck source-path=SCRIPTDIR source=common.sh
+. "$(dirname "$0")/common.sh"
+
+need() { # need PROGRAM PACKAGES
+    command -v "$1" >/dev/null || die "$1 is missing: apt-get install --no-install-recommends $2"
+}
+
+rounds=${1:-5}
+[[ $rounds =~ ^[1-9][0-9]{0,2}$ ]] || die "\"$rounds\" is not a number of rounds from 1 to 999"
+check_machine
+for program in corosync pacemakerd crm_resource; do
+    need "$program" "pacemaker corosync pacemaker-cli-utils"
+done
+need nginx nginx
+need curl curl
+need mkfs.ext4 e2fsprogs
+# The Filesystem agent requires these two.
+need fuser psmisc
+need modprobe kmod
+losetup --find >/dev/null || die "no free loop device for the shared disk"
+# The package creates the AOT cache when it is installed; a build does not, and outdates an old one.
+for jar in "$home"/lib/heartbeat4j-*.jar; do
+    [ "$home/lib/heartbeat-daemon.aot.cksum" -nt "$jar" ] || "$home/lib/make-archives" >&2 ||
+        die "the AOT cache cannot be created"
+done
+{
+    machine | head -n 1
+    printf 'heartbeat4j %s, %s, Corosync %s\n\n' "$("$home/bin/heartbeat" -V)" \
+        "$(pacemakerd --version | head -n 1)" "$(corosync -v | sed -n "1s/.*'\(.*\)'.*/\1/p")"
+    run_java heartbeat4j.live.PacemakerBench "$rounds"
+} | tee "$results/pacemaker.txt"
