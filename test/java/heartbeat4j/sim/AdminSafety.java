@@ -4,10 +4,14 @@ import static heartbeat4j.sim.Verifier.require;
 
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.AdminSetting.Kind;
+import heartbeat4j.core.Group;
 import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Resource;
 import heartbeat4j.core.Verb;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -42,7 +46,7 @@ final class AdminSafety {
         AdminDisk disk = machine.admin();
         String target = target(machine, group);
         // Maintenance keeps addresses up, and postpones the other two settings.
-        boolean postponed = !disk.read().unprobed().isEmpty() || peersUnprobed(machine);
+        boolean postponed = pinned(machine, place.line());
         boolean maintenance =
                 disk.onBefore(Kind.MAINTENANCE, AdminSetting.CLUSTER, decided)
                         || disk.onBefore(Kind.MAINTENANCE, target, decided);
@@ -65,7 +69,23 @@ final class AdminSafety {
         return lines > 1 ? "=" + group : first;
     }
 
-    private static boolean peersUnprobed(Machine machine) {
-        return machine.status().filter(it -> !it.admin().unmanaged().isEmpty()).isPresent();
+    /** Whether the line, or one that may move with it, is in maintenance or not yet probed. */
+    private static boolean pinned(Machine machine, Group line) {
+        List<GroupName> unmanaged =
+                machine.status().map(status -> status.admin().unmanaged()).orElse(List.of());
+        List<Group> linked = new ArrayList<>(List.of(line));
+        for (int i = 0; i < linked.size(); i++) {
+            for (Group other : machine.groups()) {
+                if (!linked.contains(other) && mayMoveTogether(linked.get(i), other)) {
+                    linked.add(other);
+                }
+            }
+        }
+        return linked.stream().map(Group::name).anyMatch(unmanaged::contains);
+    }
+
+    private static boolean mayMoveTogether(Group one, Group other) {
+        return one.preferred().equals(other.preferred())
+                || !Collections.disjoint(one.resources(), other.resources());
     }
 }
