@@ -71,6 +71,25 @@ class SystemdIT {
     }
 
     @Test
+    void withinAppliesToOneRestartThroughSystemd() {
+        try (Cluster cluster = Cluster.withSystemd("off", "initdead 120\ndeadtime 10")) {
+            LabHost host = cluster.primary;
+            cluster.lab.hosts().forEach(SystemdIT::install);
+            cluster.lab.hosts().forEach(each -> systemctl(each, "start").mustSucceed());
+            cluster.awaitHoldings("local", "local");
+
+            host.command("ha", "restart", "--within", "70s").mustSucceed();
+            cluster.awaitHoldings("local", "local");
+            String first = host.log("ha-log");
+            systemctl(host, "restart").mustSucceed();
+            String second = host.log("ha-log").substring(first.length());
+
+            assertTrue(first.contains("it may take up to 70 s"), first);
+            assertTrue(second.contains("it may take up to 30 s"), second);
+        }
+    }
+
+    @Test
     void theWatchdogDeviceResetsAHungOwnerBeforeSystemdOrThePeerActs() {
         String lines = "keepalive 2\nwarntime 6\ndeadtime 10\nwatchdog " + MockWatchdog.DEVICE;
         List<Boolean> peerHadStarted = new CopyOnWriteArrayList<>();

@@ -12,6 +12,7 @@ import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -94,7 +95,7 @@ final class RestartCommand implements Callable<Integer> {
     private ExitCode restart(OptionalLong pid) throws InterruptedException {
         if (pid.isPresent()) {
             if (SystemdUnit.runs(pid.getAsLong())) {
-                return run(List.of("systemctl", "restart", SystemdUnit.NAME));
+                return restartUnit();
             }
             ExitCode left = leave(pid.getAsLong());
             if (left != ExitCode.OK) {
@@ -105,7 +106,41 @@ final class RestartCommand implements Callable<Integer> {
         return run(List.of(home.resolve("bin/heartbeat").toString()));
     }
 
+    /** The unit's ExecStop announces the restart, and gets a --within through a file. */
+    private ExitCode restartUnit() throws InterruptedException {
+        if (within != ControlRequest.Restart.SECONDS) {
+            try {
+                Files.writeString(withinFile(), within + "s");
+            } catch (IOException e) {
+                say("not restarted: cannot write " + withinFile() + "; run it as root (sudo)");
+                return ExitCode.FAILURE;
+            }
+        }
+        return run(List.of("systemctl", "restart", SystemdUnit.NAME));
+    }
+
+    private static Path withinFile() {
+        return paths().controlSocket().resolveSibling("restart-within");
+    }
+
+    /** Consumes the file of {@link #restartUnit}; without one, the option applies. */
+    private int requestedWithin() {
+        try {
+            String requested = Files.readString(withinFile());
+            Files.delete(withinFile());
+            return Math.clamp(
+                    Order.seconds(requested).orElse(within),
+                    ControlRequest.Restart.SECONDS_MIN,
+                    ControlRequest.Restart.SECONDS_MAX);
+        } catch (IOException e) {
+            return within;
+        }
+    }
+
     private ExitCode stop(OptionalLong pid) throws InterruptedException {
+        if (!unit.isEmpty()) {
+            within = requestedWithin();
+        }
         if (pid.isEmpty()) {
             return ExitCode.OK;
         }
