@@ -18,10 +18,18 @@ class DopdIT {
     private static final String OUTDATER = DIRECTORY + "/drbd-peer-outdater";
     private static final String SOCKET = "/run/heartbeat/dopd/outdater";
 
-    /** The resource name selects the result. "slow" waits for an exit code in a file. */
+    /**
+     * The resource name selects the result. "slow" waits for an exit code in a file. The second
+     * volume stays up to date while the file "connected" exists.
+     */
     private static final String DRBDADM =
             """
             #!/bin/sh
+            if [ "$1" = dstate ]; then
+                echo Outdated/DUnknown
+                [ ! -e /run/mock/connected ] || echo UpToDate/UpToDate
+                exit 0
+            fi
             echo "$(id -un) $*" >>/run/mock/calls
             case $2 in
             exit*) exit "${2#exit}" ;;
@@ -150,6 +158,24 @@ class DopdIT {
             String code = result(cluster, "second");
             assertTrue(code.matches(pair == Pair.JJ ? "6" : "6|20"), code);
             assertEquals(4, outdate(host, "SECONDARY", "exit0"));
+        }
+    }
+
+    @Test
+    void successIsReportedOnlyOnceEveryVolumeIsOutdated() {
+        try (Cluster cluster = start(Pair.JJ, "classic")) {
+            LabHost peer = cluster.secondary;
+            shell(peer, "touch /run/mock/connected");
+            assertEquals(20, outdate(cluster.primary, "secondary", "exit0"));
+
+            int earlier = calls(peer).size();
+            cluster.primary.runBehind(
+                    "result", "sh", "-c", OUTDATER + " -p secondary -r r0; echo $?");
+            cluster.lab.await("dopd tries again", () -> calls(peer).size() > earlier + 1);
+            assertEquals("", cluster.primary.log("result"));
+            shell(peer, "rm /run/mock/connected");
+
+            assertEquals("4", result(cluster, "result"));
         }
     }
 

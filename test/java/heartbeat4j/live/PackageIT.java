@@ -118,7 +118,8 @@ class PackageIT {
     }
 
     private static void assertPeerIsOutdated(Cluster cluster, LabHost host, LabHost peer) {
-        peer.run("ln", "-sf", "/bin/true", "/usr/sbin/drbdadm").mustSucceed();
+        String mock = "printf '#!/bin/sh\\necho Outdated/DUnknown\\n' | install /dev/stdin $0";
+        peer.run("sh", "-c", mock, "/usr/sbin/drbdadm").mustSucceed();
         String outdater = "/usr/libexec/heartbeat/drbd-peer-outdater";
         cluster.lab.await(
                 "dopd outdates " + peer.name(),
