@@ -407,6 +407,9 @@
         <configuration>
           <argLine>${test.jvm.flags}</argLine>
           <skipITs>${skipLab}</skipITs>
+          <excludes>
+            <exclude>heartbeat4j/vm/**</exclude>
+          </excludes>
           <trimStackTrace>false</trimStackTrace>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <environmentVariables>
@@ -796,6 +799,34 @@
         <surefire.timeout>2100</surefire.timeout>
         <failsafe.timeout>3600</failsafe.timeout>
       </properties>
+    </profile>
+    <!-- test/run calls this with "deb": only the tests on virtual machines, and no reruns. -->
+    <profile>
+      <id>vm</id>
+      <properties>
+        <failsafe.rerunFailingTestsCount>0</failsafe.rerunFailingTestsCount>
+        <failsafe.failOnFlakeCount>0</failsafe.failOnFlakeCount>
+        <failsafe.timeout>7200</failsafe.timeout>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>true</skipTests>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <includes>
+                <include>heartbeat4j/vm/*IT.java</include>
+              </includes>
+              <excludes combine.self="override"/>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

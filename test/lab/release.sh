@@ -1,13 +1,17 @@
 #!/bin/bash
 # Builds every release from the history into target/releases/COMMIT, for ReleaseIT.
+# With --deb, it builds the last one's Debian package instead: target/releases/COMMIT.deb.
 # Without the commit, that release's tests are skipped; with CI=true that is an error.
 set -eu -o pipefail
 cd "$(dirname "$0")/../.."
 
-for commit in 18442bc 8a47d4b; do
-    result=target/releases/$commit
+commits='18442bc 8a47d4b' suffix='' profiles=()
+[ "${1:-}" != --deb ] || commits=${commits##* } suffix=.deb profiles=(-Pdeb)
+
+for commit in $commits; do
+    result=target/releases/$commit$suffix
     source=$result.source
-    [ ! -x $result/bin/heartbeat ] || continue
+    [ ! -e "$result" ] || continue
     if [ "${CI:-}" = true ] && [ "$(git rev-parse --is-shallow-repository)" = true ]; then
         git fetch --quiet --unshallow
     fi
@@ -16,11 +20,15 @@ for commit in 18442bc 8a47d4b; do
         [ "${CI:-}" != true ] || exit 1
         continue
     fi
-    rm -rf $source $result
-    mkdir -p $source
-    git archive $commit | tar -x -C $source
-    (cd $source && mvn -q -DskipTests -Dmaven.test.skip package)
+    rm -rf "$source"
+    mkdir -p "$source"
+    git archive "$commit" | tar -x -C "$source"
+    (cd "$source" && mvn -q -DskipTests -Dmaven.test.skip "${profiles[@]}" package)
     # Moved last, so that an interrupted build is repeated.
-    mv $source/target/heartbeat $result
-    rm -rf $source
+    if [ -n "$suffix" ]; then
+        mv "$source"/target/*.deb "$result"
+    else
+        mv "$source/target/heartbeat" "$result"
+    fi
+    rm -rf "$source"
 done

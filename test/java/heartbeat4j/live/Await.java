@@ -5,7 +5,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Waits for a state with a generous limit, and tells everything it can when it does not come. */
-final class Await {
+public final class Await {
     /** Far above what any tested transition needs, also on a machine busy with other work. */
     static final Duration GENEROUS = Duration.ofSeconds(90);
 
@@ -26,11 +26,16 @@ final class Await {
     private Await() {}
 
     static void until(String fact, Supplier<String> diagnostics, BooleanSupplier holds) {
-        long end = System.nanoTime() + GENEROUS.toNanos();
+        until(fact, GENEROUS, diagnostics, holds);
+    }
+
+    public static void until(
+            String fact, Duration limit, Supplier<String> diagnostics, BooleanSupplier holds) {
+        long end = System.nanoTime() + limit.toNanos();
         long look = System.nanoTime();
         while (!holds.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                throw new Never("not within " + GENEROUS + ": " + fact + "\n" + diagnostics.get());
+                throw new Never("not within " + limit + ": " + fact + "\n" + diagnostics.get());
             }
             pause(Math.max(PAUSE_NANOS, PAUSE_PER_LOOK * (System.nanoTime() - look)));
             look = System.nanoTime();

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Runs one outside program to its end. */
-final class Shell {
+public final class Shell {
     /**
      * Longer than any script under test may take; then the program is killed and the test fails.
      */
@@ -20,15 +20,15 @@ final class Shell {
     private Shell() {}
 
     /** What the program answered: its exit code, and standard output and error together. */
-    record Output(List<String> command, int exit, String text) {
-        Output mustSucceed() {
+    public record Output(List<String> command, int exit, String text) {
+        public Output mustSucceed() {
             if (exit != 0) {
                 throw new AssertionError(command + " ended with " + exit + ":\n" + text);
             }
             return this;
         }
 
-        String line() {
+        public String line() {
             return text.strip();
         }
     }
@@ -38,6 +38,11 @@ final class Shell {
     }
 
     static Output run(Map<String, String> environment, List<String> command) {
+        return run(environment, command, RUN_MAX);
+    }
+
+    public static Output run(
+            Map<String, String> environment, List<String> command, Duration limit) {
         try {
             // A file, not a pipe: a background child may keep the output open.
             Path file = Files.createTempFile("lab", ".out");
@@ -46,7 +51,7 @@ final class Shell {
                 builder.environment().putAll(environment);
                 builder.redirectErrorStream(true).redirectOutput(file.toFile());
                 builder.redirectInput(Path.of("/dev/null").toFile());
-                int exit = await(builder.start(), command);
+                int exit = await(builder.start(), command, limit);
                 return new Output(
                         command, exit, Files.readString(file, StandardCharsets.ISO_8859_1));
             } finally {
@@ -57,11 +62,11 @@ final class Shell {
         }
     }
 
-    private static int await(Process process, List<String> command) {
+    private static int await(Process process, List<String> command, Duration limit) {
         try {
-            if (!process.waitFor(RUN_MAX.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process.waitFor(limit.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new AssertionError(command + " did not end within " + RUN_MAX);
+                throw new AssertionError(command + " did not end within " + limit);
             }
             return process.exitValue();
         } catch (InterruptedException e) {

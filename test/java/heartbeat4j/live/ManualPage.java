@@ -1,0 +1,120 @@
+package heartbeat4j.live;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Extracts the commands and files from a page of the manual. A block that begins with "```sh alice"
+ * (or both, or client) runs there as a whole; one that begins with "```text /etc/ha.d/ha.cf" is
+ * that file on all hosts.
+ */
+public record ManualPage(String name, List<String> lines) {
+    private static final Pattern PROMPT = Pattern.compile("([a-z]+)# (.+)");
+
+    /** One command and the answer that the page shows; none means that it must succeed. */
+    public record Step(String machine, String command, List<String> answer) {
+        /** Lines in their order; blanks count once, "..." stands for anything. */
+        public boolean answeredBy(String output) {
+            String pattern =
+                    answer.stream()
+                            .map(Step::linePattern)
+                            .collect(Collectors.joining("", "(?s)", ""));
+            return (squeezed(output) + "\n").matches(pattern);
+        }
+
+        private static String linePattern(String line) {
+            if (line.strip().equals("...")) {
+                return "(?:[^\\n]*\\n)*";
+            }
+            String[] parts = squeezed(line).split("\\.\\.\\.", -1);
+            List<String> quoted = new ArrayList<>();
+            for (String part : parts) {
+                quoted.add(Pattern.quote(part.strip()));
+            }
+            return " ?" + String.join("[^\\n]*", quoted) + "\\n";
+        }
+
+        private static String squeezed(String text) {
+            return text.strip().replaceAll("[ \\t]+", " ");
+        }
+    }
+
+    public static ManualPage read(Path page) throws IOException {
+        return new ManualPage(page.toString(), Files.readAllLines(page));
+    }
+
+    /** The lines from this second-level heading to the next one. */
+    public ManualPage section(String heading) {
+        List<String> section =
+                lines.stream()
+                        .dropWhile(line -> !line.equals("## " + heading))
+                        .skip(1)
+                        .takeWhile(line -> !line.startsWith("## "))
+                        .toList();
+        return new ManualPage(name + ", section " + heading, section);
+    }
+
+    public List<Step> steps(List<String> hosts) {
+        List<Step> steps = new ArrayList<>();
+        String kind = "";
+        List<String> block = new ArrayList<>();
+        boolean inside = false;
+        for (String line : lines) {
+            if (!line.startsWith("```")) {
+                block.add(line);
+                continue;
+            }
+            if (inside) {
+                steps.addAll(steps(kind, block, hosts));
+            }
+            inside = !inside;
+            kind = line.substring("```".length());
+            block = new ArrayList<>();
+        }
+        if (steps.isEmpty()) {
+            throw new AssertionError(name + " has no commands");
+        }
+        return steps;
+    }
+
+    private static List<Step> steps(String kind, List<String> block, List<String> hosts) {
+        String text = String.join("\n", block);
+        if (kind.startsWith("text /")) {
+            String file = kind.substring("text ".length());
+            String mode = text.startsWith("#!") ? "755" : "644";
+            String write = "cat >%s <<'END'\n%s\nEND\nchmod %s %1$s";
+            return everywhere(write.formatted(file, text, mode), hosts);
+        }
+        if (kind.equals("sh both")) {
+            return everywhere(text, hosts);
+        }
+        if (kind.startsWith("sh ")) {
+            return List.of(new Step(kind.substring("sh ".length()), text, List.of()));
+        }
+        return kind.isEmpty() ? dialogue(block) : List.of();
+    }
+
+    private static List<Step> everywhere(String command, List<String> hosts) {
+        return hosts.stream().map(host -> new Step(host, command, List.of())).toList();
+    }
+
+    /** Commands behind the prompt of their machine, each followed by its answer. */
+    private static List<Step> dialogue(List<String> block) {
+        List<Step> steps = new ArrayList<>();
+        for (String line : block) {
+            Matcher prompt = PROMPT.matcher(line);
+            if (prompt.matches()) {
+                steps.add(new Step(prompt.group(1), prompt.group(2), new ArrayList<>()));
+            } else if (!steps.isEmpty()) {
+                steps.getLast().answer().add(line);
+            }
+        }
+        return steps;
+    }
+}

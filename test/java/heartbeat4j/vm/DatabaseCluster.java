@@ -1,0 +1,150 @@
+package heartbeat4j.vm;
+
+import static heartbeat4j.vm.VmLab.ALICE;
+import static heartbeat4j.vm.VmLab.HOSTS;
+import static heartbeat4j.vm.VmLab.await;
+import static heartbeat4j.vm.VmLab.control;
+import static heartbeat4j.vm.VmLab.follow;
+import static heartbeat4j.vm.VmLab.onBoth;
+import static heartbeat4j.vm.VmLab.peerOf;
+import static heartbeat4j.vm.VmLab.run;
+import static heartbeat4j.vm.VmLab.succeeds;
+
+import heartbeat4j.live.ManualPage;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Sets up and inspects the cluster of the manual's page "PostgreSQL on DRBD". */
+final class DatabaseCluster {
+    private static final Path PAGE = Path.of("src/site/markdown/database.md");
+    private static final Path RELEASE = Path.of("target/releases/8a47d4b.deb");
+
+    private static final String BUILD_CACHES =
+            """
+            root=$(mktemp -d)
+            trap 'rm -r "$root"' EXIT
+            dpkg-deb -x '%s' "$root"
+            env -u JAVA_HOME "$root/usr/lib/heartbeat4j/lib/make-archives"
+            (cd "$root/usr/lib/heartbeat4j/lib" && tar -c ./*.aot*) >'%s'
+            """;
+
+    /** That release has no Filesystem script, systemd units, fence agents or dopd. */
+    private static final String RELEASE_SETUP =
+            """
+            apt purge heartbeat4j
+            mv /etc/ha.d/ha.cf ha.cf
+            # Its AOT training has no time limit, and takes many minutes under emulation.
+            mkdir -p stubs /etc/ha.d/conf/OCF/Filesystem
+            ln -sf /bin/true stubs/nice
+            PATH=$PWD/stubs:$PATH dpkg -i 8a47d4b.deb
+            grep -Ev 'dopd|monitor|fence|watchdog|witness|100.1$' ha.cf >/etc/ha.d/ha.cf
+            cd /etc/ha.d
+            echo 'fence_command /etc/ha.d/fence' >>ha.cf
+            echo 'alice drbddisk::r0 OCF::Filesystem::data 198.51.100.100/24/eth0 db' >haresources
+            printf '%s\\n' device=/dev/drbd0 directory=/var/lib/postgresql fstype=ext4 \\
+                >conf/OCF/Filesystem/data
+            cat >fence <<'END'
+            #!/bin/sh
+            case $1 in alice) bmc=198.51.100.60 ;; bob) bmc=198.51.100.61 ;; esac
+            exec fence_ipmilan -a $bmc -P -C 3 -l admin -p SECRET -o reboot
+            END
+            cat >resource.d/db <<'END'
+            #!/bin/sh
+            [ $1 = status ] || exec systemctl $1 postgresql@15-main
+            systemctl -q is-active postgresql@15-main || { echo stopped; exit 3; }
+            echo running
+            END
+            chmod +x fence resource.d/db
+            """;
+
+    private DatabaseCluster() {}
+
+    static void install() throws IOException {
+        VmLab.up();
+        Path built = Path.of(run("client", "ls -t target/heartbeat4j_*.deb | head -n 1"));
+        copyToBoth(built);
+        ManualPage page = ManualPage.read(PAGE);
+        follow(page.section("Install"));
+        speedUpTheJvm(built);
+        follow(page.section("Replicate the disk"));
+        follow(page.section("Configure the cluster"));
+        follow(page.section("Verify"));
+        run(
+                owner(),
+                """
+                cd /
+                runuser -u postgres -- psql -c "CREATE USER writer PASSWORD 'writer'" \\
+                    -c 'CREATE DATABASE ledger OWNER writer'
+                """);
+        awaitRedundancy();
+    }
+
+    /**
+     * Under emulation the installation gives up on the AOT caches. Those built here also show that
+     * a cache from a different CPU does no harm.
+     */
+    private static void speedUpTheJvm(Path built) {
+        Path caches = VmLab.DIRECTORY.resolve("aot.tar");
+        run("client", BUILD_CACHES.formatted(built, caches));
+        copyToBoth(caches);
+        onBoth(
+                """
+                tar -xf aot.tar -C /usr/lib/heartbeat4j/lib
+                echo HEARTBEAT_LAZY_JIT=1 >/etc/default/heartbeat
+                """);
+    }
+
+    /** Leaves both daemons stopped. */
+    static void configureSelfFencing() throws IOException {
+        stop();
+        follow(ManualPage.read(PAGE).section("Without a fencing device"));
+    }
+
+    /** Replaces the package and the configuration, keeps the data, leaves both daemons stopped. */
+    static void installRelease() {
+        stop();
+        copyToBoth(RELEASE);
+        onBoth(RELEASE_SETUP);
+    }
+
+    private static void copyToBoth(Path file) {
+        HOSTS.forEach(host -> control("put", host, file.toString()));
+    }
+
+    /** The standby first, so that the database does not move. */
+    static void stop() {
+        String owner = serves(ALICE) ? ALICE : peerOf(ALICE);
+        run(peerOf(owner), "systemctl stop heartbeat");
+        run(owner, "systemctl stop heartbeat");
+    }
+
+    static void start() {
+        onBoth("systemctl start heartbeat");
+        awaitOwner(ALICE);
+    }
+
+    static String owner() {
+        return HOSTS.stream().filter(DatabaseCluster::serves).findFirst().orElseThrow();
+    }
+
+    static void awaitOwner(String host) {
+        await("PostgreSQL runs on " + host, () -> serves(host));
+    }
+
+    private static boolean serves(String host) {
+        return succeeds(host, "systemctl is-active postgresql@15-main");
+    }
+
+    /** Both disks are up to date, which rules out a split brain, and no daemon sees a problem. */
+    static void awaitRedundancy() {
+        for (String host : HOSTS) {
+            String replicated = "grep 'cs:Connected .* ds:UpToDate/UpToDate' /proc/drbd";
+            await("DRBD is in sync on " + host, () -> succeeds(host, replicated));
+        }
+        for (String host : HOSTS) {
+            String healthy = "systemctl is-active heartbeat; ha status";
+            await("ha status succeeds on " + host, () -> succeeds(host, healthy));
+        }
+    }
+}
