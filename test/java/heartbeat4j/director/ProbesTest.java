@@ -98,6 +98,53 @@ class ProbesTest {
     }
 
     @Test
+    void requestMayContainCharactersThatAUriMayNot() throws Exception {
+        CompletableFuture<String> query = new CompletableFuture<>();
+        web.createContext(
+                "/query",
+                exchange -> {
+                    query.complete(exchange.getRequestURI().getQuery());
+                    exchange.sendResponseHeaders(200, -1);
+                    exchange.close();
+                });
+
+        assertTrue(page("request = \"/query?SELECT 1|{a}%41 5%\"").good());
+        assertEquals("SELECT 1|{a}A 5%", query.get());
+    }
+
+    @Test
+    void regularExpressionThatOverflowsTheStackGivesAResult() throws Exception {
+        page("/long", 200, "begin" + "x\n".repeat(400_000) + "end", "");
+
+        Answer answer = page("request = \"long\"\nreceive = \"begin(.|\\n)*end\"");
+
+        assertFalse(answer.good());
+        assertTrue(answer.text().contains("write (?s).*"), answer.text());
+        assertTrue(page("request = \"long\"\nreceive = \"begin(?s).*end\"").good());
+    }
+
+    @Test
+    void endlessBacktrackingFreesItsThreadAtTheTimeout() throws Exception {
+        page("/many", 200, "a".repeat(5000), "");
+        String lines = "request = \"many\"\nreceive = \"a*a*a*a*a*a*b\"\nnegotiatetimeout = 1";
+        int port = web.getAddress().getPort();
+        CompletableFuture<Answer> endless = new CompletableFuture<>();
+        CompletableFuture<Answer> next = new CompletableFuture<>();
+        try (Probes oneThread = new Probes((_, _, _) -> new Programs.Ended(true, ""), 1)) {
+            oneThread.look(check(port, lines), endless::complete);
+            oneThread.look(check(port, "request = \"health\""), next::complete);
+
+            assertEquals("no answer", endless.get(60, TimeUnit.SECONDS).text());
+            assertTrue(next.get(60, TimeUnit.SECONDS).good());
+        }
+    }
+
+    @Test
+    void controlCharactersBeyondAsciiAreRemovedToo() {
+        assertEquals("a 2J ü", Probes.Found.bad("a" + (char) 0x9b + "2J ü").text());
+    }
+
+    @Test
     void whatIsFoundIsOneLine() throws Exception {
         List<String> words = List.of("530-Not you\r\nBcc: all@example.org\r\n530 Never");
 

@@ -7,7 +7,6 @@ import heartbeat4j.director.Virtual.Protocol;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
@@ -199,7 +198,7 @@ final class CheckMaker {
 
     private void judge(ServerLine line, String receive) {
         try {
-            Pattern.compile(receive);
+            ReceivePattern.compile(receive);
         } catch (PatternSyntaxException e) {
             int at = section.get("receive").map(Setting::line).orElse(line.line());
             findings.error(

@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.Pattern;
 
 /** Asks a name server for a name or an address. */
 final class DnsProbe {
@@ -55,7 +54,7 @@ final class DnsProbe {
     }
 
     private static boolean wanted(Talk talk, String text) {
-        return talk.receive().map(r -> Pattern.compile(r).matcher(text).find()).orElse(true);
+        return talk.receive().map(r -> ReceivePattern.find(r, text)).orElse(true);
     }
 
     /** {@code NAME [TYPE]}: without a type both kinds of addresses, or the name of an address. */

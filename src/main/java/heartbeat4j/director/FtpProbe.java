@@ -9,7 +9,6 @@ import org.apache.commons.net.ftp.FTPClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.regex.Pattern;
 
 /** Logs in at a server for files, and fetches one. */
 final class FtpProbe {
@@ -43,7 +42,7 @@ final class FtpProbe {
             }
             String text = new String(file.readNBytes(FILE_BYTES_MAX), StandardCharsets.UTF_8);
             String wanted = talk.receive().orElse("");
-            return Pattern.compile(wanted).matcher(text).find()
+            return ReceivePattern.find(wanted, text)
                     ? Found.good(
                             talk.request() + " is there" + (wanted.isEmpty() ? "" : " and matches"))
                     : Found.bad("%s does not match \"%s\"".formatted(talk.request(), wanted));

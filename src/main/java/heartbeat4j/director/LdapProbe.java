@@ -5,7 +5,6 @@ import heartbeat4j.director.ServerCheck.Account;
 import heartbeat4j.director.ServerCheck.Talk;
 
 import java.util.Hashtable;
-import java.util.regex.Pattern;
 
 import javax.naming.Context;
 import javax.naming.NameNotFoundException;
@@ -38,7 +37,7 @@ final class LdapProbe {
             }
             String name = entries.next().getNameInNamespace();
             String wanted = talk.receive().orElse("");
-            return Pattern.compile(wanted).matcher(name).find()
+            return ReceivePattern.find(wanted, name)
                     ? Found.good("entry \"" + name + '"')
                     : Found.bad("entry \"%s\" does not match \"%s\"".formatted(name, wanted));
         } catch (NameNotFoundException _) {

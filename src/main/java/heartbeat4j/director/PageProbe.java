@@ -34,6 +34,10 @@ final class PageProbe {
     /** Hundreds are asked at the same time, most of them for a few words. */
     private static final Http1Config SMALL = Http1Config.custom().setBufferSize(2048).build();
 
+    /** ldirectord accepts these in a request; a percent sign may already begin an escape. */
+    private static final Pattern ILLEGAL_IN_URI =
+            Pattern.compile("[ \\t\"<>\\\\^`{|}]|%(?!\\p{XDigit}{2})");
+
     private final Page page;
     private final Sockets sockets;
 
@@ -48,10 +52,8 @@ final class PageProbe {
 
     private Found look() throws IOException, HttpException {
         String scheme = page.scheme() == Scheme.HTTPS ? "https" : "http";
-        URI uri =
-                page.scheme() == Scheme.PROXY
-                        ? URI.create(page.request())
-                        : URI.create(scheme + "://" + page.server() + page.request());
+        String origin = page.scheme() == Scheme.PROXY ? "" : scheme + "://" + page.server();
+        URI uri = URI.create(origin + escaped(page.request()));
         for (int i = 0; i <= REDIRECTS_MAX; i++) {
             // What is left of a page need not come: to close the answer would wait for it.
             try (Socket socket = connected(uri)) {
@@ -68,6 +70,12 @@ final class PageProbe {
             }
         }
         return Found.bad("more than " + REDIRECTS_MAX + " redirections");
+    }
+
+    private static String escaped(String request) {
+        return ILLEGAL_IN_URI
+                .matcher(request)
+                .replaceAll(match -> "%%%02X".formatted((int) match.group().charAt(0)));
     }
 
     private boolean byProxy(URI uri) {
@@ -126,7 +134,7 @@ final class PageProbe {
             return Found.good("HTTP " + code);
         }
         String wanted = page.receive().get();
-        return Pattern.compile(wanted).matcher(text(answer)).find()
+        return ReceivePattern.find(wanted, text(answer))
                 ? Found.good("HTTP " + code + ", the page matches")
                 : Found.bad("HTTP " + code + ", but the page does not match \"" + wanted + "\"");
     }

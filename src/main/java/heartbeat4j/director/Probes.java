@@ -151,7 +151,8 @@ final class Probes implements AutoCloseable {
         } catch (LinkageError e) {
             // An update has exchanged the libraries below this daemon.
             return Found.bad("ha restart is needed: " + e);
-        } catch (Exception e) {
+        } catch (Exception | StackOverflowError | AssertionError e) {
+            // FutureTask would swallow it, and the server would never be checked again.
             return hidden(check, Found.bad(words(cause(e))));
         }
     }
@@ -164,7 +165,7 @@ final class Probes implements AutoCloseable {
     }
 
     /** Libraries wrap what happened to a connection. */
-    private static Throwable cause(Exception e) {
+    private static Throwable cause(Throwable e) {
         return Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
                 .limit(CAUSES_MAX)
                 .filter(IOException.class::isInstance)
@@ -190,9 +191,9 @@ final class Probes implements AutoCloseable {
         };
     }
 
-    /** Its end would end the header of a mail, too. */
+    /** Control characters, C1 included, must reach neither a terminal nor a mail header. */
     private static String line(String text) {
-        return text.replaceAll("\\p{Cntrl}", " ");
+        return text.replaceAll("\\p{Cc}", " ");
     }
 
     private static Duration limit(ServerCheck check) {

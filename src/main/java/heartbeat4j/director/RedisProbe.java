@@ -12,7 +12,6 @@ import redis.clients.jedis.util.SafeEncoder;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Gives a Redis server a command. */
@@ -38,7 +37,7 @@ final class RedisProbe {
             String answer = text(connection.getOne());
             String wanted = talk.receive().orElse("");
             String command = String.join(" ", words);
-            return Pattern.compile(wanted).matcher(answer).find()
+            return ReceivePattern.find(wanted, answer)
                     ? Found.good(
                             command + " is answered" + (wanted.isEmpty() ? "" : " and matches"))
                     : Found.bad(

@@ -48,7 +48,9 @@ final class Schedule {
 
         boolean runs;
         boolean slow;
-        int cheap;
+
+        /** Connect checks to go before the next full one. */
+        int cheapLeft;
 
         Look(ServerCheck check, Duration interval, Moment next) {
             this.check = check;
@@ -137,6 +139,10 @@ final class Schedule {
         Look look = looks.get(check);
         if (look != null && look.runs) {
             look.runs = false;
+            if (check instanceof ServerCheck.Alternating alternating) {
+                int left = look.cheapLeft == 0 ? alternating.cheap() : look.cheapLeft - 1;
+                look.cheapLeft = answer.good() ? left : 0;
+            }
             look.slow = answer.took().compareTo(SLOW) >= 0;
             waiting.add(look);
         }
@@ -155,14 +161,12 @@ final class Schedule {
         }
     }
 
-    /** Many cheap looks, then a thorough one. */
+    /** With {@code checktype = N}, connect checks follow only a full check that has succeeded. */
     ServerCheck turn(ServerCheck check) {
-        if (!(check instanceof ServerCheck.Alternating(int cheap, var often, var seldom))) {
+        if (!(check instanceof ServerCheck.Alternating(_, var often, var seldom))) {
             return check;
         }
-        Look look = looks.get(check);
-        look.cheap = look.cheap >= cheap ? 0 : look.cheap + 1;
-        return look.cheap == 0 ? seldom : often;
+        return looks.get(check).cheapLeft == 0 ? seldom : often;
     }
 
     Moment next() {

@@ -9,7 +9,6 @@ import java.io.InputStreamReader;
 import java.io.Reader;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.util.regex.Pattern;
 
 /**
  * Asks servers in their own protocol. What needs a library stands in a class of its own, so that
@@ -64,10 +63,7 @@ final class TalkProbe {
     }
 
     private static Found matched(Talk talk, String answer) {
-        boolean good =
-                talk.receive()
-                        .map(text -> Pattern.compile(text).matcher(answer).find())
-                        .orElse(true);
+        boolean good = talk.receive().map(text -> ReceivePattern.find(text, answer)).orElse(true);
         String words = "answer \"" + answer + "\"";
         return new Found(
                 good, good ? words : words + " does not match \"" + talk.receive().get() + "\"");
