@@ -26,7 +26,7 @@ class DopdIT {
             """
             #!/bin/sh
             if [ "$1" = dstate ]; then
-                echo Outdated/DUnknown
+                [ "$2" = newer ] && echo UpToDate/Outdated || echo Outdated/DUnknown
                 [ ! -e /run/mock/connected ] || echo UpToDate/UpToDate
                 exit 0
             fi
@@ -176,6 +176,14 @@ class DopdIT {
             shell(peer, "rm /run/mock/connected");
 
             assertEquals("4", result(cluster, "result"));
+        }
+    }
+
+    @Test
+    void theOnlyCurrentCopyIsNeverOutdated() {
+        try (Cluster cluster = start(Pair.JJ, "classic")) {
+            assertEquals(6, outdate(cluster.primary, "secondary", "newer"));
+            assertEquals(List.of(), calls(cluster.secondary));
         }
     }
 
