@@ -108,15 +108,19 @@ final class RestartCommand implements Callable<Integer> {
 
     /** The unit's ExecStop announces the restart, and gets a --within through a file. */
     private ExitCode restartUnit() throws InterruptedException {
-        if (within != ControlRequest.Restart.SECONDS) {
-            try {
+        try {
+            if (within == ControlRequest.Restart.SECONDS) {
+                Files.deleteIfExists(withinFile());
+            } else {
                 Files.writeString(withinFile(), within + "s");
-            } catch (IOException e) {
-                say("not restarted: cannot write " + withinFile() + "; run it as root (sudo)");
-                return ExitCode.FAILURE;
             }
+            ExitCode code = run(List.of("systemctl", "restart", SystemdUnit.NAME));
+            Files.deleteIfExists(withinFile());
+            return code;
+        } catch (IOException e) {
+            say("cannot write " + withinFile() + "; run it as root (sudo)");
+            return ExitCode.FAILURE;
         }
-        return run(List.of("systemctl", "restart", SystemdUnit.NAME));
     }
 
     private static Path withinFile() {
