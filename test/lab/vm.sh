@@ -19,7 +19,7 @@
 # VM_DIR defaults to target/vm. VM_ACCEL=kvm replaces software emulation, which runs anywhere.
 set -euo pipefail
 self=$(readlink -f "$0")
-dir=${VM_DIR:-${self%/*/*/*}/target/vm}
+dir=$(realpath -m "${VM_DIR:-${self%/*/*/*}/target/vm}")
 namespace=heartbeat-vm-$(cksum <<<"$dir" | cut -d' ' -f1)
 # Without address randomisation, the emulator reuses translated code between processes.
 kernel_line='root=/dev/vda console=ttyS0 loglevel=4 net.ifnames=0 norandmaps nokaslr mitigations=off tsc=reliable'
@@ -203,8 +203,18 @@ down() {
     [ ! -e "/run/netns/$namespace" ] || ip netns delete "$namespace"
 }
 
+# Files in the directory get deleted, so it must be new, empty or made by this script.
+claim_directory() {
+    mkdir -p "$dir"
+    [ -e "$dir/.vm-lab" ] || [ -z "$(ls -A "$dir")" ] || die "$dir has other files; set VM_DIR to a new directory"
+    : >"$dir/.vm-lab"
+}
+
 case $#:${1:-} in
-    1:build | 1:up | 1:down) "$1" ;;
+    1:build | 1:up | 1:down)
+        claim_directory
+        "$1"
+        ;;
     3:run) run "$2" "$3" ;;
     3:put) run "$2" "cat >'/root/${3##*/}'" <"$3" ;;
     *:client) exec ip netns exec "$namespace" "${@:2}" ;;

@@ -29,7 +29,7 @@ class PagesTest {
     private static final Pattern CALL =
             Pattern.compile("(?:`|^ *|^[a-z]+# )ha ([a-z][^`\n]*)", Pattern.MULTILINE);
 
-    /** By these tests a reader's steps are followed: ManualIT, UpgradeIT and FencingPageIT. */
+    /** ManualIT, UpgradeIT, FencingPageIT and DatabaseIT follow the steps of these pages. */
     private static final Set<String> FOLLOWED =
             Set.of(
                     "example.md",
@@ -37,7 +37,8 @@ class PagesTest {
                     "troubleshooting.md",
                     "install.md",
                     "upgrade-from-heartbeat.md",
-                    "fencing.md");
+                    "fencing.md",
+                    "database.md");
 
     private static final Pattern BLOCK =
             Pattern.compile("^```(.*)\n((?s:.*?))^```$", Pattern.MULTILINE);

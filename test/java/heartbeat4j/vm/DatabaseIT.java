@@ -53,9 +53,7 @@ class DatabaseIT {
     @BeforeAll
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     static void install() throws IOException {
-        if (!KEEP || !succeeds("client", "pg_isready -h 198.51.100.100")) {
-            DatabaseCluster.install();
-        }
+        DatabaseCluster.install();
         REPORT.add(ROW.formatted("Fault", "Acknowledged", "Lost", "Longest gap (s)"));
         writer = RowWriter.start();
     }
@@ -132,6 +130,13 @@ class DatabaseIT {
                     control("off", owner);
                     awaitOwner(peerOf(owner));
                 });
+    }
+
+    @Test
+    @Order(4)
+    void powerCutOfTheStandbyLosesNoRow() {
+        String standby = peerOf(owner());
+        withstands("Power cut of the standby", List.of(), () -> control("off", standby));
     }
 
     @Test
