@@ -95,7 +95,8 @@ class PackageIT {
         try (Cluster cluster = Cluster.withPackage("off", PATIENT, DOPD)) {
             prepare(cluster, built);
             LabHost host = cluster.primary;
-            // As on a machine that never had Heartbeat.
+            // As on a machine that never had Heartbeat or Pacemaker.
+            host.run("sed", "-i", "/^hacluster /d", "/var/lib/dpkg/statoverride");
             host.run("sh", "-c", "userdel hacluster; groupdel haclient");
             host.run("rm", "-r", "/var/lib/systemd/deb-systemd-helper-enabled").mustSucceed();
             cluster.lab.hosts().forEach(each -> dpkg(each, "-i", PACKAGE));
