@@ -217,7 +217,16 @@ class RespawnedProgramsTest {
         begin();
 
         assertEquals(List.of(pid), programs.endedAtStart().stream().map(e -> e.pid()).toList());
-        assertFalse(ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false));
+        assertFalse(executes(pid));
         killed.close();
+    }
+
+    /** {@link ProcessHandle#isAlive} also counts a zombie that this JVM has yet to reap. */
+    private static boolean executes(long pid) {
+        try {
+            return !Files.readString(Path.of("/proc/" + pid + "/stat")).contains(") Z ");
+        } catch (IOException _) {
+            return false;
+        }
     }
 }
