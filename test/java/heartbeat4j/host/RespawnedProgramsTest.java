@@ -224,7 +224,8 @@ class RespawnedProgramsTest {
     /** {@link ProcessHandle#isAlive} also counts a zombie that this JVM has yet to reap. */
     private static boolean executes(long pid) {
         try {
-            return !Files.readString(Path.of("/proc/" + pid + "/stat")).contains(") Z ");
+            String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
+            return !stat.contains(") Z ") && !stat.contains(") X ");
         } catch (IOException _) {
             return false;
         }

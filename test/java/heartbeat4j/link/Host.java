@@ -181,6 +181,17 @@ final class Host implements AutoCloseable {
             return fail("no line \"" + start + "...\" in " + heard);
         }
 
+        /** A packet is counted only after it has left, so its receiver may see it first. */
+        String countsAfterSending() {
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+            String counts;
+            do {
+                say("counts");
+                counts = await("counts");
+            } while (counts.contains("sent=0,") && System.nanoTime() < end);
+            return counts;
+        }
+
         /** Does it again and again until a line starts so. */
         String awaitAfter(Runnable again, String start) {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);

@@ -24,8 +24,7 @@ class LinkIT extends TwoMachines {
         atBob.say("from bob");
         atAlice.await("packet eth0 from bob");
 
-        atAlice.say("counts");
-        String counts = atAlice.await("counts");
+        String counts = atAlice.countsAfterSending();
         assertTrue(counts.contains("sent=1, received=1, sendErrors=0, dropped=0"), counts);
     }
 
@@ -39,8 +38,7 @@ class LinkIT extends TwoMachines {
         atAlice.say("hello");
         atBob.await("packet eth0 hello");
 
-        atAlice.say("counts");
-        String counts = atAlice.await("counts");
+        String counts = atAlice.countsAfterSending();
         assertTrue(counts.contains("sent=1, received=0, sendErrors=0, dropped=0"), counts);
     }
 

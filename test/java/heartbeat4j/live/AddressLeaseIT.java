@@ -16,6 +16,8 @@ import heartbeat4j.host.Outcome;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -115,6 +117,7 @@ class AddressLeaseIT {
     /** This host's own address has no end, or one that a router tells again and again. */
     @ParameterizedTest
     @ValueSource(strings = {"forever", "1000"})
+    @Execution(ExecutionMode.SAME_THREAD) // Both cases add the same addresses.
     void theNetworkOfThisHostOutlivesALeaseThatAnAddressGetsLater(String own) {
         String add =
                 "ip addr add 2001:db8:5::5/64 dev eth0 nodad valid_lft %1$s preferred_lft %1$s";
