@@ -78,12 +78,13 @@ class RespawnedProgramsTest {
         }
     }
 
+    /** The list is empty before the first program is added, and while one is replaced. */
     private State state() {
-        return programs.view().getFirst().state();
+        List<RespawnedPrograms.View> all = programs.view();
+        return all.isEmpty() ? new State.Waiting("not listed") : all.getFirst().state();
     }
 
     private State.Running running() {
-        await("a program runs", () -> !programs.view().isEmpty());
         await("it runs", () -> state() instanceof State.Running);
         return (State.Running) state();
     }
@@ -126,7 +127,7 @@ class RespawnedProgramsTest {
         begin();
         keep(line("exit 100", false));
 
-        await("it is over", () -> !programs.view().isEmpty() && state() instanceof State.Over);
+        await("it is over", () -> state() instanceof State.Over);
         assertFalse(log.stream().anyMatch(l -> l.contains("Respawning")), log::toString);
     }
 
