@@ -70,11 +70,11 @@ class ServerVerdictsTest {
 
     @Test
     void serverGetsNothingBeforeItsFirstGoodAnswer() {
-        assertEquals(" -> 99", shared());
+        assertEquals("11:0 12:0 -> 99", shared());
 
         List<String> news = answered(0, GOOD);
 
-        assertEquals("11:5", shared());
+        assertEquals("11:5 12:0", shared());
         assertEquals(
                 List.of(
                         "198.51.100.11:80 is in 192.0.2.100:80 tcp: HTTP 200 after 3 ms",
@@ -105,7 +105,7 @@ class ServerVerdictsTest {
         answered(0, GOOD);
         answered(0, BAD);
 
-        assertEquals("11:5", shared());
+        assertEquals("11:5 12:0", shared());
     }
 
     @Test
@@ -115,7 +115,7 @@ class ServerVerdictsTest {
 
         List<String> news = answered(0, BAD);
 
-        assertEquals(" -> 99", shared());
+        assertEquals("12:0 -> 99", shared());
         assertEquals(
                 "service 192.0.2.100:80 tcp has no server; new connections go to 198.51.100.99:80"
                         + " masq",
@@ -143,10 +143,10 @@ class ServerVerdictsTest {
         verdicts.ordered(Map.of(server(file, 0).endpoint(), new ServerOrder(9, Moment.NEVER)));
 
         verdicts.reloaded(file(TWO_SERVERS.replace("masq 5", "masq 6")));
-        assertEquals("11:9", shared());
+        assertEquals("11:9 12:0", shared());
 
         verdicts.ordered(Map.of());
-        assertEquals("11:6", shared());
+        assertEquals("11:6 12:0", shared());
     }
 
     @Test
@@ -156,7 +156,7 @@ class ServerVerdictsTest {
 
         verdicts.reloaded(file(TWO_SERVERS + "    real = 198.51.100.13:80 masq 1\n"));
 
-        assertEquals("11:5", shared());
+        assertEquals("11:5 13:0", shared());
         answered(2, GOOD);
         assertEquals("11:5 13:1", shared());
     }
@@ -196,7 +196,7 @@ class ServerVerdictsTest {
         verdicts.reloaded(file(TWO_SERVERS + "    quorum = 5\n    hysteresis = 2\n"));
 
         answered(0, GOOD);
-        assertEquals("11:0 -> 99", shared(), "5 is less than 5 + 2");
+        assertEquals("11:0 12:0 -> 99", shared(), "5 is less than 5 + 2");
         answered(1, GOOD);
         assertEquals("11:5 12:3", shared());
         answered(0, BAD);
@@ -235,7 +235,7 @@ class ServerVerdictsTest {
 
         answered(0, GOOD);
 
-        assertEquals("11:5", shared());
+        assertEquals("11:5 12:0", shared());
         assertSame(other, verdicts.shares().get(1));
     }
 
@@ -312,16 +312,19 @@ class ServerVerdictsTest {
     private static void agrees(Share share, Map<ServerCheck, Boolean> in) {
         Map<Endpoint, Integer> expected = new HashMap<>();
         for (RealServer server : share.service().servers()) {
-            if (in.getOrDefault(server.look(), false)) {
+            if (!in.containsKey(server.look())) {
+                expected.put(server.endpoint(), 0);
+            } else if (in.get(server.look())) {
                 expected.put(server.endpoint(), server.weight());
             }
         }
         Map<Endpoint, Integer> actual = new HashMap<>();
         share.members().forEach(member -> actual.put(member.endpoint(), member.weight()));
         assertEquals(expected, actual);
-        boolean sorry = expected.isEmpty() && share.service().fallback().isPresent();
+        boolean none = expected.values().stream().allMatch(weight -> weight == 0);
+        boolean sorry = none && share.service().fallback().isPresent();
         assertEquals(sorry, share.fallback().isPresent());
-        assertEquals(expected.isEmpty() && !sorry, share.refuses());
+        assertEquals(none && !sorry, share.refuses());
     }
 
     @Test

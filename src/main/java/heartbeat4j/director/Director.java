@@ -84,10 +84,20 @@ public final class Director implements AutoCloseable {
      * All services in few words.
      *
      * @param idle those that no server of theirs serves
+     * @param error why the kernel does not forward as it should
+     * @param problems what else needs an operator
+     * @param notes facts that are not problems
      */
-    public record Summary(int services, List<String> idle) {
+    public record Summary(
+            int services,
+            List<String> idle,
+            Optional<String> error,
+            List<String> problems,
+            List<String> notes) {
         public Summary {
             idle = List.copyOf(idle);
+            problems = List.copyOf(problems);
+            notes = List.copyOf(notes);
         }
     }
 
@@ -120,7 +130,7 @@ public final class Director implements AutoCloseable {
     private final Probes probes;
     private final Schedule schedule = new Schedule();
     private final ServiceCommands commands;
-    private final KernelDesk kernel;
+    private final DataPlaneWorker kernel;
     private final DiskDesk disk;
     private final Mails mails;
     private final Orders orders;
@@ -128,10 +138,7 @@ public final class Director implements AutoCloseable {
     private final Thread thread;
 
     /** Read on other threads. */
-    private volatile Summary summary = new Summary(0, List.of());
-
-    /** What the summary is made from. */
-    private List<Share> summed = List.of();
+    private volatile List<Share> published = List.of();
 
     /** What operators say of servers, as the verdicts know it. */
     private Map<String, ServerOrder> obeyed = Map.of();
@@ -162,11 +169,12 @@ public final class Director implements AutoCloseable {
         this.probes = new Probes(host.programs());
         this.commands = new ServiceCommands(host.programs(), host.log());
         this.kernel =
-                new KernelDesk(
-                        new Kernel(host, files, nft),
-                        (place, why) -> events.add(() -> dead(place, why)));
+                new DataPlaneWorker(
+                        new NftDataPlane(
+                                host, nft, (place, why) -> events.add(() -> dead(place, why))),
+                        files);
         this.disk = new DiskDesk(host);
-        this.mails = new Mails(new Mailer(), it -> kernel.known().owns(it), host.log());
+        this.mails = new Mails(new Mailer(), it -> kernel.snapshot().owns(it), host.log());
         this.orders = new Orders(host.orders(), System::currentTimeMillis);
         this.verdicts = new Verdicts(file);
         this.nextRound = host.clock().get();
@@ -223,26 +231,10 @@ public final class Director implements AutoCloseable {
             mails.round(now, verdicts);
         }
         boolean complete = folders && !verdicts.incomplete();
-        if (complete || kernel.known().made() || now.reached(patience)) {
-            kernel.follow(files, verdicts.shares());
+        if (complete || kernel.snapshot().applied() || now.reached(patience)) {
+            kernel.apply(files, verdicts.shares());
         }
-        if (round) {
-            kernel.round();
-        }
-        sum(verdicts.shares());
-    }
-
-    private void sum(List<Share> shares) {
-        if (!shares.equals(summed)) {
-            summed = shares;
-            summary =
-                    new Summary(
-                            shares.size(),
-                            shares.stream()
-                                    .filter(share -> !share.served())
-                                    .map(share -> share.service().virtual().toString())
-                                    .toList());
-        }
+        published = verdicts.shares();
     }
 
     /** What operators have said before a restart. */
@@ -294,7 +286,7 @@ public final class Director implements AutoCloseable {
                         .flatMap(share -> share.members().stream())
                         .anyMatch(m -> m.weight() > 0 && !m.endpoint().equals(endpoint));
         if (others
-                && kernel.known().owns(place.service().virtual())
+                && kernel.snapshot().owns(place.service().virtual())
                 && !(check instanceof ServerCheck.Fixed)) {
             say(verdicts.dead(now(), check, new Answer(false, why, Duration.ZERO)));
             schedule.hurry(now(), check);
@@ -385,7 +377,7 @@ public final class Director implements AutoCloseable {
 
     /** The virtual addresses of that file are here since the life of a former daemon. */
     public void goOn(String name) {
-        kernel.goOn(name);
+        kernel.adopt(name);
     }
 
     /**
@@ -393,7 +385,7 @@ public final class Director implements AutoCloseable {
      * connection that has just begun: its next packet would go to another server.
      */
     public void expect() {
-        kernel.expect();
+        kernel.prepare();
     }
 
     /**
@@ -402,7 +394,7 @@ public final class Director implements AutoCloseable {
      * @return what keeps it from working; empty when all is well
      */
     public CompletableFuture<Optional<String>> begin(String name) {
-        return askKernel(() -> kernel.begin(name, files, verdicts.shares()));
+        return askKernel(() -> kernel.activate(name, files, verdicts.shares()));
     }
 
     /** They go elsewhere; connections that begin here later are not ours. */
@@ -412,7 +404,7 @@ public final class Director implements AutoCloseable {
                     if (owned(name) && files.containsKey(name)) {
                         mails.stopped(host.name(), files.get(name).services());
                     }
-                    return kernel.finish(name);
+                    return kernel.deactivate(name).thenApply(_ -> Optional.empty());
                 });
     }
 
@@ -421,7 +413,7 @@ public final class Director implements AutoCloseable {
     }
 
     private boolean owned(String name) {
-        return kernel.known().here().containsKey(name);
+        return kernel.snapshot().active().containsKey(name);
     }
 
     /**
@@ -489,7 +481,22 @@ public final class Director implements AutoCloseable {
 
     /** At once, on any thread. */
     public Summary summary() {
-        return summary;
+        List<Share> shares = published;
+        DataPlane.Status status = kernel.snapshot().status();
+        return new Summary(
+                shares.size(),
+                shares.stream()
+                        .filter(share -> !share.served())
+                        .map(share -> share.service().virtual().toString())
+                        .toList(),
+                status.error(),
+                problems(),
+                status.notes());
+    }
+
+    /** On any thread. */
+    private List<String> problems() {
+        return kernel.snapshot().status().warnings();
     }
 
     public CompletableFuture<DirectorView> view() {
@@ -502,7 +509,9 @@ public final class Director implements AutoCloseable {
                     return new DirectorView(
                             String.join(", ", files.keySet()),
                             all.stream().anyMatch(DirectorView.File::owner),
-                            kernel.known().trouble(),
+                            kernel.snapshot().status().error().orElse(""),
+                            problems(),
+                            kernel.snapshot().status().notes(),
                             all,
                             services());
                 });
@@ -545,9 +554,10 @@ public final class Director implements AutoCloseable {
     }
 
     private boolean isFull(VirtualService service, RealServer server) {
-        return kernel.known()
+        return kernel.snapshot()
+                .status()
                 .full()
-                .contains(new KernelDesk.Seat(service.virtual(), server.endpoint()));
+                .contains(new DataPlane.Server(service.virtual(), server.endpoint()));
     }
 
     // --- the end -------------------------------------------------------------------------------

@@ -8,10 +8,20 @@ import java.util.List;
  * @param file its name; several are separated by commas
  * @param owner its group runs here, or one of several
  * @param trouble why the kernel does not do what it should; usually empty
+ * @param problems what else needs an operator
+ * @param notes facts that are not problems
  */
 public record DirectorView(
-        String file, boolean owner, String trouble, List<File> files, List<Service> services) {
+        String file,
+        boolean owner,
+        String trouble,
+        List<String> problems,
+        List<String> notes,
+        List<File> files,
+        List<Service> services) {
     public DirectorView {
+        problems = List.copyOf(problems);
+        notes = List.copyOf(notes);
         files = List.copyOf(files);
         services = List.copyOf(services);
     }

@@ -9,6 +9,9 @@ import heartbeat4j.director.TableChange.Family;
  * it that opens or closes something for invalid. Such strays of a server get the virtual address as
  * their source, and show where the client's next packet belongs; those of a client must not reach
  * this host's own ports, which would reset the connection.
+ *
+ * <p>The forward chains run after IPVS (priority 100), whose replies from the same real server
+ * would otherwise be taken for strays.
  */
 final class SharedChains {
     /** Later ones wait for their server's next packet. */
@@ -116,7 +119,7 @@ final class SharedChains {
             goto seen6
             }
             chain forward {
-            type filter hook forward priority filter; policy accept;
+            type filter hook forward priority 120; policy accept;
             ct state invalid meta mark set ip saddr . tcp sport map @from4 goto stray4
             ct state invalid meta mark set ip6 saddr . tcp sport map @from6 goto stray6
             }
@@ -194,7 +197,7 @@ final class SharedChains {
         return text.append(
                         """
                         chain forward {
-                        type filter hook forward priority filter - 10; policy accept;
+                        type filter hook forward priority 110; policy accept;
                         ct state new,invalid tcp flags & (syn | ack) != syn \
                         meta mark set %s saddr . tcp sport map @shared goto ask1
                         }

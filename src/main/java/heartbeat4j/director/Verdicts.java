@@ -295,7 +295,8 @@ final class Verdicts {
         Map<Endpoint, Share.Member> members = new LinkedHashMap<>();
         for (RealServer server : service.servers()) {
             Standing standing = standing(service, server);
-            if (standing == Standing.IN || (standing == Standing.OUT && server.quiescent())) {
+            // An unchecked server keeps the connections that it got from an earlier daemon.
+            if (standing != Standing.OUT || server.quiescent()) {
                 int weight = standing == Standing.IN ? weight(server) : 0;
                 members.put(
                         server.endpoint(),

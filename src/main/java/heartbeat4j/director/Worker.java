@@ -5,6 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** Does one thing after the other on a thread of its own. What comes after its end is dropped. */
@@ -27,6 +29,26 @@ final class Worker {
     /** A mistake in it goes to the thread's handler, and the next thing is done all the same. */
     void order(Runnable work) {
         thread.execute(work);
+    }
+
+    /** Queues a task at a fixed interval until the end, but never twice at a time. */
+    void repeat(Duration interval, Runnable task) {
+        AtomicBoolean queued = new AtomicBoolean();
+        Runnable once =
+                () -> {
+                    queued.set(false);
+                    task.run();
+                };
+        Runnable timer =
+                () -> {
+                    while (!thread.isShutdown()) {
+                        LockSupport.parkNanos(interval.toNanos());
+                        if (!queued.getAndSet(true)) {
+                            order(once);
+                        }
+                    }
+                };
+        Thread.ofPlatform().daemon().name("director-timer").start(timer);
     }
 
     /** What it comes to. A mistake is the answer, and goes to the thread's handler too. */

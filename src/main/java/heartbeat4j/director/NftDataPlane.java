@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * Has the kernel pass connections on as the verdicts want it, and knows whose the virtual addresses
  * are. Belongs to one thread.
  */
-final class Kernel implements AutoCloseable {
+final class NftDataPlane implements DataPlane {
     /** So long a packet of a connection that began elsewhere may wait for its server's next one. */
     private static final String GRACE = "30s";
 
@@ -80,15 +80,20 @@ final class Kernel implements AutoCloseable {
         }
     }
 
-    Kernel(Director.Host host, Map<String, DirectorFile> files, Nft nft) {
+    private final BiConsumer<KernelTable.Place, String> dead;
+    private Optional<List<Share>> shares = Optional.empty();
+    private Moment nextRound;
+
+    NftDataPlane(Director.Host host, Nft nft, BiConsumer<KernelTable.Place, String> dead) {
         this.host = host;
         this.nft = nft;
-        this.files = files;
-        this.file = DirectorFile.together(files.values());
+        this.dead = dead;
+        this.files = Map.of();
+        this.file = DirectorFile.together(List.of());
         this.table = new KernelTable(file);
-        this.counted = counted(file);
+        this.counted = Set.of();
+        this.nextRound = now();
         this.settings = new HostSettings(host.settings(), line -> host.log().say(false, line));
-        know(files);
     }
 
     private void know(Map<String, DirectorFile> files) {
@@ -109,7 +114,8 @@ final class Kernel implements AutoCloseable {
     }
 
     /** From now on the shares are those of these files. */
-    private void change(Map<String, DirectorFile> next) {
+    @Override
+    public void configure(Map<String, DirectorFile> next) {
         if (next == files) {
             return;
         }
@@ -122,44 +128,27 @@ final class Kernel implements AutoCloseable {
         balanced.keySet().retainAll(counted);
     }
 
-    /** Why it has not what it should have; empty when all is well. */
-    String trouble() {
-        return trouble;
-    }
-
     private boolean owns(Virtual service) {
         return addresses.values().stream().anyMatch(a -> a.here && a.services.contains(service));
     }
 
-    /** For other threads. */
-    KernelDesk.Known known() {
-        Map<String, Set<Virtual>> here = new LinkedHashMap<>();
-        addresses.forEach(
-                (name, its) -> {
-                    if (its.here) {
-                        here.put(name, its.services);
-                    }
-                });
-        Set<KernelDesk.Seat> full = new HashSet<>();
+    @Override
+    public Status status() {
+        Set<Server> full = new HashSet<>();
         balanced.forEach(
                 (service, its) ->
-                        its.full()
-                                .all()
-                                .forEach(server -> full.add(new KernelDesk.Seat(service, server))));
-        return new KernelDesk.Known(applied.isPresent(), trouble, here, full);
+                        its.full().all().forEach(server -> full.add(new Server(service, server))));
+        return new Status(
+                Optional.of(trouble).filter(it -> !it.isEmpty()), List.of(), List.of(), full);
     }
 
     // --- servers -------------------------------------------------------------------------------
 
-    /**
-     * These are the shares now.
-     *
-     * @param next the files that they are of
-     * @param anew connections are counted, where that matters
-     */
-    void follow(Map<String, DirectorFile> next, List<Share> wanted, boolean anew) {
-        change(next);
-        follow(balanced(wanted, anew));
+    @Override
+    public void apply(List<Share> wanted) {
+        shares = Optional.of(wanted);
+        follow(balanced(wanted, false));
+        tellGrace();
     }
 
     private List<Share> balanced(List<Share> wanted, boolean anew) {
@@ -267,7 +256,7 @@ final class Kernel implements AutoCloseable {
     // --- their clients -------------------------------------------------------------------------
 
     /** Hears of their connections, where a service wants it, and says what follows. */
-    void listen(BiConsumer<KernelTable.Place, String> dead) {
+    private void listen() {
         boolean wanted = file.services().stream().anyMatch(VirtualService::passive);
         if (!wanted) {
             stopListening();
@@ -300,8 +289,14 @@ final class Kernel implements AutoCloseable {
 
     // --- the virtual addresses -----------------------------------------------------------------
 
-    /** Called again and again. */
-    void round() {
+    @Override
+    public void reconcile() {
+        if (!now().reached(nextRound)) {
+            return;
+        }
+        nextRound = now().plus(Duration.ofSeconds(1));
+        shares.ifPresent(it -> follow(balanced(it, true)));
+        listen();
         for (Addresses its : addresses.values()) {
             if (!its.here && now().reached(its.farewell)) {
                 forgetAll(its);
@@ -310,7 +305,8 @@ final class Kernel implements AutoCloseable {
     }
 
     /** They are here since the life of a former daemon. */
-    void goOn(String name) {
+    @Override
+    public void adopt(String name) {
         Addresses its = addresses.get(name);
         if (its != null) {
             its.here = true;
@@ -320,7 +316,8 @@ final class Kernel implements AutoCloseable {
     }
 
     /** Those that are not here may come soon. */
-    void expect() {
+    @Override
+    public void prepare() {
         for (Addresses its : addresses.values()) {
             if (!its.here && !its.farewell.equals(Moment.NEVER)) {
                 if (!its.forgotten) {
@@ -332,31 +329,23 @@ final class Kernel implements AutoCloseable {
     }
 
     /** They are here now. */
-    Optional<String> begin(String name, Map<String, DirectorFile> next, List<Share> wanted) {
-        change(next);
+    @Override
+    public void activate(String name) {
         Addresses its = addresses.get(name);
-        if (its == null) {
-            return Optional.of(name + " is not used");
-        }
         if (!its.forgotten && !its.farewell.equals(Moment.NEVER)) {
             forgetAll(its);
         }
         its.here = true;
         its.farewell = Moment.NEVER;
-        follow(next, wanted, false);
-        return applied.isPresent() ? tellGrace() : Optional.of(trouble);
     }
 
-    /** They go elsewhere. */
-    Optional<String> finish(String name) {
+    @Override
+    public void deactivate(String name) {
         Addresses its = addresses.get(name);
-        if (its == null) {
-            return Optional.empty();
-        }
         its.here = false;
         its.forgotten = false;
         its.farewell = now().plus(FIRST_FAREWELL);
-        return tellGrace();
+        tellGrace();
     }
 
     private Optional<String> tellGrace() {
@@ -366,7 +355,8 @@ final class Kernel implements AutoCloseable {
     // --- the end -------------------------------------------------------------------------------
 
     /** Nothing is passed on any more. */
-    void remove() {
+    @Override
+    public void remove() {
         var _ = nft.transaction(KernelTable.remove());
         settings.putBack();
     }
