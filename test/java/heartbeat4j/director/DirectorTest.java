@@ -7,11 +7,13 @@ import heartbeat4j.core.Moment;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** An operator has an answer at once, whatever the load balancer waits for. */
@@ -44,9 +46,17 @@ class DirectorTest {
                 new NoConnections());
     }
 
-    private static final class NoConnections implements Director.Connections {
+    private static final class NoConnections implements Netfilter {
         @Override
         public void forget(int mark, int mask) {}
+
+        @Override
+        public void forgetUnmarked(Set<Endpoint> destinations, int mark, int mask) {}
+
+        @Override
+        public Monitor monitor(String table) throws IOException {
+            throw new IOException("no kernel");
+        }
 
         @Override
         public Map<Integer, Integer> count(int mark, int mask) {
@@ -54,8 +64,7 @@ class DirectorTest {
         }
 
         @Override
-        public Optional<Runnable> listen(
-                int mark, int mask, Director.Listener listener, Runnable round) {
+        public Optional<Runnable> listen(int mark, int mask, Listener listener, Runnable round) {
             return Optional.empty();
         }
     }

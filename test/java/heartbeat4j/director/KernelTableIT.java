@@ -72,6 +72,14 @@ class KernelTableIT {
         return new Nft(List.of("unshare", "-n", "nft", "-i"));
     }
 
+    private static KernelTable table(DirectorFile file) {
+        return new KernelTable(file, LocalServers.NONE, Marks.NONE);
+    }
+
+    private static KernelTable next(KernelTable former, DirectorFile file) {
+        return new KernelTable(file, LocalServers.NONE, former.marks());
+    }
+
     private static List<Share> allGood(DirectorFile file) {
         Verdicts verdicts = new Verdicts(file);
         for (VirtualService service : file.services()) {
@@ -86,7 +94,7 @@ class KernelTableIT {
     @ValueSource(strings = {"wrr", "wlc", "sh", "dh", "fo"})
     void tablesAreMadeChangedAndRemoved(String scheduler) {
         DirectorFile file = ServerVerdictsTest.file(ALL_KINDS.formatted(scheduler));
-        KernelTable table = new KernelTable(file);
+        KernelTable table = table(file);
         List<Share> none = new Verdicts(file).shares();
         List<Share> all = allGood(file);
         try (Nft nft = nft()) {
@@ -137,13 +145,13 @@ class KernelTableIT {
                         text.replace("198.51.100.101:80", "198.51.100.102:80"),
                         text);
         DirectorFile file = ServerVerdictsTest.file(text);
-        KernelTable table = new KernelTable(file);
+        KernelTable table = table(file);
         List<Share> shares = allGood(file);
         try (Nft nft = nft()) {
             assertEquals(Optional.empty(), nft.transaction(table.make(shares)));
             for (String next : files) {
                 DirectorFile changed = ServerVerdictsTest.file(next);
-                KernelTable after = table.next(changed);
+                KernelTable after = next(table, changed);
                 List<Share> wanted = allGood(changed);
                 assertTrue(after.follows(table), next);
 
@@ -192,8 +200,8 @@ class KernelTableIT {
                                 .replace("192.0.2.12:80", "192.0.2.13:81")
                                 .replace("192.0.2.11:53", "192.0.2.11:80")
                                 .replace("netmask = 64\n    persistent = 30\n", "netmask = 64\n"));
-        KernelTable former = new KernelTable(first);
-        KernelTable table = former.next(second);
+        KernelTable former = table(first);
+        KernelTable table = next(former, second);
 
         List<String> changed =
                 ruleset(
@@ -207,13 +215,13 @@ class KernelTableIT {
     void oneOtherServerCostsOneChange() {
         String text = ALL_KINDS.formatted("wrr");
         DirectorFile file = ServerVerdictsTest.file(text);
-        KernelTable table = new KernelTable(file);
+        KernelTable table = table(file);
         DirectorFile more =
                 ServerVerdictsTest.file(
                         text.replaceFirst(
                                 "(?m)^(.*192.0.2.11:80.*)$", "$1\n    real = 192.0.2.13:80 masq"));
 
-        String change = table.next(more).change(table, allGood(file), allGood(more));
+        String change = next(table, more).change(table, allGood(file), allGood(more));
 
         assertTrue(change.contains("192.0.2.13 . 80"), change);
         assertFalse(change.contains("192.0.2.11 . 80"), change);

@@ -16,6 +16,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.concurrent.Callable;
 
 /** {@code ha director}: the load balancer's services and servers. */
@@ -37,7 +38,7 @@ import java.util.concurrent.Callable;
             " 0:done; all services have servers",
             " 1:refused, or no load balancer runs here",
             " 2:wrong switches",
-            " 6:a service has no server, or the kernel refuses",
+            " 6:a service has no server, or another problem is shown",
             "12:heartbeat runs and gave no answer within 5 s"
         })
 final class DirectorCommand implements Callable<Integer> {
@@ -71,7 +72,7 @@ final class DirectorCommand implements Callable<Integer> {
     }
 
     private static boolean well(JsonObject view) {
-        boolean up = text(view, "trouble").isEmpty();
+        boolean up = text(view, "trouble").isEmpty() && texts(view, "problems").isEmpty();
         for (JsonElement service : view.getAsJsonArray("services")) {
             up &= service.getAsJsonObject().get("up").getAsBoolean();
         }
@@ -87,6 +88,8 @@ final class DirectorCommand implements Callable<Integer> {
         if (!text(view, "trouble").isEmpty()) {
             out.println("the kernel refuses: " + text(view, "trouble"));
         }
+        texts(view, "problems").forEach(problem -> out.println("problem: " + problem));
+        texts(view, "notes").forEach(note -> out.println("note: " + note));
         for (JsonElement element : view.getAsJsonArray("services")) {
             JsonObject service = element.getAsJsonObject();
             String fallback = text(service, "fallback");
@@ -119,6 +122,15 @@ final class DirectorCommand implements Callable<Integer> {
 
     private static String text(JsonObject object, String name) {
         return object.get(name).getAsString();
+    }
+
+    /** Empty where an older daemon omits the key. */
+    private static List<String> texts(JsonObject object, String name) {
+        return object.has(name)
+                ? object.getAsJsonArray(name).asList().stream()
+                        .map(JsonElement::getAsString)
+                        .toList()
+                : List.of();
     }
 
     /** A word on one server. */

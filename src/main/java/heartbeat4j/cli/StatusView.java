@@ -194,6 +194,7 @@ record StatusView(StatusDocument document, boolean coloured) {
                             lines.add(
                                     paint(BOLD, "LOAD BALANCER")
                                             + "  %d services, %s".formatted(it.services(), idle));
+                            it.notes().forEach(note -> lines.add("  note: " + note));
                         });
     }
 
@@ -282,6 +283,9 @@ record StatusView(StatusDocument document, boolean coloured) {
                 .flatMap(it -> it.idle().stream())
                 .limit(IDLE_NAMED)
                 .forEach(it -> problems.add("service " + it + " has no server; see ha director"));
+        document.balancer().stream()
+                .flatMap(it -> it.problems().stream())
+                .forEach(it -> problems.add("load balancer: " + it));
         document.addresses().stream()
                 .filter(StatusDocument.Address::attention)
                 .forEach(a -> problems.add("address " + a.address() + ": " + a.reason()));

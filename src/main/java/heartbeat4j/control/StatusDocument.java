@@ -180,9 +180,14 @@ public record StatusDocument(
      * The load balancer in few words.
      *
      * @param idle services that no server of theirs serves
+     * @param problems what else needs an operator
+     * @param notes facts that are not problems
      */
-    public record Balancer(int services, List<String> idle) {
+    public record Balancer(
+            int services, List<String> idle, List<String> problems, List<String> notes) {
         public Balancer {
+            problems = List.copyOf(problems);
+            notes = List.copyOf(notes);
             idle = List.copyOf(idle);
         }
     }

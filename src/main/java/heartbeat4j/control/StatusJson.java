@@ -114,16 +114,33 @@ public final class StatusJson {
     private static JsonObject balancer(StatusDocument.Balancer balancer) {
         JsonObject json = new JsonObject();
         json.addProperty("services", balancer.services());
-        JsonArray idle = new JsonArray();
-        balancer.idle().forEach(idle::add);
-        json.add("withoutServer", idle);
+        json.add("withoutServer", strings(balancer.idle()));
+        json.add("problems", strings(balancer.problems()));
+        json.add("notes", strings(balancer.notes()));
         return json;
     }
 
+    private static JsonArray strings(List<String> texts) {
+        JsonArray array = new JsonArray();
+        texts.forEach(array::add);
+        return array;
+    }
+
+    /** Empty where an older daemon omits the key. */
+    private static List<String> strings(JsonObject json, String key) {
+        List<String> texts = new ArrayList<>();
+        if (json.has(key)) {
+            json.getAsJsonArray(key).forEach(text -> texts.add(text.getAsString()));
+        }
+        return texts;
+    }
+
     private static StatusDocument.Balancer readBalancer(JsonObject json) {
-        List<String> idle = new ArrayList<>();
-        json.getAsJsonArray("withoutServer").forEach(text -> idle.add(text.getAsString()));
-        return new StatusDocument.Balancer(json.get("services").getAsInt(), idle);
+        return new StatusDocument.Balancer(
+                json.get("services").getAsInt(),
+                strings(json, "withoutServer"),
+                strings(json, "problems"),
+                strings(json, "notes"));
     }
 
     private static JsonObject wanted(StatusDocument.Wanted wanted) {

@@ -66,6 +66,9 @@ public sealed interface Event {
      */
     record CheckAnswered(CheckName name, boolean good, String words) implements Event {}
 
+    /** The result of a health check that needs no directive, and exists only while it fails. */
+    record BuiltInCheck(Check check, boolean good, String reason) implements Event {}
+
     /** The hours have begun, or are over, in which groups may go home. */
     record FailbackWindow(boolean open) implements Event {}
 

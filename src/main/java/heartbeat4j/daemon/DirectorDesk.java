@@ -10,6 +10,7 @@ import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.StatusDocument;
 import heartbeat4j.core.Action;
 import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
@@ -22,12 +23,9 @@ import heartbeat4j.director.Finding;
 import heartbeat4j.director.KnownServices;
 import heartbeat4j.director.Programs;
 import heartbeat4j.director.ServerOrder;
-import heartbeat4j.host.ConnectionMonitor;
 import heartbeat4j.host.OperatorCommands;
 import heartbeat4j.host.OperatorCommands.Command;
-import heartbeat4j.host.Outcome;
 import heartbeat4j.host.ScriptLocator;
-import heartbeat4j.host.TrackedConnections;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,10 +42,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Runs the load balancer that haresources names: from the daemon's start on, so that a takeover
@@ -90,6 +92,14 @@ final class DirectorDesk implements AutoCloseable {
     private final ExecutorService desk =
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().daemon().name("director-desk").factory());
+
+    private final ScheduledExecutorService timer =
+            new ScheduledThreadPoolExecutor(
+                    1,
+                    Thread.ofPlatform().daemon().name("director-check").factory(),
+                    new ThreadPoolExecutor.DiscardPolicy());
+
+    private final DataPlaneCheck dataPlaneCheck = new DataPlaneCheck();
 
     private volatile Optional<Director> running = Optional.empty();
     private Optional<OperatorCommands> commands = Optional.empty();
@@ -252,6 +262,9 @@ final class DirectorDesk implements AutoCloseable {
     private Director director(Map<String, DirectorFile> all) {
         if (commands.isEmpty()) {
             commands = Optional.of(new OperatorCommands(state, run.resolve("director")));
+            var _ =
+                    timer.scheduleWithFixedDelay(
+                            () -> site.loop().post(this::checkDataPlane), 1, 1, TimeUnit.SECONDS);
         }
         return new Director(
                 all,
@@ -264,7 +277,7 @@ final class DirectorDesk implements AutoCloseable {
                         state.resolve("director.orders"),
                         this::tellOthers,
                         this::reread,
-                        new Tracked()));
+                        new HostNetfilter(line -> say(true, line))));
     }
 
     private Programs programs(OperatorCommands runner) {
@@ -301,36 +314,17 @@ final class DirectorDesk implements AutoCloseable {
         }
     }
 
-    /** The kernel's own list. */
-    private final class Tracked implements Director.Connections {
-        @Override
-        public void forget(int mark, int mask) {
-            if (TrackedConnections.forget(mark, mask) instanceof Outcome.Failed(String reason)) {
-                say(true, reason);
-            }
-        }
-
-        @Override
-        public Map<Integer, Integer> count(int mark, int mask) {
-            try {
-                return TrackedConnections.count(mark, mask);
-            } catch (IOException e) {
-                say(true, "connections cannot be counted: " + e.getMessage());
-                return Map.of();
-            }
-        }
-
-        @Override
-        public Optional<Runnable> listen(
-                int mark, int mask, Director.Listener listener, Runnable round) {
-            try {
-                return Optional.of(
-                        ConnectionMonitor.start(mark, mask, listener::heard, round)::close);
-            } catch (IOException e) {
-                say(true, "connections cannot be watched: " + e.getMessage());
-                return Optional.empty();
-            }
-        }
+    /** On the event loop. */
+    private void checkDataPlane(Engine engine) {
+        Optional<String> error = running.flatMap(it -> it.summary().error());
+        List<GroupName> groups =
+                error.isEmpty()
+                        ? List.of()
+                        : site.configuration().groups().stream()
+                                .filter(group -> group.resources().stream().anyMatch(this::takes))
+                                .map(Group::name)
+                                .toList();
+        dataPlaneCheck.sample(error, groups).ifPresent(it -> engine.builtInCheck(site.now(), it));
     }
 
     private void say(boolean worse, String line) {
@@ -424,8 +418,20 @@ final class DirectorDesk implements AutoCloseable {
 
     /** Absent where no load balancer runs. */
     Optional<StatusDocument.Balancer> summary() {
-        return running.map(it -> it.summary())
-                .map(it -> new StatusDocument.Balancer(it.services(), it.idle()));
+        return running.map(Director::summary).map(DirectorDesk::summary);
+    }
+
+    private static StatusDocument.Balancer summary(Director.Summary summary) {
+        List<String> problems =
+                Stream.concat(
+                                summary
+                                        .error()
+                                        .map(it -> "cannot program the kernel: " + it)
+                                        .stream(),
+                                summary.problems().stream())
+                        .toList();
+        return new StatusDocument.Balancer(
+                summary.services(), summary.idle(), problems, summary.notes());
     }
 
     void view(Consumer<ControlAnswer> reply) {
@@ -521,6 +527,7 @@ final class DirectorDesk implements AutoCloseable {
     @Override
     public void close() {
         desk.shutdown();
+        timer.shutdownNow();
         running.ifPresent(it -> it.end(leaves));
         running = Optional.empty();
         commands.ifPresent(OperatorCommands::close);

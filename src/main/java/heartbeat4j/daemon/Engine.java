@@ -211,6 +211,11 @@ public final class Engine implements EventLoop.Driven {
         step(now, new Event.CheckAnswered(name, good, words));
     }
 
+    /** See {@link Event.BuiltInCheck}. */
+    public void builtInCheck(Moment now, Event.BuiltInCheck result) {
+        step(now, result);
+    }
+
     /** The hours have begun, or are over, in which groups may go home. */
     public void failbackWindow(Moment now, boolean open) {
         step(now, new Event.FailbackWindow(open));

@@ -49,36 +49,7 @@ public final class Director implements AutoCloseable {
             Path orders,
             Consumer<List<String>> others,
             Consumer<String> reread,
-            Connections connections) {}
-
-    /** The connections that the kernel passes on, by their marks. */
-    public interface Connections {
-        /** The kernel forgets all whose marks are alike in the bits of the mask. */
-        void forget(int mark, int mask);
-
-        /** How many are open for each mark that is alike in the bits of the mask. */
-        Map<Integer, Integer> count(int mark, int mask);
-
-        /**
-         * Tells what becomes of new ones, on another thread.
-         *
-         * @param round is called on that thread many times a second
-         * @return ends it; absent when it cannot be told
-         */
-        Optional<Runnable> listen(int mark, int mask, Listener listener, Runnable round);
-    }
-
-    /** Hears of one connection. */
-    @FunctionalInterface
-    public interface Listener {
-        /**
-         * Something has become of it.
-         *
-         * @param answered a packet has come back
-         * @param over the kernel knows it no more
-         */
-        void heard(int mark, int id, boolean answered, boolean over);
-    }
+            Netfilter connections) {}
 
     /**
      * All services in few words.

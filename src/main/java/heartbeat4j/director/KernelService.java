@@ -4,7 +4,6 @@ import heartbeat4j.director.TableChange.Element;
 import heartbeat4j.director.TableChange.Family;
 import heartbeat4j.director.VirtualService.Fallback;
 
-import java.net.InetAddress;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -15,6 +14,7 @@ import java.util.Set;
  * @param number names its chains
  * @param marks by server
  * @param shared servers that other services have too: whose their packets are, these do not tell
+ * @param local direct routing servers that are this node
  * @param asked those of them whose clients are asked, and the mark that is asked for next, or 0
  * @param count of numbers, where two directors must agree on a server
  */
@@ -24,6 +24,7 @@ record KernelService(
         Choice choice,
         Map<Endpoint, Integer> marks,
         Set<Endpoint> shared,
+        Set<Endpoint> local,
         Map<Endpoint, Asked> asked,
         int count) {
     /**
@@ -48,16 +49,12 @@ record KernelService(
 
     /** Packets only pass by some of its servers: they are served in a table of their own. */
     boolean hasGates() {
-        return service.servers().stream().anyMatch(s -> s.forward() == Forward.GATE)
-                || service.fallback().filter(KernelService::isGate).isPresent();
+        return LocalServers.gates(service).findAny().isPresent();
     }
 
     static boolean isGate(Fallback fallback) {
-        return fallback.forward() == Forward.GATE && !isHere(fallback);
-    }
-
-    static boolean isHere(Fallback fallback) {
-        return fallback.endpoint().address().isLoopbackAddress();
+        return fallback.forward() == Forward.GATE
+                && !fallback.endpoint().address().isLoopbackAddress();
     }
 
     /** Some of it is in the table of its family. */
@@ -79,6 +76,9 @@ record KernelService(
             case Virtual.Address a -> {
                 leadHere(elements, "services" + v, "known" + v, key(a));
                 add(elements, "virtual" + v, key(a), "");
+                if (hasGates()) {
+                    add(elements, "gated" + v, key(a), "goto " + name() + ServiceRules.LOCAL);
+                }
             }
             case Virtual.Mark m -> {
                 leadHere(elements, "marked" + v, "known_marked" + v, "" + m.number());
@@ -92,7 +92,7 @@ record KernelService(
         }
         service.fallback().ifPresent(fallback -> fallback(elements, v, fallback));
         if (hasGates()) {
-            gates(elements);
+            gates(elements, v);
         }
         asked.forEach((server, its) -> ask(elements, server, its));
         return elements;
@@ -105,12 +105,19 @@ record KernelService(
     private void leadHere(Set<Element> elements, String begins, String known, String key) {
         add(elements, begins, key, "jump " + name());
         if (choice.same()) {
-            add(elements, known, key, "goto " + name() + ServiceRules.KNOWN);
+            add(elements, known, key, "jump " + name());
         }
     }
 
     private void server(Set<Element> elements, String v, Endpoint server, boolean single) {
         String mark = KernelTable.hex(mark(server));
+        if (server.address().isLoopbackAddress()) {
+            boolean same =
+                    !(service.virtual() instanceof Virtual.Address a)
+                            || a.endpoint().port() == server.port();
+            add(elements, same ? "accepted" : "here", mark, same ? "" : "" + server.port());
+            return;
+        }
         if (server.port() == 0) {
             add(elements, "host" + v, mark, KernelTable.bare(server.address()));
             return;
@@ -145,25 +152,14 @@ record KernelService(
 
     private void fallback(Set<Element> elements, String v, Fallback fallback) {
         Endpoint endpoint = fallback.endpoint();
-        if (isHere(fallback)) {
-            String mark = KernelTable.hex(mark(endpoint));
-            boolean same =
-                    !(service.virtual() instanceof Virtual.Address a)
-                            || a.endpoint().port() == endpoint.port();
-            add(elements, same ? "accepted" : "here", mark, same ? "" : "" + endpoint.port());
-        } else if (fallback.forward() != Forward.GATE
+        if (!isGate(fallback)
                 && service.servers().stream().noneMatch(s -> s.endpoint().equals(endpoint))) {
             server(elements, v, endpoint, false);
         }
     }
 
-    private void gates(Set<Element> elements) {
-        service.servers().stream()
-                .filter(server -> server.forward() == Forward.GATE)
-                .forEach(server -> elements.add(gate(server.endpoint())));
-        service.fallback()
-                .filter(KernelService::isGate)
-                .ifPresent(fallback -> elements.add(gate(fallback.endpoint())));
+    private void gates(Set<Element> elements, String v) {
+        LocalServers.gates(service).forEach(server -> gate(elements, v, server));
         String here = "goto " + name();
         elements.add(
                 switch (service.virtual()) {
@@ -172,10 +168,16 @@ record KernelService(
                 });
     }
 
-    private Element gate(Endpoint server) {
-        InetAddress host = server.address();
-        return new Element(
-                family(), "gates", KernelTable.hex(mark(server)), KernelTable.bare(host));
+    private void gate(Set<Element> elements, String v, Endpoint server) {
+        String mark = KernelTable.hex(mark(server));
+        if (local.contains(server)) {
+            elements.add(new Element(family(), "local", mark, ""));
+            add(elements, "accepted", mark, "");
+        } else {
+            elements.add(new Element(family(), "gates", mark, KernelTable.bare(server.address())));
+            // For clients on this node.
+            server(elements, v, server, false);
+        }
     }
 
     private static String key(Virtual.Address address) {

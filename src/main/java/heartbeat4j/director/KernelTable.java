@@ -1,13 +1,10 @@
 package heartbeat4j.director;
 
-import heartbeat4j.director.Share.Member;
 import heartbeat4j.director.TableChange.Element;
 import heartbeat4j.director.TableChange.Family;
 
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -18,7 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Writes the services of one file in the language of nftables: all at once, or only what is other
@@ -31,6 +29,8 @@ final class KernelTable {
     static final String NAME = "heartbeat4j";
 
     private static final String INET = Family.INET.table;
+
+    private static final String TOO_BIG = "too_big";
 
     /** For sources that always have the same server: the more, the more even. */
     private static final List<Integer> SLOTS = List.of(840, 420, 240, 120, 60);
@@ -46,39 +46,26 @@ final class KernelTable {
     /** In the order of the file. */
     private final Map<Virtual, KernelService> services = new LinkedHashMap<>();
 
-    /**
-     * Numbers that have had the same server since the tables were made, by service and table.
-     * Connections that began at another director can be sent there.
-     */
-    private final Map<ServiceRules.Place, int[]> known = new HashMap<>();
+    /** Services that have no rules on this node; see {@link LocalServers#bypassed}. */
+    private final Set<Virtual> bypassed;
 
     /** Of changes; see {@link Choice#slots}. */
     private int turn;
 
-    KernelTable(DirectorFile file) {
-        this(file, Optional.empty());
-    }
-
-    private KernelTable(DirectorFile file, Optional<KernelTable> former) {
-        marks = new Marks(file, former.map(it -> it.marks));
+    /** Services and servers that have numbers in {@code former} keep them. */
+    KernelTable(DirectorFile file, LocalServers local, Marks former) {
+        marks = former.next(file.services());
+        bypassed = local.bypassed();
         SharedServers shared = new SharedServers(file);
-        BitSet numbers = new BitSet();
         for (VirtualService service : file.services()) {
-            number(former, service).ifPresent(numbers::set);
+            if (!bypassed.contains(service.virtual())) {
+                services.put(service.virtual(), service(service, local, shared, file));
+            }
         }
-        for (VirtualService service : file.services()) {
-            int number = number(former, service).orElseGet(() -> numbers.nextClearBit(1));
-            numbers.set(number);
-            services.put(service.virtual(), service(service, number, shared, file));
-        }
-    }
-
-    private static Optional<Integer> number(Optional<KernelTable> former, VirtualService service) {
-        return former.map(it -> it.services.get(service.virtual())).map(KernelService::number);
     }
 
     private KernelService service(
-            VirtualService service, int number, SharedServers shared, DirectorFile file) {
+            VirtualService service, LocalServers local, SharedServers shared, DirectorFile file) {
         Set<Endpoint> own = new HashSet<>();
         Map<Endpoint, KernelService.Asked> asked = new LinkedHashMap<>();
         for (RealServer server : service.servers()) {
@@ -97,11 +84,12 @@ final class KernelTable {
                         .orElse(SLOTS.getLast());
         int count = Math.max(few, SLOTS_OF_A_SERVER * service.servers().size());
         return new KernelService(
-                number,
+                marks.number(service.virtual()),
                 service,
                 choice,
                 marks.of(service.virtual()),
                 own,
+                LocalServers.gates(service).filter(local::contains).collect(Collectors.toSet()),
                 asked,
                 choice.same() ? count : 0);
     }
@@ -111,13 +99,12 @@ final class KernelTable {
                 turn.first(), turn.next().map(next -> marks.of(next).get(server)).orElse(0));
     }
 
-    /** That of another file: what stays in it keeps its names and numbers. */
-    KernelTable next(DirectorFile file) {
-        return new KernelTable(file, Optional.of(this));
+    Marks marks() {
+        return marks;
     }
 
     int mark(VirtualService service, Endpoint endpoint) {
-        return services.get(service.virtual()).mark(endpoint);
+        return marks.of(service.virtual()).get(endpoint);
     }
 
     /** A server in a service. */
@@ -134,28 +121,67 @@ final class KernelTable {
 
     // --- the whole -----------------------------------------------------------------------------
 
-    /** Removes what a former daemon has left, and makes everything anew, without a gap. */
+    /**
+     * Replaces all rules and static elements, whatever state the tables are in. The maps that
+     * packets fill are kept, and with them the flows and persistent clients.
+     */
     String make(List<Share> shares) {
-        known.clear();
-        StringBuilder text = new StringBuilder(remove()).append(SharedChains.TEXT);
-        families().forEach(family -> text.append(SharedChains.beside(family == Family.IP6)));
+        StringBuilder text = new StringBuilder(SharedChains.inet());
+        Set<Family> families = families();
+        for (Family family : List.of(Family.IP, Family.IP6)) {
+            text.append(families.contains(family) ? SharedChains.beside(family) : remove(family));
+        }
         TableChange change = new TableChange(text.toString());
-        for (Share share : shares) {
+        for (Share share : served(shares)) {
             KernelService service = services.get(share.service().virtual());
             service.elements().forEach(change::add);
             rules(service).forEach(rules -> declare(rules, Map.of(), change));
-            fill(service, share, 0, change);
+            rules(service).forEach(rules -> rules.write(change, share, 0));
         }
+        families.forEach(family -> change.chain(family, TOO_BIG, tooBig(family)));
         return change.text();
+    }
+
+    private List<Share> served(List<Share> shares) {
+        return bypassed.isEmpty()
+                ? shares
+                : shares.stream().filter(it -> !bypassed.contains(it.service().virtual())).toList();
+    }
+
+    /**
+     * Direct routing tracks no connections, so all servers of a virtual IP get a copy of a path MTU
+     * error. Those that do not know the connection ignore it.
+     */
+    private String tooBig(Family family) {
+        Set<String> rules = new LinkedHashSet<>();
+        for (KernelService service : services.values()) {
+            if (service.family() == family
+                    && service.service().virtual()
+                            instanceof Virtual.Address(_, Endpoint virtual)) {
+                String match = (service.v6() ? "ip6" : "ip") + " daddr " + bare(virtual.address());
+                LocalServers.gates(service.service())
+                        .filter(server -> !service.local().contains(server))
+                        .forEach(
+                                server ->
+                                        rules.add(
+                                                match
+                                                        + " dup to "
+                                                        + bare(server.address())
+                                                        + "\n"));
+            }
+        }
+        return String.join("", rules);
     }
 
     /** Also where there is none. */
     static String remove() {
-        StringBuilder text = new StringBuilder();
-        for (Family family : Family.values()) {
-            text.append("table " + family.table + "\ndelete table " + family.table + "\n");
-        }
-        return text.toString();
+        return Arrays.stream(Family.values())
+                .map(KernelTable::remove)
+                .collect(Collectors.joining());
+    }
+
+    private static String remove(Family family) {
+        return "table " + family.table + "\ndelete table " + family.table + "\n";
     }
 
     /** Those that have a table of their own. */
@@ -192,14 +218,19 @@ final class KernelTable {
         TableChange change = new TableChange("");
         Map<Virtual, Share> old = byService(before);
         if (former != this) {
-            known.putAll(former.known);
+            for (Family family : families()) {
+                String rules = tooBig(family);
+                if (!rules.equals(former.tooBig(family))) {
+                    change.chain(family, TOO_BIG, rules);
+                }
+            }
             for (KernelService gone : former.services.values()) {
                 if (!services.containsKey(gone.service().virtual())) {
                     replace(gone, Optional.empty(), change);
                 }
             }
         }
-        for (Share share : after) {
+        for (Share share : served(after)) {
             Virtual virtual = share.service().virtual();
             KernelService service = services.get(virtual);
             KernelService earlier = former.services.get(virtual);
@@ -211,7 +242,7 @@ final class KernelTable {
             } else if (share.equals(old.get(virtual))) {
                 continue;
             }
-            fill(service, share, earlier == null ? 0 : turn, change);
+            rules(service).forEach(it -> it.write(change, share, earlier == null ? 0 : turn));
         }
         return change.text();
     }
@@ -231,9 +262,6 @@ final class KernelTable {
         for (ServiceRules old : rules(earlier)) {
             old.names().forEach(name -> change.empty(old.family(), name));
             left.put(old.family(), old.maps());
-            if (now.filter(it -> it.count() == earlier.count()).isEmpty()) {
-                known.remove(old.place());
-            }
         }
         for (ServiceRules own : now.map(KernelTable::rules).orElse(List.of())) {
             Map<String, String> there = left.getOrDefault(own.family(), new HashMap<>());
@@ -253,91 +281,21 @@ final class KernelTable {
                         });
     }
 
-    /** Marks of servers that have left: whoever waits for them should learn it. */
-    List<Integer> gone(List<Share> before, List<Share> after) {
-        List<Integer> gone = new ArrayList<>();
-        Map<Virtual, Share> old = byService(before);
-        for (Share share : after) {
-            Share earlier = old.get(share.service().virtual());
-            if (earlier == null || earlier.equals(share)) {
-                continue;
-            }
-            Set<Endpoint> left = new HashSet<>();
-            share.members().forEach(member -> left.add(member.endpoint()));
-            KernelService service = services.get(share.service().virtual());
-            // One that is no longer in the file may end what it has begun.
-            earlier.members().stream()
-                    .map(Member::endpoint)
-                    .filter(server -> !left.contains(server))
-                    .map(service.marks()::get)
-                    .filter(mark -> mark != null)
-                    .forEach(gone::add);
-        }
-        return gone;
-    }
-
-    // --- who gets what -------------------------------------------------------------------------
-
-    /**
-     * Numbers of the other table's servers stay free in the first table, so that their connections
-     * go on to the second; that one shares what it gets.
-     */
-    private void fill(KernelService service, Share share, int turns, TableChange change) {
-        for (ServiceRules rules : rules(service)) {
-            fill(service, share, turns, rules, change);
-        }
-    }
-
-    private void fill(
-            KernelService service, Share share, int turns, ServiceRules rules, TableChange change) {
-        boolean gate = rules.gate();
-        List<Slots.Part> parts = new ArrayList<>();
-        Set<Integer> own = new LinkedHashSet<>();
-        share.fallback()
-                .ifPresentOrElse(
-                        fallback -> {
-                            parts.add(part(service, fallback.endpoint(), 1));
-                            if (KernelService.isGate(fallback) == gate) {
-                                own.add(parts.getFirst().mark());
-                            }
-                        },
-                        () ->
-                                share.members().stream()
-                                        .filter(member -> member.weight() > 0)
-                                        .forEach(
-                                                m ->
-                                                        parts.add(
-                                                                part(
-                                                                        service,
-                                                                        m.endpoint(),
-                                                                        m.weight()))));
-        for (Member member : share.members()) {
-            if ((member.forward() == Forward.GATE) == gate) {
-                own.add(service.mark(member.endpoint()));
+    /** Marks that must have no connections: servers that are out, and an unused UDP fallback. */
+    Set<Integer> deadMarks(List<Share> shares) {
+        Set<Integer> dead = new HashSet<>();
+        for (Share share : shares) {
+            VirtualService service = share.service();
+            boolean udp = SharedServers.isUdp(service.virtual());
+            if (udp || share.members().size() < service.servers().size()) {
+                Map<Endpoint, Integer> out = new HashMap<>(marks.of(service.virtual()));
+                share.members().forEach(member -> out.remove(member.endpoint()));
+                (udp ? share.fallback() : service.fallback())
+                        .ifPresent(fallback -> out.remove(fallback.endpoint()));
+                dead.addAll(out.values());
             }
         }
-        if (!gate) {
-            parts.removeIf(part -> !own.contains(part.mark()));
-        }
-        int[] slots =
-                IntStream.of(service.choice().slots(parts, service.count(), turns))
-                        .map(mark -> own.contains(mark) ? mark : 0)
-                        .toArray();
-        int[] same =
-                service.choice().same()
-                        ? known.merge(rules.place(), slots, KernelTable::both)
-                        : slots;
-        rules.write(change, slots, same, own);
-    }
-
-    private static int[] both(int[] one, int[] other) {
-        int[] both = new int[Math.min(one.length, other.length)];
-        Arrays.setAll(both, i -> one[i] == other[i] ? one[i] : 0);
-        return both;
-    }
-
-    private static Slots.Part part(KernelService service, Endpoint endpoint, int weight) {
-        return new Slots.Part(endpoint.toString(), service.mark(endpoint), weight);
+        return dead;
     }
 
     // --- the virtual addresses -----------------------------------------------------------------
@@ -356,9 +314,14 @@ final class KernelTable {
             away.removeAll(taken);
             text.append("flush set " + INET + " grace" + v + "\n");
             text.append("flush set " + INET + " away" + v + "\n");
-            add(text, "grace" + v, taken, " timeout " + time);
-            add(text, "grace" + v, away, "");
-            add(text, "away" + v, away, "");
+            add(text, INET + " grace" + v, taken, " timeout " + time);
+            add(text, INET + " grace" + v, away, "");
+            add(text, INET + " away" + v, away, "");
+            Family family = v6 ? Family.IP6 : Family.IP;
+            if (families().contains(family)) {
+                text.append("flush set " + family.table + " owned\n");
+                add(text, family.table + " owned", taken, "");
+            }
         }
         return text.toString();
     }
@@ -376,23 +339,18 @@ final class KernelTable {
     private static void add(StringBuilder text, String set, Set<String> addresses, String end) {
         if (!addresses.isEmpty()) {
             String all = String.join(end + ", ", addresses) + end;
-            text.append("add element " + INET + " " + set + " { " + all + " }\n");
+            text.append("add element " + set + " { " + all + " }\n");
         }
     }
 
     /** What the marks of a service's servers have in common. */
     List<Integer> rows(Predicate<Virtual> which) {
-        return services.entrySet().stream()
-                .filter(service -> which.test(service.getKey()))
-                .flatMap(service -> service.getValue().marks().values().stream())
+        return Stream.concat(services.keySet().stream(), bypassed.stream())
+                .filter(which)
+                .flatMap(service -> marks.of(service).values().stream())
                 .map(mark -> mark & Marks.ROW_MASK)
                 .distinct()
                 .toList();
-    }
-
-    /** The same virtual addresses as those of that one. */
-    boolean sameAddresses(KernelTable other) {
-        return services.keySet().equals(other.services.keySet());
     }
 
     // --- words ---------------------------------------------------------------------------------

@@ -2,19 +2,27 @@ package heartbeat4j.director;
 
 import static heartbeat4j.core.Invariants.check;
 
+import java.io.BufferedReader;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Numbers by which the kernel knows the servers of each service. A server keeps its number as long
- * as it has the service, also when others come and go; and the same file gives the same ones, so
- * that the connections of a former daemon are still known. What stands in a row belongs to one
- * service, so that what all its servers have in common is said once.
+ * Assigns the numbers by which nftables knows services and real servers. Connections and persistent
+ * clients refer to them, so they are kept across reloads and, in a runtime file, across restarts.
+ * Marks are allocated in rows of 16 that belong to one service, so that one map element covers all
+ * servers of a row.
  */
 final class Marks {
     /** Above it are ours: other programs mark connections too. */
@@ -34,27 +42,53 @@ final class Marks {
 
     private static final int FULL = (1 << ROW) - 1;
 
-    private final Map<Virtual, Map<Endpoint, Integer>> services = new LinkedHashMap<>();
-    private final BitSet rows = new BitSet(ROWS);
+    static final Marks NONE = new Marks(Map.of());
 
     /**
-     * Of all services in a file.
+     * The assignments of one service.
      *
-     * @param former those of the file before
+     * @param number names its chains
+     * @param marks by server, in the order of the file
      */
-    Marks(DirectorFile file, Optional<Marks> former) {
-        for (VirtualService service : file.services()) {
-            Map<Endpoint, Integer> before =
-                    former.map(it -> it.services.get(service.virtual())).orElse(Map.of());
-            Map<Endpoint, Integer> own = new LinkedHashMap<>();
-            service.servers().forEach(s -> keep(own, before, s.endpoint()));
-            service.fallback().ifPresent(f -> keep(own, before, f.endpoint()));
-            services.put(service.virtual(), own);
-        }
-        services.forEach(this::complete);
+    private record Service(int number, boolean udp, Map<Endpoint, Integer> marks) {}
+
+    /** By the text of the virtual service, as in the runtime file. */
+    private final Map<String, Service> services;
+
+    private Marks(Map<String, Service> services) {
+        this.services = services;
     }
 
-    private void keep(Map<Endpoint, Integer> own, Map<Endpoint, Integer> before, Endpoint server) {
+    /** The assignments for these services; what is already assigned here stays. */
+    Marks next(List<VirtualService> wanted) {
+        BitSet numbers = new BitSet();
+        BitSet rows = new BitSet(ROWS);
+        wanted.forEach(it -> find(it.virtual()).ifPresent(old -> numbers.set(old.number())));
+        Map<String, Service> next = new LinkedHashMap<>();
+        for (VirtualService service : wanted) {
+            Optional<Service> old = find(service.virtual());
+            int number = old.map(Service::number).orElseGet(() -> numbers.nextClearBit(1));
+            numbers.set(number);
+            Map<Endpoint, Integer> before = old.map(Service::marks).orElse(Map.of());
+            Map<Endpoint, Integer> own = new LinkedHashMap<>();
+            service.servers().forEach(s -> keep(own, before, s.endpoint(), rows));
+            service.fallback().ifPresent(f -> keep(own, before, f.endpoint(), rows));
+            boolean udp = SharedServers.isUdp(service.virtual());
+            next.put(service.virtual().toString(), new Service(number, udp, own));
+        }
+        next.forEach((name, service) -> complete(name, service.marks(), rows));
+        return new Marks(next);
+    }
+
+    private Optional<Service> find(Virtual virtual) {
+        return Optional.ofNullable(services.get(virtual.toString()));
+    }
+
+    private static void keep(
+            Map<Endpoint, Integer> own,
+            Map<Endpoint, Integer> before,
+            Endpoint server,
+            BitSet rows) {
         int mark = before.getOrDefault(server, 0);
         own.put(server, mark);
         if (mark != 0) {
@@ -63,7 +97,7 @@ final class Marks {
     }
 
     /** New ones get a place in the last row of their service, or a new row. */
-    private void complete(Virtual virtual, Map<Endpoint, Integer> own) {
+    private static void complete(String service, Map<Endpoint, Integer> own, BitSet rows) {
         int row = own.values().stream().mapToInt(mark -> mark & ROW_MASK).max().orElse(0);
         int taken = row == 0 ? FULL : 0;
         for (int mark : own.values()) {
@@ -74,7 +108,7 @@ final class Marks {
                 continue;
             }
             if (taken == FULL) {
-                row = free(virtual);
+                row = free(service, rows);
                 taken = 0;
             }
             Endpoint endpoint = server.getKey();
@@ -87,8 +121,8 @@ final class Marks {
         }
     }
 
-    private int free(Virtual virtual) {
-        int wanted = Math.floorMod(virtual.toString().hashCode() * 0x9E3779B9, ROWS);
+    private static int free(String service, BitSet rows) {
+        int wanted = Math.floorMod(service.hashCode() * 0x9E3779B9, ROWS);
         int above = rows.nextClearBit(wanted);
         int row = above < ROWS ? above : rows.nextClearBit(0);
         check(row < ROWS, "all %d rows are taken", ROWS);
@@ -96,8 +130,76 @@ final class Marks {
         return FIRST + row * ROW;
     }
 
+    int number(Virtual virtual) {
+        return find(virtual).orElseThrow().number();
+    }
+
     /** By server, in the order of the file. */
     Map<Endpoint, Integer> of(Virtual virtual) {
-        return Collections.unmodifiableMap(services.getOrDefault(virtual, new HashMap<>()));
+        return Collections.unmodifiableMap(find(virtual).orElseThrow().marks());
+    }
+
+    /** The marks of UDP servers that are missing from the next assignments. */
+    List<Integer> removedUdp(Marks next) {
+        List<Integer> removed = new ArrayList<>();
+        services.forEach(
+                (name, service) -> {
+                    if (service.udp()) {
+                        Map<Endpoint, Integer> left = new HashMap<>(service.marks());
+                        Optional.ofNullable(next.services.get(name))
+                                .ifPresent(it -> left.keySet().removeAll(it.marks().keySet()));
+                        removed.addAll(left.values());
+                    }
+                });
+        return removed;
+    }
+
+    /** A line {@code NUMBER SERVICE} for each service, then {@code -> MARK ADDRESS PORT} lines. */
+    void write(Path file) throws IOException {
+        Path next = file.resolveSibling(file.getFileName() + ".new");
+        try (BufferedWriter out = Files.newBufferedWriter(next)) {
+            for (var service : services.entrySet()) {
+                out.write(service.getValue().number() + " " + service.getKey() + "\n");
+                for (var server : service.getValue().marks().entrySet()) {
+                    Endpoint at = server.getKey();
+                    String address = KernelTable.bare(at.address());
+                    out.write("-> " + server.getValue() + " " + address + " " + at.port() + "\n");
+                }
+            }
+        }
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Reads what {@link #write} wrote. */
+    static Marks read(Path file) throws IOException {
+        Map<String, Service> services = new LinkedHashMap<>();
+        try (BufferedReader in = Files.newBufferedReader(file)) {
+            Map<Endpoint, Integer> marks = new HashMap<>();
+            for (String line = in.readLine(); line != null; line = in.readLine()) {
+                if (line.matches("\\d{1,6} .+")) {
+                    String[] fields = line.split(" ", 2);
+                    marks = new HashMap<>();
+                    int number = Integer.parseInt(fields[0]);
+                    services.put(fields[1], new Service(number, line.endsWith(" udp"), marks));
+                } else {
+                    readServer(line, marks);
+                }
+            }
+        }
+        return new Marks(services);
+    }
+
+    private static void readServer(String line, Map<Endpoint, Integer> marks) throws IOException {
+        if (line.matches("-> 1\\d{9} [\\p{XDigit}.:]+ \\d{1,5}")) {
+            String[] fields = line.split(" ");
+            int mark = Integer.parseInt(fields[1]);
+            int port = Integer.parseInt(fields[3]);
+            var address = Hosts.literal(fields[2], fields[2].contains(":"));
+            if ((mark & MASK) == FIRST && port <= Endpoint.PORT_MAX && address.isPresent()) {
+                marks.put(new Endpoint(address.get(), port), mark);
+                return;
+            }
+        }
+        throw new IOException("malformed line: " + line);
     }
 }

@@ -2,368 +2,403 @@ package heartbeat4j.director;
 
 import heartbeat4j.core.Moment;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
-/**
- * Has the kernel pass connections on as the verdicts want it, and knows whose the virtual addresses
- * are. Belongs to one thread.
- */
+/** Forwards connections with nftables rules, and keeps those rules and conntrack up to date. */
 final class NftDataPlane implements DataPlane {
-    /** So long a packet of a connection that began elsewhere may wait for its server's next one. */
+    /** After a takeover, an unknown connection waits this long for a packet from its server. */
     private static final String GRACE = "30s";
 
-    /**
-     * So long after the virtual addresses have gone packets still come, until all neighbours know.
-     * Then the connections are forgotten: when the addresses return, new ones may look like them.
-     */
-    private static final Duration FAREWELL = Duration.ofSeconds(5);
+    /** Of retries, connection counts, and checks of sysctls and local addresses. */
+    private static final Duration ROUND = Duration.ofSeconds(1);
 
-    /** Most neighbours know at once. */
-    private static final Duration FIRST_FAREWELL = Duration.ofSeconds(1);
+    /** A program that keeps changing the tables must not flood the log. */
+    private static final Duration ALTERATION_LOG_INTERVAL = Duration.ofSeconds(5);
+
+    /**
+     * What the kernel has.
+     *
+     * @param ownership the commands that set the state of the virtual IPs
+     */
+    private record Applied(KernelTable table, List<Share> shares, String ownership) {}
 
     private final Director.Host host;
-    private final Nft nft;
+    private final Netfilter netfilter;
+    private final NftRuleset ruleset;
+    private final BiConsumer<KernelTable.Place, String> passiveFailure;
+    private final Path marksFile;
     private final HostSettings settings;
-    private Map<String, DirectorFile> files;
-    private DirectorFile file;
+    private final FileOwnership ownership = new FileOwnership(this::flush);
+    private final ConnectionWeights weights = new ConnectionWeights();
+    private final FirewallMonitor firewall = new FirewallMonitor();
 
-    /** Also read where connections are heard of. */
+    private DirectorFile file = DirectorFile.together(List.of());
+    private boolean hasGates;
+    private Set<InetAddress> hostAddresses = Set.of();
+    private LocalServers local = LocalServers.NONE;
+
+    /** Also read by the thread that receives conntrack events. */
     private volatile KernelTable table;
 
-    /** What the kernel has; absent while it has no tables of ours. */
+    /** Absent until the first {@link #apply}, and from a reload until the next. */
+    private Optional<List<Share>> shares = Optional.empty();
+
+    /** Absent while the kernel's state is unknown. */
     private Optional<Applied> applied = Optional.empty();
 
-    private record Applied(KernelTable table, List<Share> shares) {}
+    /** The commands that set the state of the virtual IPs; absent when outdated. */
+    private Optional<String> ownershipCommands = Optional.empty();
 
-    /** Services whose shares depend on their connections. */
-    private Set<Virtual> counted;
+    private Optional<String> error = Optional.empty();
 
-    /** Of each: what it wants, and what the kernel gets. */
-    private final Map<Virtual, Balanced> balanced = new HashMap<>();
+    /** The marks in the kernel, which may be those of an earlier daemon. */
+    private Marks committedMarks;
 
-    private record Balanced(LeastConnections rule, FullServers full, Share wanted, Share given) {}
+    /** Marks whose connections have been deleted. */
+    private Set<Integer> deadMarks = Set.of();
 
-    /** Ends what is heard of connections. */
-    private Optional<Runnable> traffic = Optional.empty();
+    /** Stops the conntrack events for passive health checks. */
+    private Optional<Runnable> listener = Optional.empty();
 
-    /** Also when it could not be done. */
-    private boolean asked;
-
-    private String trouble = "";
-
-    /** By the name of the file that has them. */
-    private final Map<String, Addresses> addresses = new LinkedHashMap<>();
-
-    /** The virtual addresses of one file, which come and go together. */
-    private static final class Addresses {
-        Set<Virtual> services = Set.of();
-        boolean here;
-
-        /** When the connections that began here are forgotten. */
-        Moment farewell;
-
-        /** That has been done once; what comes later are a few stray packets. */
-        boolean forgotten;
-
-        Addresses(Moment farewell) {
-            this.farewell = farewell;
-        }
-    }
-
-    private final BiConsumer<KernelTable.Place, String> dead;
-    private Optional<List<Share>> shares = Optional.empty();
+    private final List<String> settingsLog = new ArrayList<>();
     private Moment nextRound;
+    private Moment nextAlterationLog;
 
-    NftDataPlane(Director.Host host, Nft nft, BiConsumer<KernelTable.Place, String> dead) {
+    /**
+     * Does not touch the kernel yet.
+     *
+     * @param passiveFailure receives, on another thread, a server that fails its clients and why
+     */
+    NftDataPlane(
+            Director.Host host, Nft nft, BiConsumer<KernelTable.Place, String> passiveFailure) {
         this.host = host;
-        this.nft = nft;
-        this.dead = dead;
-        this.files = Map.of();
-        this.file = DirectorFile.together(List.of());
-        this.table = new KernelTable(file);
-        this.counted = Set.of();
+        this.netfilter = host.connections();
+        this.ruleset = new NftRuleset(nft, netfilter);
+        this.passiveFailure = passiveFailure;
+        this.marksFile = host.settings().resolveSibling("director.marks");
+        this.settings = new HostSettings(host.settings(), settingsLog::add);
+        this.committedMarks = readMarks();
+        this.table = new KernelTable(file, local, committedMarks);
         this.nextRound = now();
-        this.settings = new HostSettings(host.settings(), line -> host.log().say(false, line));
-    }
-
-    private void know(Map<String, DirectorFile> files) {
-        addresses.keySet().retainAll(files.keySet());
-        files.forEach(
-                (name, its) ->
-                        addresses.computeIfAbsent(
-                                                name,
-                                                _ -> new Addresses(now().plus(FIRST_FAREWELL)))
-                                        .services =
-                                its.services().stream()
-                                        .map(VirtualService::virtual)
-                                        .collect(Collectors.toSet()));
+        this.nextAlterationLog = nextRound;
     }
 
     private Moment now() {
         return host.clock().get();
     }
 
-    /** From now on the shares are those of these files. */
-    @Override
-    public void configure(Map<String, DirectorFile> next) {
-        if (next == files) {
-            return;
+    private Marks readMarks() {
+        try {
+            return Marks.read(marksFile);
+        } catch (NoSuchFileException _) {
+            return Marks.NONE;
+        } catch (IOException e) {
+            host.log().say(true, "ignoring " + marksFile + ": " + e.getMessage());
+            return Marks.NONE;
         }
-        DirectorFile changed = DirectorFile.together(next.values());
-        know(next);
-        files = next;
-        file = changed;
-        table = table.next(changed);
-        counted = counted(changed);
-        balanced.keySet().retainAll(counted);
-    }
-
-    private boolean owns(Virtual service) {
-        return addresses.values().stream().anyMatch(a -> a.here && a.services.contains(service));
     }
 
     @Override
-    public Status status() {
-        Set<Server> full = new HashSet<>();
-        balanced.forEach(
-                (service, its) ->
-                        its.full().all().forEach(server -> full.add(new Server(service, server))));
-        return new Status(
-                Optional.of(trouble).filter(it -> !it.isEmpty()), List.of(), List.of(), full);
+    public void configure(Map<String, DirectorFile> files) {
+        file = DirectorFile.together(files.values());
+        hasGates = file.services().stream().flatMap(LocalServers::gates).findAny().isPresent();
+        shares = Optional.empty();
+        ownership.configure(now(), files);
+        weights.configure(file);
+        firewall.invalidate();
+        readHostAddresses();
+        local = LocalServers.of(file, hostAddresses, ownership::isActive);
+        table = new KernelTable(file, local, applied.isPresent() ? table.marks() : committedMarks);
+        ownershipCommands = Optional.empty();
     }
 
-    // --- servers -------------------------------------------------------------------------------
+    /** Returns whether they have changed. */
+    private boolean readHostAddresses() {
+        Set<InetAddress> before = hostAddresses;
+        try {
+            hostAddresses = hasGates ? LocalServers.hostAddresses() : Set.of();
+        } catch (IOException _) {
+            // The JDK also throws when there is no address at all. The next round tries again.
+        }
+        return !hostAddresses.equals(before);
+    }
+
+    private void ownershipChanged() {
+        LocalServers next = LocalServers.of(file, hostAddresses, ownership::isActive);
+        if (!next.equals(local)) {
+            local = next;
+            table = new KernelTable(file, local, table.marks());
+        }
+        ownershipCommands = Optional.empty();
+    }
 
     @Override
     public void apply(List<Share> wanted) {
         shares = Optional.of(wanted);
-        follow(balanced(wanted, false));
-        tellGrace();
+        program(weights.adjust(wanted));
     }
 
-    private List<Share> balanced(List<Share> wanted, boolean anew) {
-        if (counted.isEmpty()) {
-            return wanted;
+    @Override
+    public void reconcile() {
+        Optional<String> alteredBy = ruleset.takeAlteration();
+        if (alteredBy.isPresent() && applied.isPresent()) {
+            restore(alteredBy.get());
+        }
+        if (ruleset.takeForeignChange()) {
+            firewall.invalidate();
+        }
+        ownership.timePassed(now());
+        if (now().reached(nextRound)) {
+            nextRound = now().plus(ROUND);
+            shares.ifPresent(this::round);
+            firewall.refresh(now(), file);
+        }
+    }
+
+    private void restore(String alteredBy) {
+        applied = Optional.empty();
+        shares.ifPresent(this::apply);
+        if (now().reached(nextAlterationLog)) {
+            nextAlterationLog = now().plus(ALTERATION_LOG_INTERVAL);
+            String outcome = applied.isPresent() ? "restored" : "not restored";
+            String line = "nftables table %s was changed or deleted by %s; %s";
+            host.log().say(true, line.formatted(KernelTable.NAME, alteredBy, outcome));
+        }
+    }
+
+    private void round(List<Share> wanted) {
+        if (readHostAddresses()) {
+            ownershipChanged();
         }
         Map<Integer, Integer> open =
-                anew ? host.connections().count(Marks.FIRST, Marks.MASK) : Map.of();
-        return wanted.stream()
-                .map(
-                        share ->
-                                counted.contains(share.service().virtual())
-                                        ? balanced(share, anew, open)
-                                        : share)
-                .toList();
-    }
-
-    private static Set<Virtual> counted(DirectorFile file) {
-        return file.services().stream()
-                .filter(it -> LeastConnections.concerns(it) || FullServers.concerns(it))
-                .map(VirtualService::virtual)
-                .collect(Collectors.toSet());
-    }
-
-    private Share balanced(Share share, boolean anew, Map<Integer, Integer> open) {
-        VirtualService service = share.service();
-        Balanced before =
-                balanced.computeIfAbsent(
-                        service.virtual(),
-                        _ -> new Balanced(new LeastConnections(), new FullServers(), share, share));
-        if (!anew && before.wanted().equals(share)) {
-            return before.given();
+                weights.needsCounts() ? netfilter.count(Marks.FIRST, Marks.MASK) : Map.of();
+        program(
+                weights.adjust(
+                        wanted, (service, it) -> open.getOrDefault(table.mark(service, it), 0)));
+        if (applied.isPresent()) {
+            applySettings();
         }
-        ToIntFunction<Endpoint> count = server -> open.getOrDefault(table.mark(service, server), 0);
-        if (anew) {
-            before.full().count(service, count);
-        }
-        Share left = before.full().without(share);
-        Share given = LeastConnections.concerns(service) ? before.rule().step(left, count) : left;
-        balanced.put(service.virtual(), new Balanced(before.rule(), before.full(), share, given));
-        return given;
+        listen();
     }
 
-    private void follow(List<Share> wanted) {
-        Applied next = new Applied(table, wanted);
+    // --- rules ---------------------------------------------------------------------------------
+
+    private void program(List<Share> wanted) {
+        if (ownershipCommands.isEmpty()) {
+            ownershipCommands = Optional.of(table.grace(ownership::isActive, GRACE));
+        }
+        Applied next = new Applied(table, wanted, ownershipCommands.get());
         if (applied.equals(Optional.of(next))) {
             return;
         }
         Optional<Applied> before = applied.filter(it -> table.follows(it.table()));
-        boolean anew = before.isEmpty();
-        List<Integer> gone = before.map(it -> table.gone(it.shares(), wanted)).orElse(List.of());
-        String text = before.map(it -> change(it, wanted)).orElseGet(() -> make(wanted));
-        Optional<String> problem = text.isEmpty() ? Optional.empty() : nft.transaction(text);
-        if (problem.isPresent()) {
-            if (trouble.isEmpty()) {
-                host.log().say(true, "the kernel's tables cannot be changed: " + problem.get());
-            }
-            trouble = problem.get();
-            applied = Optional.empty();
+        Optional<String> failure =
+                before.isPresent() && change(before.get(), next) ? Optional.empty() : rewrite(next);
+        report(failure);
+        applied = failure.isEmpty() ? Optional.of(next) : Optional.empty();
+        if (failure.isPresent()) {
             return;
         }
-        if (!trouble.isEmpty()) {
-            host.log().say(false, "the kernel's tables are as they should be again");
-            trouble = "";
+        if (before.isEmpty() || before.get().table() != table) {
+            applySettings();
         }
-        applied = Optional.of(next);
-        if (!gone.isEmpty()) {
-            forget(gone, -1);
-        }
-        if (anew || before.get().table() != table) {
-            settings.set(HostSettings.wanted(file));
+        forgetDead(wanted);
+        if (before.filter(it -> it.ownership().equals(next.ownership())).isEmpty()) {
+            forgetUnbalancedUdp();
         }
     }
 
-    /** It may take a while where there are many. */
-    private void forget(List<Integer> marks, int mask) {
-        Thread.ofPlatform()
-                .daemon()
-                .start(() -> marks.forEach(mark -> host.connections().forget(mark, mask)));
+    /** Returns whether the kernel has accepted the difference. */
+    private boolean change(Applied before, Applied next) {
+        String commands = table.change(before.table(), before.shares(), next.shares());
+        if (!next.ownership().equals(before.ownership())) {
+            commands += next.ownership();
+        }
+        return commands.isEmpty() || ruleset.commit(commands).isEmpty();
     }
 
-    private void forgetAll(Addresses its) {
-        its.farewell = its.forgotten ? Moment.NEVER : now().plus(FAREWELL);
-        its.forgotten = true;
-        if (addresses.values().stream().anyMatch(other -> other.here)) {
-            forget(table.rows(its.services::contains), Marks.ROW_MASK);
+    /** Flows and persistent clients are lost only if the existing tables cannot be reused. */
+    private Optional<String> rewrite(Applied next) {
+        String rules = table.make(next.shares()) + next.ownership();
+        return ruleset.commit(rules).flatMap(_ -> ruleset.commit(KernelTable.remove() + rules));
+    }
+
+    private void report(Optional<String> failure) {
+        if (failure.isPresent() && error.isEmpty()) {
+            host.log().say(true, "cannot update the nftables rules: " + failure.get());
+        } else if (failure.isEmpty() && error.isPresent()) {
+            host.log().say(false, "the nftables rules are up to date again");
+        }
+        error = failure;
+    }
+
+    /** Logs only what differs from the previous call. */
+    private void applySettings() {
+        List<String> before = List.copyOf(settingsLog);
+        settingsLog.clear();
+        settings.set(HostSettings.wanted(file));
+        settingsLog.stream()
+                .filter(line -> !before.contains(line))
+                .forEach(line -> host.log().say(false, line));
+    }
+
+    // --- connections ---------------------------------------------------------------------------
+
+    /** A TCP server that was only removed from the file may finish its connections. */
+    private void forgetDead(List<Share> wanted) {
+        Set<Integer> dead = table.deadMarks(wanted);
+        Set<Integer> newly = new HashSet<>(dead);
+        newly.removeAll(deadMarks);
+        deadMarks = dead;
+        if (committedMarks != table.marks()) {
+            newly.addAll(committedMarks.removedUdp(table.marks()));
+            committedMarks = table.marks();
+            writeMarks();
+        }
+        forget(newly, -1);
+    }
+
+    private void writeMarks() {
+        try {
+            committedMarks.write(marksFile);
+        } catch (IOException e) {
+            host.log()
+                    .say(
+                            true,
+                            "cannot write " + marksFile + ", so a restart may move clients: " + e);
+        }
+    }
+
+    /**
+     * A UDP flow that began without our rules would keep bypassing them for as long as it lasts.
+     */
+    private void forgetUnbalancedUdp() {
+        Set<Endpoint> services =
+                file.services().stream()
+                        .map(VirtualService::virtual)
+                        .filter(it -> SharedServers.isUdp(it) && ownership.isActive(it))
+                        .map(it -> ((Virtual.Address) it).endpoint())
+                        .collect(Collectors.toSet());
+        if (!services.isEmpty()) {
+            inBackground(() -> netfilter.forgetUnmarked(services, Marks.FIRST, Marks.MASK));
+        }
+    }
+
+    private void flush(Set<Virtual> services) {
+        if (ownership.anyActive()) {
+            forget(table.rows(services::contains), Marks.ROW_MASK);
         } else {
             forget(List.of(Marks.FIRST), Marks.MASK);
         }
     }
 
-    private String make(List<Share> wanted) {
-        return table.make(wanted) + grace();
-    }
-
-    private String grace() {
-        return table.grace(this::owns, GRACE);
-    }
-
-    private String change(Applied before, List<Share> wanted) {
-        String text = table.change(before.table(), before.shares(), wanted);
-        return table.sameAddresses(before.table()) ? text : text + grace();
-    }
-
-    // --- their clients -------------------------------------------------------------------------
-
-    /** Hears of their connections, where a service wants it, and says what follows. */
-    private void listen() {
-        boolean wanted = file.services().stream().anyMatch(VirtualService::passive);
-        if (!wanted) {
-            stopListening();
-        } else if (!asked) {
-            asked = true;
-            RealTraffic judge = new RealTraffic((mark, why) -> found(mark, why, dead));
-            traffic =
-                    host.connections()
-                            .listen(
-                                    Marks.FIRST,
-                                    Marks.MASK,
-                                    (mark, id, answered, over) ->
-                                            judge.heard(
-                                                    host.clock().get(), mark, id, answered, over),
-                                    () -> judge.timePassed(host.clock().get()));
+    private void forget(Collection<Integer> marks, int mask) {
+        if (!marks.isEmpty()) {
+            inBackground(() -> marks.forEach(mark -> netfilter.forget(mark, mask)));
         }
     }
 
-    private void found(int mark, String why, BiConsumer<KernelTable.Place, String> dead) {
+    /** Walking a large conntrack table takes seconds. */
+    private static void inBackground(Runnable work) {
+        Thread.ofPlatform().daemon().name("director-conntrack").start(work);
+    }
+
+    private void listen() {
+        if (file.services().stream().noneMatch(VirtualService::passive)) {
+            stopListening();
+        } else if (listener.isEmpty()) {
+            RealTraffic traffic = new RealTraffic(this::failedClients);
+            Optional<Runnable> started =
+                    netfilter.listen(
+                            Marks.FIRST,
+                            Marks.MASK,
+                            (mark, id, answered, over) ->
+                                    traffic.heard(now(), mark, id, answered, over),
+                            () -> traffic.timePassed(now()));
+            // A failure has been logged, and is not retried.
+            listener = Optional.of(started.orElse(() -> {}));
+        }
+    }
+
+    private void failedClients(int mark, String why) {
         table.place(mark)
                 .filter(place -> place.service().passive())
-                .ifPresent(place -> dead.accept(place, why));
+                .ifPresent(place -> passiveFailure.accept(place, why));
     }
 
     private void stopListening() {
-        traffic.ifPresent(Runnable::run);
-        traffic = Optional.empty();
-        asked = false;
+        listener.ifPresent(Runnable::run);
+        listener = Optional.empty();
     }
 
-    // --- the virtual addresses -----------------------------------------------------------------
+    // --- virtual IPs ---------------------------------------------------------------------------
 
-    @Override
-    public void reconcile() {
-        if (!now().reached(nextRound)) {
-            return;
-        }
-        nextRound = now().plus(Duration.ofSeconds(1));
-        shares.ifPresent(it -> follow(balanced(it, true)));
-        listen();
-        for (Addresses its : addresses.values()) {
-            if (!its.here && now().reached(its.farewell)) {
-                forgetAll(its);
-            }
-        }
-    }
-
-    /** They are here since the life of a former daemon. */
     @Override
     public void adopt(String name) {
-        Addresses its = addresses.get(name);
-        if (its != null) {
-            its.here = true;
-            its.farewell = Moment.NEVER;
-            tellGrace();
-        }
+        ownership.adopt(name);
+        ownershipChanged();
+        shares.ifPresent(this::apply);
     }
 
-    /** Those that are not here may come soon. */
     @Override
     public void prepare() {
-        for (Addresses its : addresses.values()) {
-            if (!its.here && !its.farewell.equals(Moment.NEVER)) {
-                if (!its.forgotten) {
-                    forgetAll(its);
-                }
-                its.farewell = now().plus(FAREWELL);
-            }
-        }
+        ownership.prepare(now());
     }
 
-    /** They are here now. */
     @Override
     public void activate(String name) {
-        Addresses its = addresses.get(name);
-        if (!its.forgotten && !its.farewell.equals(Moment.NEVER)) {
-            forgetAll(its);
-        }
-        its.here = true;
-        its.farewell = Moment.NEVER;
+        ownership.activate(now(), name);
+        ownershipChanged();
     }
 
     @Override
     public void deactivate(String name) {
-        Addresses its = addresses.get(name);
-        its.here = false;
-        its.forgotten = false;
-        its.farewell = now().plus(FIRST_FAREWELL);
-        tellGrace();
+        ownership.deactivate(now(), name);
+        ownershipChanged();
+        shares.ifPresent(this::apply);
     }
 
-    private Optional<String> tellGrace() {
-        return applied.isPresent() ? nft.transaction(grace()) : Optional.empty();
+    @Override
+    public Status status() {
+        Firewall.Report report = firewall.report();
+        List<String> warnings = new ArrayList<>(report.blocks());
+        ruleset.monitorError()
+                .ifPresent(it -> warnings.add("changes to the nftables rules go unnoticed: " + it));
+        return new Status(error, warnings, report.notes(), weights.full());
     }
 
-    // --- the end -------------------------------------------------------------------------------
-
-    /** Nothing is passed on any more. */
     @Override
     public void remove() {
-        var _ = nft.transaction(KernelTable.remove());
+        var _ = ruleset.commit(KernelTable.remove());
+        applied = Optional.empty();
+        shares = Optional.empty();
+        settingsLog.clear();
         settings.putBack();
+        settingsLog.forEach(line -> host.log().say(false, line));
+        try {
+            Files.deleteIfExists(marksFile);
+        } catch (IOException e) {
+            host.log().say(true, "cannot delete " + marksFile + ": " + e);
+        }
     }
 
     @Override
     public void close() {
         stopListening();
-        nft.close();
+        ruleset.close();
     }
 }

@@ -4,24 +4,31 @@ import heartbeat4j.director.TableChange.Family;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The rules of one service in one table. A new connection gets a number, the number a server's
  * mark, and the mark an address.
+ *
+ * <p>Direct routing comes first, in the table of the address family. Connections that it assigns to
+ * NAT servers go on to the inet table, which distributes them among those.
  */
 final class ServiceRules {
-    /** The chain for connections that began at another director. */
-    static final String KNOWN = "_known";
+    /** The chain for clients on this node, where a service has direct routing servers. */
+    static final String LOCAL = "_local";
 
     /** Of persistent clients; further ones are shared out as if they were new. */
     private static final int CLIENTS_MAX = 65_536;
 
     /** Of connections that pass by; further ones fail. */
     private static final int FLOWS_MAX = 1 << 20;
+
+    private static final String NOT_SYN = "tcp flags & syn == 0 ";
 
     private final KernelService service;
     private final boolean gate;
@@ -36,17 +43,6 @@ final class ServiceRules {
         this.service = service;
         this.gate = gate;
         this.name = service.name();
-    }
-
-    /** Where the same service has the same rules. */
-    record Place(Virtual virtual, boolean gate) {}
-
-    Place place() {
-        return new Place(service.service().virtual(), gate);
-    }
-
-    boolean gate() {
-        return gate;
     }
 
     Family family() {
@@ -92,98 +88,156 @@ final class ServiceRules {
         }
         if (gate) {
             names.add(name + "_gate");
-        } else if (service.choice().same()) {
-            names.add(name + KNOWN);
+        } else if (service.hasGates()) {
+            names.add(name + LOCAL);
         }
         return names;
     }
 
     /**
-     * Says where packets are to go now.
+     * Writes the chains for a share.
      *
-     * @param slots whose the numbers are
-     * @param known numbers that have had the same server for long
-     * @param own servers that may keep their clients
+     * @param turn see {@link Choice#slots}
      */
-    void write(TableChange change, int[] slots, int[] known, Set<Integer> own) {
-        StringBuilder rules = new StringBuilder();
-        if (gate) {
-            passBy(change, rules, known, own);
-        } else if (service.choice().same()) {
-            change.chain(
-                    family(), name + KNOWN, lookup("", "ct", known, "server") + "goto unknown\n");
-        }
-        String where = gate ? "meta" : "ct";
-        String end = gate ? name + "_gate" : "server";
-        if (persistent()) {
-            String client = client();
-            String stay = where + " mark set " + client + " map @" + name + "_stay";
-            rules.append(keep(stay, where, own, name + "_stays"))
-                    .append(lookup("", where, slots, name + "_stays"));
-            change.chain(
-                    family(),
-                    name + "_stays",
-                    "update @%s_stay { %s : %s mark }\ngoto %s\n"
-                            .formatted(name, client, where, end));
-        } else {
-            rules.append(lookup("", where, slots, end));
+    void write(TableChange change, Share share, int turn) {
+        List<Slots.Part> takers = new ArrayList<>();
+        Set<Integer> members = new LinkedHashSet<>();
+        Set<Integer> own = new LinkedHashSet<>();
+        for (Share.Member member : destinations(share)) {
+            int mark = service.mark(member.endpoint());
+            members.add(mark);
+            if ((member.forward() == Forward.GATE) == gate) {
+                own.add(mark);
+            }
+            if (member.weight() > 0) {
+                takers.add(new Slots.Part(member.endpoint().toString(), mark, member.weight()));
+            }
         }
         if (gate) {
-            rules.append(back()).append("return\n");
+            writeGate(change, takers, members, own, turn);
+            return;
         }
-        change.chain(family(), name, rules.toString());
+        if (service.hasGates()) {
+            writeLocal(change, takers, turn);
+        }
+        takers.removeIf(part -> !own.contains(part.mark()));
+        int[] slots = service.choice().slots(takers, service.count(), turn);
+        change.chain(family(), name, choose(change, "ct", slots, own, "goto server\n"));
     }
 
-    /** What no rule of these takes goes on to the other table. */
-    private void passBy(TableChange change, StringBuilder rules, int[] known, Set<Integer> own) {
+    private static List<Share.Member> destinations(Share share) {
+        List<Share.Member> all = new ArrayList<>(share.members());
+        share.fallback()
+                .ifPresent(
+                        it -> {
+                            Forward method = KernelService.isGate(it) ? Forward.GATE : Forward.MASQ;
+                            all.add(new Share.Member(it.endpoint(), method, 1));
+                        });
+        return all;
+    }
+
+    /** A server could not reply to this node's virtual IP, so local clients always get NAT. */
+    private void writeLocal(TableChange change, List<Slots.Part> takers, int turn) {
+        int[] slots =
+                persistent()
+                        ? Slots.steady(takers, 1)
+                        : service.choice().slots(takers, service.count(), turn);
+        change.chain(
+                family(), name + LOCAL, lookup("ct", slots, "goto server\n") + "goto refuse\n");
+    }
+
+    private void writeGate(
+            TableChange change,
+            List<Slots.Part> takers,
+            Set<Integer> members,
+            Set<Integer> own,
+            int turn) {
         // nft 1.0.6 breaks on an update by an IPv6 address and a port; 32 bits of a hash are
         // enough.
         String flow =
                 service.v6()
                         ? "jhash ip6 saddr . th sport mod 4294967295 seed 0x5eed"
                         : "ip saddr . th sport";
-        change.chain(
-                family(),
-                name + "_gate",
-                "update @%s_flows { %s : meta mark }\ndup to meta mark map @gates\ndrop\n"
-                        .formatted(name, flow));
-        String open = "tcp flags & syn == 0 ";
-        String flows = "meta mark set " + flow + " map @" + name + "_flows";
-        rules.append(keep(flows, "meta", own, name + "_gate"));
-        if (service.choice().same()) {
-            rules.append(lookup(open, "meta", known, name + "_gate"));
+        String element = "@%s_flows { %s : meta mark }\n".formatted(name, flow);
+        change.chain(family(), name + "_gate", "update " + element + "goto route\n");
+        String forward = "goto " + name + "_gate\n";
+        String known = "meta mark set " + flow + " map @" + name + "_flows meta mark ";
+        Set<Integer> idle = new LinkedHashSet<>(own);
+        takers.forEach(part -> idle.remove(part.mark()));
+        Set<Integer> busy = new LinkedHashSet<>(own);
+        busy.removeAll(idle);
+        // A SYN from a reused port is a new connection, which a drained server must not get.
+        String rules =
+                among(known, busy, forward)
+                        + among(NOT_SYN + known, idle, forward)
+                        + among("meta l4proto != tcp " + known, idle, forward);
+        if (!service.choice().same()) {
+            rules += NOT_SYN + back();
         }
-        rules.append(open).append(back()).append("return\n");
+        rules += "delete " + element;
+        int[] slots = service.choice().slots(takers, service.count(), turn);
+        if (persistent()) {
+            // Clients of NAT servers are remembered too, or they would be assigned again here.
+            rules +=
+                    choose(
+                            change,
+                            "meta",
+                            slots,
+                            members,
+                            among("meta mark ", own, forward) + back());
+        } else {
+            rules +=
+                    lookup(
+                            "meta",
+                            IntStream.of(slots).map(it -> own.contains(it) ? it : 0).toArray(),
+                            forward);
+        }
+        change.chain(family(), name, rules + back());
     }
 
-    /** Whoever was at one of these servers stays there. */
-    private static String keep(String remembered, String where, Set<Integer> own, String end) {
-        return own.isEmpty()
+    /**
+     * The rules that assign a server, and then go on with {@code next}.
+     *
+     * @param where "ct" or "meta": which mark is set
+     * @param members servers that keep their persistent clients
+     */
+    private String choose(
+            TableChange change, String where, int[] slots, Set<Integer> members, String next) {
+        if (!persistent()) {
+            return lookup(where, slots, next);
+        }
+        String element = "@%s_stay { %s : %s mark }\n".formatted(name, client(), where);
+        change.chain(family(), name + "_stays", "update " + element + next);
+        String remember = "goto " + name + "_stays\n";
+        String known =
+                "%1$s mark set %2$s map @%3$s_stay %1$s mark ".formatted(where, client(), name);
+        // An update renews the timeout of an element, but never changes its value.
+        return among(known, members, remember)
+                + "delete "
+                + element
+                + lookup(where, slots, remember);
+    }
+
+    /** A rule that matches these marks; none for no marks. */
+    private static String among(String start, Set<Integer> marks, String end) {
+        return marks.isEmpty()
                 ? ""
-                : own.stream()
+                : marks.stream()
                         .map(KernelTable::hex)
-                        .collect(
-                                Collectors.joining(
-                                        ", ",
-                                        remembered + " " + where + " mark { ",
-                                        " } goto " + end + "\n"));
+                        .collect(Collectors.joining(", ", start + "{ ", " } " + end));
     }
 
-    private String lookup(String condition, String where, int[] slots, String end) {
-        for (int mark : slots) {
-            if (mark != 0) {
-                String found = service.choice().lookup(service.v6(), slots);
-                return condition + where + " mark set " + found + " goto " + end + "\n";
-            }
-        }
-        return "";
+    private String lookup(String where, int[] slots, String end) {
+        return IntStream.of(slots).allMatch(mark -> mark == 0)
+                ? ""
+                : where + " mark set " + service.choice().lookup(service.v6(), slots) + " " + end;
     }
 
-    /** The packet's own mark, by which the other table finds the service. */
+    /** Leaves the table with the packet's own mark, by which the inet table finds the service. */
     private String back() {
         return service.service().virtual() instanceof Virtual.Mark m
-                ? "meta mark set " + m.number() + " "
-                : "";
+                ? "meta mark set " + m.number() + " return\n"
+                : "return\n";
     }
 
     private String client() {

@@ -2,6 +2,8 @@ package heartbeat4j.director;
 
 import heartbeat4j.director.TableChange.Family;
 
+import java.util.regex.Pattern;
+
 /**
  * The rules that all services share.
  *
@@ -17,22 +19,25 @@ final class SharedChains {
     /** Later ones wait for their server's next packet. */
     private static final int STRAYS_MAX = 65_536;
 
+    /** Each second; further ones are not copied to the servers. */
+    private static final int PATH_MTU_ERRORS_MAX = 1000;
+
     /** Of addresses and ports: nft 1.0.6 has no update by those of IPv6 themselves. */
     private static final String FLOW_HASH = "mod 4294967295 seed 0x5eed";
 
-    static final String TEXT =
-            ("table "
-                            + Family.INET.table
-                            + " {\n"
-                            + maps("4", "ipv4_addr")
-                            + maps("6", "ipv6_addr")
-                            + """
-            set accepted { type mark; }
-            map here { type mark : inet_service; }
+    private static final Pattern DECLARATION = Pattern.compile("(?m)^(map|set) (\\w+) ");
+
+    private static final String INET_CHAINS =
+            """
+            map strays { typeof numgen inc mod 65536 : meta mark; flags dynamic,timeout; \
+            timeout 60s; size %1$d; }
             chain prerouting {
             type nat hook prerouting priority dstnat; policy accept;
-            ip daddr @away4 tcp flags & (syn | ack) == syn drop
-            ip6 daddr @away6 tcp flags & (syn | ack) == syn drop
+            ct mark @accepted accept
+            ip daddr @away4 tcp flags & (syn | ack) == syn \
+            ip daddr . meta l4proto . th dport @virtual4 drop
+            ip6 daddr @away6 tcp flags & (syn | ack) == syn \
+            ip6 daddr . meta l4proto . th dport @virtual6 drop
             tcp flags & syn == 0 jump begun
             ip daddr . meta l4proto . th dport vmap @services4
             ip6 daddr . meta l4proto . th dport vmap @services6
@@ -43,7 +48,23 @@ final class SharedChains {
             meta nfproto ipv4 meta mark @marks4 goto refuse
             meta nfproto ipv6 meta mark @marks6 goto refuse
             }
+            chain local_client {
+            type nat hook output priority -100; policy accept;
+            tcp flags & syn == 0 accept
+            ip daddr @away4 accept
+            ip6 daddr @away6 accept
+            ip daddr . meta l4proto . th dport vmap @gated4
+            ip6 daddr . meta l4proto . th dport vmap @gated6
+            ip daddr . meta l4proto . th dport vmap @services4
+            ip6 daddr . meta l4proto . th dport vmap @services6
+            ip daddr . meta l4proto . th dport @virtual4 goto refuse
+            ip6 daddr . meta l4proto . th dport @virtual6 goto refuse
+            }
             chain begun {
+            ct mark set jhash ip saddr . tcp sport . ip daddr . tcp dport %2$s map @strays \
+            goto server
+            ct mark set jhash ip6 saddr . tcp sport . ip6 daddr . tcp dport %2$s map @strays \
+            goto server
             ip daddr . meta l4proto . th dport vmap @known4
             ip6 daddr . meta l4proto . th dport vmap @known6
             ip daddr . meta l4proto . th dport @virtual4 goto unknown
@@ -69,13 +90,7 @@ final class SharedChains {
             meta l4proto tcp reject with tcp reset
             reject with icmpx port-unreachable
             }
-            map strays { typeof numgen inc mod 65536 : meta mark; flags dynamic,timeout; \
-            timeout 60s; size %1$d; }
             chain unknown {
-            ct mark set jhash ip saddr . tcp sport . ip daddr . tcp dport %2$s map @strays \
-            goto server
-            ct mark set jhash ip6 saddr . tcp sport . ip6 daddr . tcp dport %2$s map @strays \
-            goto server
             ip daddr @grace4 drop
             ip6 daddr @grace6 drop
             goto refuse
@@ -89,6 +104,7 @@ final class SharedChains {
             chain postrouting {
             type nat hook postrouting priority srcnat; policy accept;
             tcp flags & syn == 0 ct mark 0 jump from_server
+            ct status dnat ct mark & %4$s == %5$s fib saddr type local oif != lo masquerade
             }
             chain stray4 {
             ip saddr set meta mark & %3$s map @address4
@@ -112,7 +128,7 @@ final class SharedChains {
             }
             chain output {
             type filter hook output priority filter; policy accept;
-            ct state untracked meta mark & %4$s == %5$s goto copied
+            ct state untracked meta mark & %4$s == %5$s fib saddr type local goto copied
             }
             chain copied {
             meta nfproto ipv4 goto seen4
@@ -130,8 +146,7 @@ final class SharedChains {
             ct state invalid meta nfproto ipv4 meta mark @marks4 drop
             ct state invalid meta nfproto ipv6 meta mark @marks6 drop
             }
-            }
-            """)
+            """
                     .formatted(
                             STRAYS_MAX,
                             FLOW_HASH,
@@ -139,11 +154,40 @@ final class SharedChains {
                             KernelTable.hex(Marks.MASK),
                             KernelTable.hex(Marks.FIRST));
 
+    /** Creates the inet table, or resets it to the shared rules. */
+    static String inet() {
+        String sets = "set accepted { type mark; }\nmap here { type mark : inet_service; }\n";
+        return reset(
+                Family.INET, maps("4", "ipv4_addr") + maps("6", "ipv6_addr") + sets, INET_CHAINS);
+    }
+
+    /** Empties all chains and the given sets; other sets keep their elements. */
+    private static String reset(Family family, String sets, String chains) {
+        String begin = "table " + family.table + " {\n";
+        StringBuilder text = new StringBuilder(begin + sets + "}\n");
+        text.append("flush table " + family.table + "\n");
+        DECLARATION
+                .matcher(sets)
+                .results()
+                .forEach(
+                        it ->
+                                text.append(
+                                        "flush "
+                                                + it.group(1)
+                                                + " "
+                                                + family.table
+                                                + " "
+                                                + it.group(2)
+                                                + "\n"));
+        return text + begin + chains + "}\n";
+    }
+
     /** What has a version for each kind of address. */
     private static String maps(String v, String address) {
         return """
         map services%1$s { type %2$s . inet_proto . inet_service : verdict; }
         map known%1$s { type %2$s . inet_proto . inet_service : verdict; }
+        map gated%1$s { type %2$s . inet_proto . inet_service : verdict; }
         set virtual%1$s { type %2$s . inet_proto . inet_service; }
         map marked%1$s { type mark : verdict; }
         map known_marked%1$s { type mark : verdict; }
@@ -167,44 +211,61 @@ final class SharedChains {
      * resets those that he does not know, which ends here, and his answer to the other one shows
      * whose the connection is.
      */
-    static String beside(boolean v6) {
+    static String beside(Family family) {
+        boolean v6 = family == Family.IP6;
         String ip = v6 ? "ip6" : "ip";
+        String sets =
+                """
+                map gates { type mark : %1$s; }
+                set local { type mark; }
+                set owned { type %1$s; }
+                map services { type %1$s . inet_proto . inet_service : verdict; }
+                map marked { type mark : verdict; }
+                map shared { type %1$s . inet_service : mark; }
+                map next { type mark : mark; }
+                map address { type mark : %1$s; }
+                map port { type mark : inet_service; }
+                """
+                        .formatted(v6 ? "ipv6_addr" : "ipv4_addr");
+        // "dup" lowers the TTL but does not drop a packet that has none left.
         StringBuilder text =
                 new StringBuilder(
                         """
-                        table %1$s {
-                        map gates { type mark : %3$s; }
-                        map services { type %3$s . inet_proto . inet_service : verdict; }
-                        map marked { type mark : verdict; }
-                        map shared { type %3$s . inet_service : mark; }
-                        map next { type mark : mark; }
-                        map address { type mark : %3$s; }
-                        map port { type mark : inet_service; }
+                        chain too_big {
+                        }
+                        chain route {
+                        meta mark @local ct mark set meta mark accept
+                        %2$s > 1 dup to meta mark map @gates
+                        drop
+                        }
                         chain prerouting {
                         type filter hook prerouting priority dstnat - 10; policy accept;
                         ct state established,related accept
-                        %2$s daddr . meta l4proto . th dport vmap @services
+                        %1$s daddr . meta l4proto . th dport vmap @services
+                        %3$s %1$s daddr @owned %2$s > 1 limit rate %4$d/second jump too_big
                         meta mark vmap @marked
                         }
                         """
                                 .formatted(
-                                        (v6 ? Family.IP6 : Family.IP).table,
                                         ip,
-                                        v6 ? "ipv6_addr" : "ipv4_addr"));
+                                        v6 ? "ip6 hoplimit" : "ip ttl",
+                                        v6
+                                                ? "icmpv6 type packet-too-big"
+                                                : "icmp type destination-unreachable icmp code 4",
+                                        PATH_MTU_ERRORS_MAX));
         for (int turn = SharedServers.SERVICES_MAX; turn > 0; turn--) {
             text.append(ask(turn, ip));
         }
-        return text.append(
-                        """
+        text.append(
+                """
                         chain forward {
                         type filter hook forward priority 110; policy accept;
                         ct state new,invalid tcp flags & (syn | ack) != syn \
                         meta mark set %s saddr . tcp sport map @shared goto ask1
                         }
-                        }
                         """
-                                .formatted(ip))
-                .toString();
+                        .formatted(ip));
+        return reset(family, sets, text.toString());
     }
 
     private static String ask(int turn, String ip) {

@@ -32,7 +32,7 @@ final class SharedServers {
         services.values().removeIf(all -> all.size() == 1);
     }
 
-    private static boolean isUdp(Virtual virtual) {
+    static boolean isUdp(Virtual virtual) {
         return virtual instanceof Virtual.Address(var protocol, _)
                 && protocol == Virtual.Protocol.UDP;
     }

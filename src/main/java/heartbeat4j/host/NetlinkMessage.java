@@ -182,7 +182,11 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
         }
 
         Body nested(int type, Body inner) {
-            return attribute(type | NESTED, inner.built());
+            return nested(type, inner.built());
+        }
+
+        Body nested(int type, byte[] attributes) {
+            return attribute(type | NESTED, attributes);
         }
 
         private Body align() {

@@ -111,6 +111,11 @@ final class NetlinkSocket implements AutoCloseable {
         socket.send(message.encoded(), 0, kernel);
     }
 
+    /** Whether {@link #receive} would return or throw at once. */
+    boolean readable() throws NativeCallException {
+        return socket.await(Duration.ZERO);
+    }
+
     /** What comes next; nothing when nothing came in time. */
     List<NetlinkMessage> receive() throws NativeCallException {
         OptionalInt length = socket.receive(buffer, sender);

@@ -1,17 +1,30 @@
 package heartbeat4j.host;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /** Counts the connections that pass through this host, and has the kernel forget some. */
 public final class TrackedConnections {
     private static final int GET = (1 << 8) | 1;
     private static final int DELETE = (1 << 8) | 2;
     private static final int FIXED_BYTES = 4;
+    private static final int ORIGINAL = 1;
+    private static final int TUPLE_IP = 1;
+    private static final int TUPLE_TRANSPORT = 2;
+    private static final int IPV4_DESTINATION = 2;
+    private static final int IPV6_DESTINATION = 4;
+    private static final int PROTOCOL_NUMBER = 1;
+    private static final int DESTINATION_PORT = 3;
+    private static final byte UDP = 17;
     private static final int PROTOCOL = 4;
     private static final int TCP = 1;
     private static final int STATE = 1;
@@ -58,10 +71,72 @@ public final class TrackedConnections {
      */
     public static Map<Integer, Integer> count(int mark, int mask) throws IOException {
         Map<Integer, Integer> open = new HashMap<>();
+        dump(
+                request(GET, mark & mask, mask),
+                entry -> {
+                    Map<Integer, byte[]> attributes = entry.attributes(FIXED_BYTES);
+                    byte[] own = attributes.get(MARK);
+                    if (own != null && !ends(attributes)) {
+                        open.merge(ByteBuffer.wrap(own).getInt(), 1, Integer::sum);
+                    }
+                });
+        return open;
+    }
+
+    /** Deletes the UDP flows that match by their original destination and their mark. */
+    public static void forgetUdp(BiPredicate<InetSocketAddress, Integer> matches)
+            throws IOException {
         try (NetlinkSocket socket = open()) {
-            socket.send(
-                    request(GET, mark & mask, mask)
-                            .with(NetlinkMessage.REQUEST | NetlinkMessage.DUMP, 1));
+            dump(
+                    request(GET, 0, 0),
+                    entry -> {
+                        Map<Integer, byte[]> attributes = entry.attributes(FIXED_BYTES);
+                        byte[] tuple = attributes.getOrDefault(ORIGINAL, new byte[0]);
+                        int mark =
+                                ByteBuffer.wrap(attributes.getOrDefault(MARK, bytes(0))).getInt();
+                        if (udpDestination(tuple)
+                                .filter(it -> matches.test(it, mark))
+                                .isPresent()) {
+                            socket.send(
+                                    new NetlinkMessage.Body()
+                                            .bytes(entry.body()[0], 0, 0, 0)
+                                            .nested(ORIGINAL, tuple)
+                                            .message(
+                                                    DELETE,
+                                                    NetlinkMessage.REQUEST
+                                                            | NetlinkMessage.ACKNOWLEDGE));
+                            // An error only means that the flow has expired meanwhile.
+                            var _ = socket.receive();
+                        }
+                    });
+        }
+    }
+
+    private static Optional<InetSocketAddress> udpDestination(byte[] tuple) throws IOException {
+        Map<Integer, byte[]> parts = NetlinkMessage.attributes(tuple, 0);
+        Map<Integer, byte[]> ip =
+                NetlinkMessage.attributes(parts.getOrDefault(TUPLE_IP, new byte[0]), 0);
+        Map<Integer, byte[]> transport =
+                NetlinkMessage.attributes(parts.getOrDefault(TUPLE_TRANSPORT, new byte[0]), 0);
+        byte[] address = ip.getOrDefault(IPV4_DESTINATION, ip.get(IPV6_DESTINATION));
+        byte[] port = transport.get(DESTINATION_PORT);
+        if (address == null
+                || port == null
+                || !Arrays.equals(transport.get(PROTOCOL_NUMBER), new byte[] {UDP})) {
+            return Optional.empty();
+        }
+        int number = Short.toUnsignedInt(ByteBuffer.wrap(port).getShort());
+        return Optional.of(new InetSocketAddress(InetAddress.getByAddress(address), number));
+    }
+
+    @FunctionalInterface
+    private interface EntryConsumer {
+        void accept(NetlinkMessage entry) throws IOException;
+    }
+
+    private static void dump(NetlinkMessage request, EntryConsumer consumer) throws IOException {
+        try (NetlinkSocket socket = open()) {
+            socket.send(request.with(NetlinkMessage.REQUEST | NetlinkMessage.DUMP, 1));
             while (true) {
                 List<NetlinkMessage> messages = socket.receive();
                 if (messages.isEmpty()) {
@@ -74,13 +149,9 @@ public final class TrackedConnections {
                         throw new IOException(NativeCalls.errorText(errno));
                     }
                     if (message.type() == NetlinkMessage.DONE) {
-                        return open;
+                        return;
                     }
-                    Map<Integer, byte[]> attributes = message.attributes(FIXED_BYTES);
-                    byte[] own = attributes.get(MARK);
-                    if (own != null && !ends(attributes)) {
-                        open.merge(ByteBuffer.wrap(own).getInt(), 1, Integer::sum);
-                    }
+                    consumer.accept(message);
                 }
             }
         }

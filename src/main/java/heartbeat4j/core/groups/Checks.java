@@ -16,6 +16,7 @@ import heartbeat4j.core.Status;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ public final class Checks {
     private final Map<CheckName, Found> board = new LinkedHashMap<>();
     private List<Check> ordered = List.of();
     private List<Check> interfaces = List.of();
+    private final Map<CheckName, Check> builtIn = new TreeMap<>();
     private Colocation colocation = Colocation.NONE;
     private List<GroupName> failedStarts = List.of();
 
@@ -82,10 +84,25 @@ public final class Checks {
         arrange(now);
     }
 
+    /** Adds a failing built-in check, or removes one that has recovered. */
+    public void builtIn(Moment now, Event.BuiltInCheck result) {
+        CheckName name = result.check().name();
+        builtIn.put(name, result.check());
+        arrange(now);
+        answered(now, new Event.CheckAnswered(name, result.good(), result.reason()));
+        if (result.good()) {
+            builtIn.remove(name);
+            arrange(now);
+        }
+    }
+
     private void arrange(Moment now) {
         Map<CheckName, Found> before = new TreeMap<>(board);
         board.clear();
-        for (Check check : Stream.concat(ordered.stream(), interfaces.stream()).toList()) {
+        for (Check check :
+                Stream.of(ordered, interfaces, builtIn.values())
+                        .flatMap(Collection::stream)
+                        .toList()) {
             if (!board.containsKey(check.name())) {
                 Found found = before.getOrDefault(check.name(), new Found(check, now));
                 found.check = check;

@@ -202,6 +202,7 @@ public final class Node implements ClusterView {
                     pulse.health().carrier(link, present, policy.links());
             case Event.HostSeen(NodeName host, HostSign sign, String detail) ->
                     silentNodes.seen(now, host, sign, detail);
+            case Event.BuiltInCheck result -> condition.checks().builtIn(now, result);
             case Event.AddressInterfaces known -> condition.checks().watch(now, known);
             case Event.AddressesBuiltIn(BuiltIn addresses) -> resources.setBuiltIn(addresses);
             case Event.CheckAnswered answer -> condition.checks().answered(now, answer);
