@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AbilityTest {
     private static final String SERVICE =
             """
+            dataplane = nftables
             virtual = 198.51.100.100:80
                 real = 192.0.2.7:80 masq
                 fallback = 192.0.2.9:80 masq
@@ -21,10 +22,10 @@ class AbilityTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "7:80 masq | 7:80 ipip | false | write gate",
-                "9:80 masq | 9:80 ipip | false | write gate",
-                "wrr | lblc | false | only IPVS has it; write wrr",
-                "wrr | lblcr | false | only IPVS has it; write wrr",
+                "7:80 masq | 7:80 ipip | false | write dataplane = ipvs",
+                "9:80 masq | 9:80 ipip | false | write dataplane = ipvs",
+                "wrr | lblc | false | write dataplane = ipvs",
+                "wrr | lblcr | false | write dataplane = ipvs",
                 "wrr | wrrr | false | there is none of that name; write wrr",
                 "ops = no | ops = yes | true | go to one server"
             })

@@ -48,6 +48,11 @@ final class DirectorHost implements Surroundings {
     }
 
     @Override
+    public boolean hasIpvsModule(String module) {
+        return IpvsModules.available(Path.of("/"), module);
+    }
+
+    @Override
     public String didYouMean(String word, Collection<String> known) {
         return Texts.didYouMean(word, known);
     }

@@ -2,6 +2,7 @@ package heartbeat4j.director;
 
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 
 /** Names what stands in a file and is not done here, or in another way than by IPVS. */
 final class Ability {
@@ -23,6 +24,15 @@ final class Ability {
 
     Ability(Surroundings host) {
         this.host = host;
+    }
+
+    /**
+     * Chooses the data plane.
+     *
+     * @param services by line
+     */
+    DataPlaneKind dataPlane(Section globals, SortedMap<Integer, VirtualService> services) {
+        return new DataPlaneChoice(host, findings).resolve(globals.get("dataplane"), services);
     }
 
     /** Those of the whole file, in its order. */
@@ -48,18 +58,12 @@ final class Ability {
      * @param line where it begins
      */
     void service(int line, VirtualService service) {
-        if (Choice.of(service).isEmpty()) {
+        if (Choice.of(service).isEmpty() && !service.scheduler().matches("lblcr?")) {
             findings.error(
                     line,
-                    "scheduler %s: %s; write wrr, wlc, sh or mh",
-                    service.scheduler(),
-                    service.scheduler().startsWith("lblc")
-                            ? "only IPVS has it"
-                            : "there is none of that name");
+                    "scheduler %s: there is none of that name; write wrr, wlc, sh or mh",
+                    service.scheduler());
         }
-        service.fallback()
-                .filter(fallback -> fallback.forward() == Forward.IPIP)
-                .ifPresent(_ -> noTunnel(line));
         if (!service.alerts().to().isEmpty()
                 && service.alerts().smtp().isEmpty()
                 && !host.has(Mailer.PROGRAM.toString())) {
@@ -98,21 +102,12 @@ final class Ability {
     }
 
     void server(int line, RealServer server) {
-        if (server.forward() == Forward.IPIP) {
-            noTunnel(line);
-        }
         look(line, server.look());
     }
 
     /** So many have been named. */
     int limits() {
         return findings.count();
-    }
-
-    private void noTunnel(int line) {
-        findings.error(
-                line,
-                "ipip needs IPVS; write gate for a server in a network of this host, else masq");
     }
 
     private void look(int line, ServerCheck look) {

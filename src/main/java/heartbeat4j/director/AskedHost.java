@@ -12,6 +12,7 @@ final class AskedHost implements Surroundings {
     private final Surroundings host;
     private final Map<String, Optional<InetAddress>> addresses = new HashMap<>();
     private final Map<String, Boolean> files = new HashMap<>();
+    private final Map<String, Boolean> modules = new HashMap<>();
     private Optional<String> name = Optional.empty();
     private int questions;
 
@@ -47,6 +48,11 @@ final class AskedHost implements Surroundings {
     @Override
     public boolean has(String file) {
         return files.computeIfAbsent(file, host::has);
+    }
+
+    @Override
+    public boolean hasIpvsModule(String module) {
+        return modules.computeIfAbsent(module, host::hasIpvsModule);
     }
 
     @Override

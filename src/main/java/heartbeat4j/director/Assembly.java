@@ -81,11 +81,13 @@ final class Assembly {
                 service.ifPresent(it -> steady.put(section.line, it));
             }
         }
+        DataPlaneKind dataPlane = ability.dataPlane(globals, services);
         return new DirectorFile(
                 truth(globals, "autoreload", false),
                 globals.text("callback"),
                 truth(globals, "readdquiescent", false),
                 globals.text("maintenancedir"),
+                dataPlane,
                 List.copyOf(services.values()),
                 ability.of(globals));
     }

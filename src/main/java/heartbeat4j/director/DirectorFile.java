@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
  * @param callback runs after a changed file was read
  * @param readdQuiescent a server that comes new by a reload waits for its first good check
  * @param maintenanceFolder a file there with the name of a server takes it out
+ * @param dataPlane the {@code dataplane} directive, resolved for this host
  * @param limits what {@link Director} does not do, or in another way than ldirectord
  */
 public record DirectorFile(
@@ -20,6 +21,7 @@ public record DirectorFile(
         Optional<String> callback,
         boolean readdQuiescent,
         Optional<String> maintenanceFolder,
+        DataPlaneKind dataPlane,
         List<VirtualService> services,
         List<Finding> limits) {
     public DirectorFile {
@@ -60,6 +62,9 @@ public record DirectorFile(
                         Optional.empty(),
                         files.stream().anyMatch(DirectorFile::readdQuiescent),
                         Optional.empty(),
+                        files.stream().anyMatch(file -> file.dataPlane() == DataPlaneKind.IPVS)
+                                ? DataPlaneKind.IPVS
+                                : DataPlaneKind.NFTABLES,
                         files.stream().flatMap(file -> file.services().stream()).toList(),
                         files.stream().flatMap(file -> file.limits().stream()).toList());
     }

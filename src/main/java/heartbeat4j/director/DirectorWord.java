@@ -38,6 +38,7 @@ public record DirectorWord(String name, List<Place> places, Kind kind) {
         HOST_HEADER,
         FALLBACK,
         CHECKTYPE,
+        DATAPLANE,
         SERVICE,
         SCHEDULER,
         PROTOCOL,
@@ -66,6 +67,7 @@ public record DirectorWord(String name, List<Place> places, Kind kind) {
             cleanstop GS TRUTH
             comment S REMARK
             database S QUOTED
+            dataplane G DATAPLANE
             emailalert GS TEXT
             emailalertfreq GS NUMBER
             emailalertfrom G SENDER
@@ -115,6 +117,7 @@ public record DirectorWord(String name, List<Place> places, Kind kind) {
     /** At them ldirectord stops. */
     private static final List<String> OURS =
             List.of(
+                    "dataplane",
                     "hysteresis",
                     "omega",
                     "passive",

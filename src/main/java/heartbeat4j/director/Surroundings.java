@@ -23,6 +23,11 @@ public interface Surroundings {
     /** Whether there is such a file. */
     boolean has(String file);
 
+    /** Whether {@code ip_vs}, or a module that extends it, is loaded, built in or loadable. */
+    default boolean hasIpvsModule(String module) {
+        return has("/sys/module/" + module);
+    }
+
     /** {@code , did you mean "X"?}, or nothing. */
     String didYouMean(String word, Collection<String> known);
 }

@@ -69,6 +69,7 @@ final class WordValues {
             case HOST_HEADER -> Optional.of(value.replaceFirst("^\"", "").replaceFirst("\".*", ""));
             case FALLBACK -> fallback(word, line, value);
             case CHECKTYPE -> checktype(word, line, value);
+            case DATAPLANE -> oneOf(word, line, value, DataPlaneChoice.VALUES);
             case SERVICE -> oneOf(word, line, first("\\w+", value), ServiceKind.words());
             case SCHEDULER -> matching(word, line, value, "^[a-z]+(?=\\s|$)", "a name like wrr");
             case PROTOCOL -> protocol(word, line, first("\\w+", value), section.mark());
