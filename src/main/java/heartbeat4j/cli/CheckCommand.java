@@ -73,14 +73,15 @@ public final class CheckCommand implements Callable<Integer> {
     public Integer call() {
         Path from = folder.orElseGet(CheckCommand::usualFolder);
         Checked checked = ConfigReader.readWithAgents(from, node);
-        List<Verdict> balancers = DirectorFiles.read(from, checked);
+        boolean live = folder.isEmpty() && node.isEmpty();
+        List<Verdict> balancers = DirectorFiles.read(from, checked, live);
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
             printJson(out, checked, balancers);
         } else {
             print(out, from, checked);
             balancers.forEach(verdict -> print(out, verdict));
-            if (folder.isEmpty() && node.isEmpty()) {
+            if (live) {
                 running().forEach(out::println);
             }
         }

@@ -7,8 +7,10 @@ import heartbeat4j.config.Problem;
 import heartbeat4j.config.Severity;
 import heartbeat4j.config.Texts;
 import heartbeat4j.core.Resource;
+import heartbeat4j.director.DataPlaneKind;
 import heartbeat4j.director.DirectorFile;
 import heartbeat4j.director.Finding;
+import heartbeat4j.director.Firewall;
 import heartbeat4j.director.KnownServices;
 
 import java.io.IOException;
@@ -21,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds and judges the files of load balancers that haresources names, and ldirectord.cf. */
 public final class DirectorFiles {
@@ -48,8 +51,12 @@ public final class DirectorFiles {
         }
     }
 
-    /** Judges all that are there or should be. */
-    public static List<Verdict> read(Path folder, Checked checked) {
+    /**
+     * Validates all files that exist or are named in haresources.
+     *
+     * @param live they are this host's own files, so its firewall matters
+     */
+    public static List<Verdict> read(Path folder, Checked checked, boolean live) {
         boolean installed =
                 new LocalSurroundings(folder, Optional.empty())
                         .resourceScriptPath("ldirectord")
@@ -66,10 +73,10 @@ public final class DirectorFiles {
                                             !installed || resource.script().equals("director")));
         }
         List<Verdict> verdicts = new ArrayList<>();
-        used.forEach((file, ours) -> verdicts.add(judged(file, true, ours)));
+        used.forEach((file, ours) -> verdicts.add(judged(file, true, ours, live)));
         Path usual = folder.resolve(USUAL);
         if (!used.containsKey(usual) && Files.isRegularFile(usual)) {
-            verdicts.add(judged(usual, false, !installed));
+            verdicts.add(judged(usual, false, !installed, false));
         }
         return verdicts;
     }
@@ -102,7 +109,7 @@ public final class DirectorFiles {
     /**
      * @param ours no ldirectord reads it, but the daemon
      */
-    private static Verdict judged(Path file, boolean used, boolean ours) {
+    private static Verdict judged(Path file, boolean used, boolean ours, boolean live) {
         String name = file.getFileName().toString();
         DirectorFile.Read read;
         try {
@@ -122,10 +129,13 @@ public final class DirectorFiles {
         List<Finding> findings = new ArrayList<>(read.findings());
         boolean valid = read instanceof DirectorFile.Read.Accepted;
         List<String> words = List.of();
+        List<Problem> firewall = List.of();
         if (read instanceof DirectorFile.Read.Accepted(DirectorFile all, _)) {
             findings.addAll(ours ? all.limits() : List.of());
             valid = !ours || all.possible();
-            if (ours && used && NFT.stream().noneMatch(Files::isExecutable)) {
+            boolean nftables = ours && used && all.dataPlane() == DataPlaneKind.NFTABLES;
+            firewall = nftables && live ? firewall(name, all) : firewall;
+            if (nftables && NFT.stream().noneMatch(Files::isExecutable)) {
                 findings.add(
                         new Finding(
                                 1,
@@ -136,8 +146,20 @@ public final class DirectorFiles {
             words = valid ? visible(all.inWords()) : words;
         }
         List<Problem> problems =
-                findings.stream().sorted().map(finding -> problem(name, finding)).toList();
+                Stream.concat(
+                                findings.stream().sorted().map(finding -> problem(name, finding)),
+                                firewall.stream())
+                        .toList();
         return new Verdict(file, used, valid, problems, words);
+    }
+
+    private static List<Problem> firewall(String name, DirectorFile file) {
+        Firewall.Report report = Firewall.inspect(file);
+        return Stream.concat(
+                        report.blocks().stream()
+                                .map(it -> new Problem(name, 0, Severity.WARNING, it)),
+                        report.notes().stream().map(it -> new Problem(name, 0, Severity.NOTE, it)))
+                .toList();
     }
 
     private static List<String> visible(List<String> lines) {
