@@ -20,8 +20,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.AbstractMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -29,7 +31,9 @@ import java.util.function.BooleanSupplier;
 class OperatorCommandsTest {
     private static final String ME = System.getProperty("user.name");
     private static final Duration LONG = Duration.ofMinutes(2);
-    private static final Duration SHORT = Duration.ofMillis(500);
+
+    /** Includes starting the command, which must have produced output by then. */
+    private static final Duration SHORT = Duration.ofSeconds(2);
 
     @TempDir private Path folder;
     private OperatorCommands commands;
@@ -214,5 +218,30 @@ class OperatorCommandsTest {
         assertFalse(lives(pid("pid")));
         assertEquals("exit code 137: killed on request", OperatorCommands.words(result.join()));
         assertThrows(InterruptedException.class, () -> run(ME, script, LONG));
+    }
+
+    @Test
+    void aCommandThatIsBeingStartedDuringCloseIsKilledToo() throws Exception {
+        Command command = new Command(script("exec sleep 100000"), ME);
+        Thread closer = Thread.ofPlatform().unstarted(commands::close);
+        BooleanSupplier closedOrBlocked =
+                () -> !closer.isAlive() || closer.getState() == Thread.State.BLOCKED;
+        // The environment is read after the command is accepted and before its job exists.
+        Map<String, String> environment =
+                new AbstractMap<>() {
+                    @Override
+                    public Set<Entry<String, String>> entrySet() {
+                        if (closer.getState() == Thread.State.NEW) {
+                            closer.start();
+                            assertDoesNotThrow(() -> await("close is called", closedOrBlocked));
+                        }
+                        return Set.of();
+                    }
+                };
+
+        ScriptResult result = commands.run(command, List.of(), environment, Duration.ofSeconds(30));
+
+        closer.join();
+        assertTrue(result.complaint().startsWith("killed on request"), result.complaint());
     }
 }

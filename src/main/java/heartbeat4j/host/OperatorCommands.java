@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -28,7 +27,7 @@ public final class OperatorCommands implements AutoCloseable {
 
     private final ScriptRunner runner;
     private final AtomicLong lastJob = new AtomicLong();
-    private final AtomicBoolean closed = new AtomicBoolean();
+    private boolean closed;
 
     /**
      * Commands that a killed daemon left running in this folder are ended first.
@@ -59,13 +58,22 @@ public final class OperatorCommands implements AutoCloseable {
     public ScriptResult run(
             Command command, List<String> further, Map<String, String> environment, Duration limit)
             throws InterruptedException {
-        if (closed.get()) {
-            throw new InterruptedException("heartbeat ends");
-        }
         JobId job = new JobId(lastJob.incrementAndGet());
         CompletableFuture<ScriptResult> result = new CompletableFuture<>();
-        runner.runAs(
-                job, command.user(), command.line(), further, environment, limit, result::complete);
+        // One step for close(), which would otherwise miss a job that is about to exist.
+        synchronized (this) {
+            if (closed) {
+                throw new InterruptedException("heartbeat ends");
+            }
+            runner.runAs(
+                    job,
+                    command.user(),
+                    command.line(),
+                    further,
+                    environment,
+                    limit,
+                    result::complete);
+        }
         try {
             return result.get();
         } catch (InterruptedException e) {
@@ -89,7 +97,9 @@ public final class OperatorCommands implements AutoCloseable {
     /** Kills all that runs, and returns when it is gone; nothing more is run. */
     @Override
     public void close() {
-        closed.set(true);
+        synchronized (this) {
+            closed = true;
+        }
         runner.killAll();
         long start = System.nanoTime();
         try {
