@@ -285,7 +285,8 @@ class ControlServerTest {
 
     @Test
     void clientThatNeverAsksIsDisconnectedBeforeOneThatHasAsked() throws IOException {
-        Duration soon = Duration.ofMillis(100);
+        // The first client's request must have been read by then, also on a busy machine.
+        Duration soon = Duration.ofSeconds(2);
         start(new ControlLimits(8, 100, soon, GENEROUS, GENEROUS), EVERYBODY);
         SocketChannel asks = connect();
         send(asks, "ping\n");

@@ -176,7 +176,7 @@ class NotifierTest {
         String hangs = script("hangs", "echo no route >&2; exec sleep 100000");
         String tell = script("tell", "echo \"$3\" >>told");
         keep(
-                notify(Optional.of(Role.MASTER), Optional.empty(), hangs, Duration.ofMillis(500)),
+                notify(Optional.of(Role.MASTER), Optional.empty(), hangs, Duration.ofSeconds(2)),
                 notify(Optional.empty(), tell));
 
         tell(WEB, Role.MASTER);
@@ -187,7 +187,7 @@ class NotifierTest {
                         new Notice(
                                 Notice.Level.WARN,
                                 hangs + " (192.0.2.10 is MASTER) failed",
-                                "killed: not finished within 500 ms; its last words: no route")),
+                                "killed: not finished within 2 s; its last words: no route")),
                 log.toString());
     }
 

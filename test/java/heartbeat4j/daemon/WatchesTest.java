@@ -89,6 +89,12 @@ class WatchesTest {
         return next;
     }
 
+    /** Skips the results of checks that saw a change half done, such as a truncated file. */
+    private void await(Told expected) throws InterruptedException {
+        long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
+        assertEquals(expected, next(it -> it.equals(expected) || System.nanoTime() - end > 0));
+    }
+
     private String read(String file) throws IOException {
         Path path = folder.resolve(file);
         return Files.exists(path) ? Files.readString(path) : "";
@@ -159,11 +165,11 @@ class WatchesTest {
         assertEquals(file + " says maintenance", next(it -> !it.good()).words());
 
         Files.writeString(file, "0\n");
-        assertEquals(file + " says 0", next(Told::good).words());
+        await(new Told("flag", true, file + " says 0"));
 
         Files.delete(file);
         Files.createDirectory(file);
-        assertEquals(file + " is no regular file", next(it -> !it.good()).words());
+        await(new Told("flag", false, file + " is no regular file"));
     }
 
     @Test

@@ -88,17 +88,16 @@ class FenceScriptTest {
         Path child = folder.resolve("child");
         install("sleep 100000 & echo $! >" + child + "; wait", "rwxr-xr-x");
 
-        FenceResult result = begin(Duration.ofSeconds(1)).get(120, TimeUnit.SECONDS);
+        FenceResult result = begin(Duration.ofSeconds(2)).get(120, TimeUnit.SECONDS);
 
         assertEquals(Verdict.BAD, result.verdict());
         assertTrue(result.reason().contains("was killed at its time limit"), result.reason());
-        assertFalse(isAtWork(Files.readString(child).strip()));
+        assertFalse(isAtWork(Long.parseLong(Files.readString(child).strip())));
     }
 
     /** One that is dead may still wait for its parent. */
-    private static boolean isAtWork(String pid) throws IOException {
-        Path stat = Path.of("/proc/" + pid + "/stat");
-        return Files.exists(stat) && !Files.readString(stat).contains(") Z");
+    private static boolean isAtWork(long pid) {
+        return RunRecord.ProcessStat.of(pid).filter(stat -> !stat.dead()).isPresent();
     }
 
     @Test

@@ -28,6 +28,9 @@ class RespawnedProgramsTest {
 
     private static final long PAUSE = Duration.ofMillis(10).toNanos();
 
+    /** A shell must have run its TERM trap by then, also on a busy machine. */
+    private static final Duration GRACE = Duration.ofSeconds(2);
+
     @TempDir private Path folder;
 
     private final ConcurrentLinkedQueue<String> log = new ConcurrentLinkedQueue<>();
@@ -39,7 +42,7 @@ class RespawnedProgramsTest {
                 new RespawnedPrograms(
                         folder.resolve("run"),
                         folder,
-                        Duration.ofMillis(500),
+                        GRACE,
                         (level, text) -> log.add(level.word() + ": " + text),
                         reboots::add);
         return programs;

@@ -28,7 +28,10 @@ import java.util.function.BooleanSupplier;
 
 class ScriptRunnerTest {
     private static final Duration LONG = Duration.ofMinutes(2);
-    private static final Duration SHORT = Duration.ofMillis(400);
+
+    /** Includes starting the script, which must have written its pids by then. */
+    private static final Duration SHORT = Duration.ofSeconds(2);
+
     private static final Duration GRACE = Duration.ofMillis(300);
     private static final long AWAIT_SECONDS = 60;
 
@@ -148,7 +151,7 @@ class ScriptRunnerTest {
 
         ScriptResult result = next();
         assertTrue(result.timedOut());
-        assertTrue(result.complaint().startsWith("killed: not finished within 400 ms"));
+        assertTrue(result.complaint().startsWith("killed: not finished within 2 s"));
         assertAllDead(pids);
     }
 
@@ -238,7 +241,14 @@ class ScriptRunnerTest {
 
     @Test
     void floodOfOutputKeepsOnlyItsEndAndASmallFile() throws Exception {
-        ScriptResult result = run("head -c 30000000 /dev/zero | tr '\\0' x; echo; echo the end");
+        // What is written while the file is being emptied is lost, so the last line waits.
+        ScriptResult result =
+                run(
+                        """
+                        head -c 30000000 /dev/zero | tr '\\0' x
+                        while [ "$(stat -Lc %%s /proc/$$/fd/1)" -ge %d ]; do sleep 0.05; done
+                        echo; echo the end"""
+                                .formatted(OutputFile.FILE_BYTES_MAX));
 
         assertTrue(result.succeeded());
         assertEquals(OutputFile.TAIL_BYTES_MAX, result.output().length());
@@ -348,8 +358,8 @@ class ScriptRunnerTest {
         lease.set("new");
         Files.createFile(folder.resolve("go"));
 
-        next();
-        assertEquals("new\n", next().output());
+        // A job gives up its turn before it delivers its result, so either may come first.
+        assertEquals("new\n", next().output() + next().output());
     }
 
     @Test
@@ -431,13 +441,8 @@ class ScriptRunnerTest {
         }
     }
 
-    private static boolean isAtWork(long pid) throws IOException {
-        try {
-            String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
-            return !stat.substring(stat.lastIndexOf(')')).startsWith(") Z");
-        } catch (java.nio.file.NoSuchFileException e) {
-            return false;
-        }
+    private static boolean isAtWork(long pid) {
+        return RunRecord.ProcessStat.of(pid).filter(stat -> !stat.dead()).isPresent();
     }
 
     private static ProcessHandle handle(Path pid) throws IOException {
