@@ -1,9 +1,14 @@
 #!/bin/bash
 # What clients and operators see of the load balancer: how requests are shared by weight, how many
 # fail while a server is drained, the file is read anew or the addresses move, how long a dead server
-# gets connections, and how long 1,000 services with 10,000 servers take to load.
+# gets connections, how long 1,000 services with 10,000 servers take to load, and requests per second
+# compared with HAProxy in TCP mode.
 #
-#   usage: director.sh [scale]     about six minutes, as root; "scale" only loads the many services
+#   usage: director.sh              everything: about eight minutes, as root
+#          director.sh scale        only loads the many services
+#          director.sh throughput   only requests per second: about 90 seconds
+#
+# ROUND_SECONDS (default 3) is the length of each throughput round.
 #
 # keepalived and ldirectord balance by IPVS alone. Without it keepalived does not even look at servers;
 # ldirectord does, and gives its orders to a stand-in for ipvsadm. LDIRECTORD is the command that runs
@@ -13,12 +18,21 @@ set -u
 # shellcheck source-path=SCRIPTDIR source=common.sh
 . "$(dirname "$0")/common.sh"
 
-[ $# = 0 ] || [ "$*" = scale ] || die "usage: $0 [scale]"
+case $* in
+    "" | scale | throughput) ;;
+    *) die "usage: $0 [scale | throughput]" ;;
+esac
+[[ ${ROUND_SECONDS-3} =~ ^[1-9][0-9]?$ ]] || die "ROUND_SECONDS must be a number from 1 to 99"
 check_machine
 command -v nft >/dev/null || die "no nft: apt-get install nftables"
 command -v nginx >/dev/null || die "no nginx: apt-get install nginx"
+if [ "$*" != scale ]; then
+    command -v haproxy >/dev/null || die "no haproxy: apt-get install haproxy"
+    command -v wrk >/dev/null || die "no wrk: apt-get install wrk"
+fi
 {
     programs
+    [ "$*" = scale ] || haproxy -v | sed -n '1s/ - .*//p'
     [ -e /proc/net/ip_vs ] || echo "this kernel has no IPVS: keepalived does not run"
     echo
     run_java heartbeat4j.live.DirectorBench "$@"

@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 /**
  * What clients and operators see of the load balancer: shares by weight, requests that fail while
  * something changes, how long a dead server gets connections, and how long thousands of services
- * take to load. Started by test/bench/director.sh.
+ * take to load; also runs {@link ThroughputBench}. Started by test/bench/director.sh.
  */
 final class DirectorBench {
     private static final int REQUESTS = 10_000;
@@ -65,6 +65,13 @@ final class DirectorBench {
     }
 
     public static void main(String[] arguments) throws Exception {
+        List<String> parts = List.of(arguments);
+        if (!parts.contains("scale")) {
+            ThroughputBench.run();
+        }
+        if (parts.contains("throughput")) {
+            return;
+        }
         try (Lab lab = BalancerLab.build()) {
             BalancerLab.behind(lab.host("web1"));
             BalancerLab.behind(lab.host("web2"));
@@ -72,7 +79,7 @@ final class DirectorBench {
             lab.await("web1 serves", () -> serves(lab, "web1"));
             lab.await("web2 serves", () -> serves(lab, "web2"));
             DirectorBench bench = new DirectorBench(lab);
-            if (List.of(arguments).contains("scale")) {
+            if (parts.contains("scale")) {
                 bench.scale();
             } else {
                 bench.all();
@@ -193,7 +200,7 @@ final class DirectorBench {
 
     // --- requests ------------------------------------------------------------------------------
 
-    private static void say(String what, String figure) {
+    static void say(String what, String figure) {
         System.out.printf("%-58s %s%n", what, figure);
     }
 
