@@ -236,8 +236,27 @@ class ImportCommandTest {
 
         assertEquals(0, exit, err.toString());
         assertEquals(
-                "virtual = 192.0.2.9:80\n    real = 192.0.2.1:80 gate\n    comment = \u00c5rhus\n",
+                """
+                # IPVS where available, for direct routing.
+                dataplane = auto
+
+                virtual = 192.0.2.9:80
+                    real = 192.0.2.1:80 gate
+                    comment = \u00c5rhus
+                """,
                 out.toString());
+    }
+
+    @Test
+    void reasonsForARefusalByHaCheckGoToStandardErrorWhenTheFileIsPrinted() throws IOException {
+        String text =
+                "virtual = 192.0.2.9:80\n    real = 192.0.2.1:80 masq\n    scheduler = best\n";
+
+        int exit = run(Files.writeString(folder.resolve("ldirectord.cf"), text));
+
+        assertEquals(0, exit, err.toString());
+        assertEquals(text, out.toString());
+        assertTrue(err.toString().contains("\"ha check\" refuses: scheduler best"), err.toString());
     }
 
     @Test

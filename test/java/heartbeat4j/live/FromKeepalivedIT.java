@@ -102,7 +102,10 @@ class FromKeepalivedIT {
                 "/etc/ha.d/");
     }
 
-    /** Each has an address of its own and backs up the other one; three faults in turn. */
+    /**
+     * Each has an address of its own and backs up the other one. Three faults in turn: flap damping
+     * would hold back the third failback.
+     */
     @ParameterizedTest
     @EnumSource
     void eachFaultMovesOneAddressAndItsEndBringsItBack(Origin origin) {

@@ -109,8 +109,7 @@ final class WebPair implements AutoCloseable {
                         "-o",
                         "/etc/ha.d/new")
                 .mustSucceed();
-        // Tests let addresses move more often than anybody's addresses should.
-        String haCf = alice.read("ha.d/new/ha.cf") + LOG + "flap_damping off\n";
+        String haCf = alice.read("ha.d/new/ha.cf") + LOG;
         for (LabHost host : lab.hosts()) {
             host.write("ha.d/ha.cf", READABLE, haCf);
             host.write("ha.d/haresources", READABLE, alice.read("ha.d/new/haresources"));

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /** Whatever stands in the files, an import ends with files or with mistakes. */
 class ImportFuzzTest {
     private static final String BYTES = " \t\n\r{}\"'\\#!$~@()/=.:-0159aV\u00e2\u00ff";
-    private static final List<String> SAMPLES = samples();
+    static final List<String> SAMPLES = samples();
 
     private static List<String> samples() {
         List<String> samples = new ArrayList<>();
@@ -63,8 +63,12 @@ class ImportFuzzTest {
     }
 
     private static String mutated(Random random) {
-        StringBuilder text = new StringBuilder(SAMPLES.get(random.nextInt(SAMPLES.size())));
-        for (int i = random.nextInt(6); i > 0; i--) {
+        return mutated(SAMPLES.get(random.nextInt(SAMPLES.size())), random.nextInt(6), random);
+    }
+
+    static String mutated(String sample, int mutations, Random random) {
+        StringBuilder text = new StringBuilder(sample);
+        for (int i = mutations; i > 0; i--) {
             int at = random.nextInt(text.length() + 1);
             int end = Math.min(text.length(), at + random.nextInt(20));
             switch (random.nextInt(3)) {

@@ -96,6 +96,9 @@ class ImportsTest {
     private static List<String> lines(Imported.Ready ready) {
         List<String> lines = new ArrayList<>();
         ready.remarks().forEach(remark -> lines.add(remark.toString()));
+        ready.toDo().stream()
+                .filter(task -> task.matches(".*(\"ha check\" (refuses|will)|dataplane).*"))
+                .forEach(task -> lines.add("to do: " + task));
         ready.files()
                 .forEach(
                         (name, text) -> {
@@ -107,6 +110,7 @@ class ImportsTest {
     }
 
     private static boolean matters(String line) {
-        return !line.isBlank() && !line.matches("(# Made|# The same|# |logfacility|node ).*");
+        return !line.isBlank()
+                && !line.matches("(# Made|# The same|# |logfacility|node |flap_damping ).*");
     }
 }

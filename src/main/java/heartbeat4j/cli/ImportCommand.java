@@ -128,6 +128,7 @@ public final class ImportCommand implements Callable<Integer> {
                     // Only the file goes to standard output, so that it can be redirected.
                     PrintWriter err = spec.commandLine().getErr();
                     ready.remarks().forEach(err::println);
+                    printToDo(err, ready);
                     String text = letters(String.join("", ready.files().values()));
                     if (!System.out.charset().newEncoder().canEncode(text)) {
                         err.println("some letters cannot be printed here; write the file with -o");
@@ -233,14 +234,18 @@ public final class ImportCommand implements Callable<Integer> {
             out.println("nothing is written");
             return NOT_WRITTEN;
         }
+        printToDo(out, ready);
+        out.println("Written to " + written + ": " + String.join(", ", ready.files().keySet()));
+        return 0;
+    }
+
+    private static void printToDo(PrintWriter out, Imported.Ready ready) {
         if (!ready.toDo().isEmpty()) {
             out.println("Still to do:");
         }
         for (int i = 0; i < ready.toDo().size(); i++) {
             out.println("  " + (i + 1) + ". " + ready.toDo().get(i));
         }
-        out.println("Written to " + written + ": " + String.join(", ", ready.files().keySet()));
-        return 0;
     }
 
     private static void print(

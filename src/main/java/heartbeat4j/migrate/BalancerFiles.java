@@ -16,6 +16,12 @@ final class BalancerFiles {
     /** keepalived looks at servers once a minute unless told otherwise. */
     private static final String INTERVAL_SECONDS = "60";
 
+    private static final String RETRY_DELAY =
+            """
+            failed health checks are retried after checkinterval, not after delay_before_retry, \
+            so a dead server can stay in service longer; lower checkinterval or failurecount to \
+            compensate""";
+
     private final List<HostFile> hosts;
     private final Mistakes mistakes;
     private final Notes notes;
@@ -33,6 +39,7 @@ final class BalancerFiles {
     static Map<String, String> of(List<HostFile> hosts, Mistakes mistakes, Notes notes) {
         BalancerFiles files = new BalancerFiles(hosts, mistakes, notes);
         hosts.forEach(files::add);
+        files.noteRetryDelay();
         return files.services.isEmpty() ? Map.of() : files.texts();
     }
 
@@ -83,6 +90,15 @@ final class BalancerFiles {
         }
     }
 
+    /** Once, since it applies to nearly every health check. */
+    private void noteRetryDelay() {
+        pools.stream()
+                .flatMap(pool -> pool.servers.stream())
+                .flatMap(server -> server.quickRetry.stream())
+                .findFirst()
+                .ifPresent(place -> notes.different(place, "%s", RETRY_DELAY));
+    }
+
     private Map<String, String> texts() {
         String origin = Texts.visible(hosts.getFirst().shortFile());
         List<Entry> globals = new ArrayList<>();
@@ -108,7 +124,7 @@ final class BalancerFiles {
                                         Entry.of(
                                                 "emailalert",
                                                 "\"" + String.join(", ", to) + "\"")));
-        String text = new Layout(globals, all).text();
+        String text = DataPlaneDirective.addTo(new Layout(globals, all)).text();
         // Its reader has the last word.
         LdirectordImport.read(LdirectordImport.LDIRECTORD_CF, text, mistakes, notes);
         Map<String, String> files = new LinkedHashMap<>();

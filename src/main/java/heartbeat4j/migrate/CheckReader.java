@@ -15,14 +15,14 @@ final class CheckReader {
     /** keepalived's checks and ldirectord's words for them; what says most about a server first. */
     private static final List<Kind> KINDS =
             List.of(
-                    new Kind("MISC_CHECK", "external", ""),
-                    new Kind("HTTP_GET", "negotiate", "http"),
-                    new Kind("SSL_GET", "negotiate", "https"),
-                    new Kind("SMTP_CHECK", "negotiate", "smtp"),
-                    new Kind("DNS_CHECK", "negotiate", "dns"),
-                    new Kind("TCP_CHECK", "connect", ""),
-                    new Kind("UDP_CHECK", "connect", ""),
-                    new Kind("PING_CHECK", "ping", ""));
+                    new Kind("MISC_CHECK", "external", "", 0),
+                    new Kind("HTTP_GET", "negotiate", "http", 1),
+                    new Kind("SSL_GET", "negotiate", "https", 1),
+                    new Kind("SMTP_CHECK", "negotiate", "smtp", 1),
+                    new Kind("DNS_CHECK", "negotiate", "dns", 3),
+                    new Kind("TCP_CHECK", "connect", "", 1),
+                    new Kind("UDP_CHECK", "connect", "", 1),
+                    new Kind("PING_CHECK", "ping", "", 1));
 
     private final Pool.Server server;
     private final Values values;
@@ -37,7 +37,8 @@ final class CheckReader {
         this.notes = notes;
     }
 
-    private record Kind(String keyword, String checktype, String service) {}
+    /** A checker type, with its default for {@code retry} from keepalived.conf(5). */
+    private record Kind(String keyword, String checktype, String service, int retry) {}
 
     private static Optional<Kind> kind(Statement block) {
         return KINDS.stream().filter(k -> k.keyword().equals(block.keyword())).findFirst();
@@ -74,12 +75,24 @@ final class CheckReader {
             misc(check);
         }
         check.inside().forEach(this::detail);
+        retries(check, kind);
         if (kind.keyword().equals("DNS_CHECK")
                 && check.inside().stream().noneMatch(line -> line.keyword().equals("type"))) {
             connectOnly(check, "keepalived asks for SOA, and ldirectord for an address (A) alone");
         }
         if (!kind.checktype().equals(server.settings.get("checktype").value())) {
             check.named();
+        }
+    }
+
+    private void retries(Statement check, Kind kind) {
+        if (!server.settings.containsKey("failurecount")) {
+            set("failurecount", "" + (kind.retry() + 1), check);
+        }
+        // DNS_CHECK waits for delay_loop before a retry, as the load balancer does.
+        if (!server.settings.get("failurecount").value().equals("1")
+                && !kind.keyword().equals("DNS_CHECK")) {
+            server.quickRetry = Optional.of(check.place());
         }
     }
 

@@ -69,6 +69,8 @@ final class ClusterFiles {
         text.add("deadtime " + Times.plain(timings.deadMillis()));
         text.add("");
         text.addAll(failback());
+        text.add("# As in keepalived, a group that moves often is not held back.");
+        text.add("flap_damping off");
         text.add("");
         text.add("logfacility daemon");
         section(text, "# A node is unfit for a group while one of these is bad.", health());

@@ -143,6 +143,7 @@ public final class KeepalivedImport {
             return;
         }
         files.putAll(balancer);
+        toDo.addAll(0, BalancerValidation.toDo(balancer.get(LdirectordImport.LDIRECTORD_CF)));
         toDo.add(
                 balancer.containsKey(CheckScript.NAME)
                         ? "start the load balancer: with both files in /etc/ha.d, write"

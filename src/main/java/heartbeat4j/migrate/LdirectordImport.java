@@ -3,14 +3,10 @@ package heartbeat4j.migrate;
 import heartbeat4j.config.Texts;
 import heartbeat4j.director.Finding;
 import heartbeat4j.director.Layout;
-import heartbeat4j.director.Surroundings;
 
-import java.net.InetAddress;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
 /** Checks a ldirectord.cf and writes it in one form. */
@@ -34,15 +30,25 @@ public final class LdirectordImport {
         Mistakes mistakes = new Mistakes();
         Notes notes = new Notes();
         Layout layout = read(file, text, mistakes, notes);
-        return mistakes.none()
-                ? new Imported.Ready(
-                        Map.of(LDIRECTORD_CF, layout.text()), notes.sorted(), List.of())
-                : new Imported.Refused(mistakes.sorted());
+        if (!mistakes.none()) {
+            return new Imported.Refused(mistakes.sorted());
+        }
+        Layout extended = DataPlaneDirective.addTo(layout);
+        String written = extended.text();
+        List<String> toDo = new ArrayList<>(BalancerValidation.toDo(written));
+        if (!extended.equals(layout)) {
+            toDo.add(
+                    "name the file as director::ldirectord.cf in haresources: it now has"
+                            + " \"dataplane = auto\", which ldirectord itself refuses");
+        }
+        return new Imported.Ready(Map.of(LDIRECTORD_CF, written), notes.sorted(), toDo);
     }
 
     static Layout read(String file, String text, Mistakes mistakes, Notes notes) {
         List<String> lines = SavedText.lines(file, text).stream().map(Line::text).toList();
-        Layout.Judged judged = Layout.read(String.join("\n", lines) + "\n", new AnyHost());
+        Layout.Judged judged =
+                Layout.read(
+                        String.join("\n", lines) + "\n", new TargetHost(TargetHost.Lacks.NOTHING));
         for (Finding finding : judged.findings()) {
             String line = lines.get(finding.line() - 1);
             int column = line.length() - line.stripLeading().length() + 1;
@@ -55,33 +61,5 @@ public final class LdirectordImport {
             }
         }
         return judged.layout();
-    }
-
-    /** The file may be for another host, so nothing is looked up here. */
-    private record AnyHost() implements Surroundings {
-        @Override
-        public String name() {
-            return "";
-        }
-
-        @Override
-        public Optional<InetAddress> resolve(String host, boolean v6) {
-            return Optional.empty();
-        }
-
-        @Override
-        public OptionalInt port(String service, String protocol) {
-            return OptionalInt.empty();
-        }
-
-        @Override
-        public boolean has(String file) {
-            return true;
-        }
-
-        @Override
-        public String didYouMean(String word, Collection<String> known) {
-            return Texts.didYouMean(word, known);
-        }
     }
 }

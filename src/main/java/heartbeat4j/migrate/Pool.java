@@ -37,6 +37,9 @@ final class Pool {
         Optional<String> request = Optional.empty();
         Optional<Check> check = Optional.empty();
 
+        /** The health check, if keepalived retries it without waiting for the next interval. */
+        Optional<Place> quickRetry = Optional.empty();
+
         Server(Place place, Address host, Optional<String> port, Pool pool) {
             this.place = place;
             this.host = host;

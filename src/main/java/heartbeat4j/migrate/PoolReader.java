@@ -16,6 +16,9 @@ final class PoolReader {
     private static final Map<String, String> FORWARDS =
             Map.of("NAT", "masq", "DR", "gate", "TUN", "ipip");
 
+    private static final List<String> SCHEDULERS =
+            List.of("rr wrr lc wlc lblc lblcr sh mh dh fo ovf sed nq twos".split(" "));
+
     private final Pool pool;
     private final Statement block;
     private final Values values;
@@ -50,7 +53,7 @@ final class PoolReader {
     private void setting(Statement line) {
         switch (line.keyword()) {
             case "lvs_sched", "lb_algo" ->
-                    values.first(line, "a scheduler").ifPresent(w -> pool.scheduler = w.text());
+                    values.first(line, "a scheduler").ifPresent(this::scheduler);
             case "lvs_method", "lb_kind" -> forward(line).ifPresent(word -> pool.forward = word);
             case "sorry_server_lvs_method" -> pool.fallbackForward = forward(line);
             case "weight" -> values.number(line, 0, 65_535).ifPresent(n -> pool.weight = n);
@@ -78,6 +81,18 @@ final class PoolReader {
                     notes.unused("virtual_server", line);
                 }
             }
+        }
+    }
+
+    private void scheduler(Word name) {
+        if (SCHEDULERS.contains(name.text())) {
+            pool.scheduler = name.text();
+        } else {
+            notes.leftOut(
+                    name.place(),
+                    "unknown scheduler %s is ignored, as in keepalived, whose default is wlc%s",
+                    Texts.quoted(name.text()),
+                    Texts.didYouMean(name.text(), SCHEDULERS));
         }
     }
 

@@ -1,0 +1,88 @@
+package heartbeat4j.migrate;
+
+import heartbeat4j.config.PlainText;
+import heartbeat4j.config.Texts;
+import heartbeat4j.director.DirectorFile;
+import heartbeat4j.director.Finding;
+import heartbeat4j.migrate.TargetHost.Lacks;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Runs the validation of {@code ha check} on a new ldirectord.cf and turns each error into a task
+ * for the operator. The file is written regardless: dropping a service would pass unnoticed, while
+ * {@code ha check} keeps refusing an invalid one.
+ */
+final class BalancerValidation {
+    private BalancerValidation() {}
+
+    /** Empty if the file is valid on every node. */
+    static List<String> toDo(String text) {
+        TargetHost complete = new TargetHost(Lacks.NOTHING);
+        List<Finding> always = errors(text, complete);
+        List<Finding> onSomeNodes =
+                Stream.of(Lacks.IPVS, Lacks.FILES)
+                        .flatMap(lacks -> errors(text, new TargetHost(lacks)).stream())
+                        .filter(error -> !always.contains(error))
+                        .distinct()
+                        .toList();
+        List<String> toDo = new ArrayList<>();
+        toDo.addAll(tasks("correct %s, which \"ha check\" refuses: %s", always, text));
+        toDo.addAll(
+                tasks("equip each node for %s, or \"ha check\" will say: %s", onSomeNodes, text));
+        toDo.addAll(names("host names resolve", complete.hostNames()));
+        toDo.addAll(names("port names are in /etc/services", complete.portNames()));
+        return toDo;
+    }
+
+    private static List<Finding> errors(String text, TargetHost host) {
+        DirectorFile.Read read = DirectorFile.read(PlainText.of(text), host);
+        List<Finding> findings =
+                switch (read) {
+                    case DirectorFile.Read.Accepted accepted -> accepted.file().limits();
+                    case DirectorFile.Read.Refused refused -> refused.findings();
+                };
+        return findings.stream().filter(it -> it.weight() == Finding.Weight.ERROR).toList();
+    }
+
+    /** One for each cause, with all its lines. */
+    private static List<String> tasks(String format, List<Finding> errors, String text) {
+        List<String> lines = text.lines().toList();
+        Map<String, List<Finding>> byCause =
+                errors.stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        Finding::text, LinkedHashMap::new, Collectors.toList()));
+        return byCause.entrySet().stream()
+                .map(cause -> format.formatted(place(cause.getValue(), lines), cause.getKey()))
+                .map(Texts::visible)
+                .toList();
+    }
+
+    /** {@code ldirectord.cf:4,9 (virtual = 192.0.2.10:80)}; the first line is quoted. */
+    private static String place(List<Finding> errors, List<String> lines) {
+        return "%s:%s (%s)"
+                .formatted(
+                        LdirectordImport.LDIRECTORD_CF,
+                        errors.stream().map(it -> "" + it.line()).collect(Collectors.joining(",")),
+                        lines.get(errors.getFirst().line() - 1).strip());
+    }
+
+    private static List<String> names(String condition, Set<String> names) {
+        if (names.isEmpty()) {
+            return List.of();
+        }
+        return List.of(
+                "make sure that these %s on each node, or \"ha check\" will refuse %s: %s"
+                        .formatted(
+                                condition,
+                                LdirectordImport.LDIRECTORD_CF,
+                                Texts.visible(String.join(", ", names))));
+    }
+}

@@ -1,0 +1,65 @@
+package heartbeat4j.migrate;
+
+import heartbeat4j.director.Layout;
+import heartbeat4j.director.Layout.Entry;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Adds {@code dataplane = auto} to an ldirectord.cf whose services work best on IPVS. */
+final class DataPlaneDirective {
+    private static final String NAME = "dataplane";
+
+    /** Its traffic is delivered locally, whatever the forwarding method. */
+    private static final Pattern LOOPBACK =
+            Pattern.compile("(127(\\.\\d+){3}|localhost|\\[[0:]+1\\])(:\\S+)?");
+
+    private DataPlaneDirective() {}
+
+    /** The same layout if it has no such service or already chooses a data plane. */
+    static Layout addTo(Layout layout) {
+        List<String> features = features(layout);
+        if (features.isEmpty() || layout.globals().stream().anyMatch(e -> e.name().equals(NAME))) {
+            return layout;
+        }
+        List<Entry> globals = new ArrayList<>(layout.globals());
+        globals.add(
+                Entry.comment("# IPVS where available, for " + String.join(", ", features) + "."));
+        globals.add(Entry.of(NAME, "auto"));
+        return new Layout(globals, layout.services());
+    }
+
+    private static List<String> features(Layout layout) {
+        Stream<Entry> services =
+                layout.services().stream()
+                        .flatMap(s -> Stream.concat(s.title().stream(), s.entries().stream()));
+        return Stream.concat(layout.globals().stream(), services)
+                .map(DataPlaneDirective::feature)
+                .filter(feature -> !feature.isEmpty())
+                .distinct()
+                .toList();
+    }
+
+    private static String feature(Entry entry) {
+        String value = entry.value();
+        return switch (entry.name()) {
+            case "real", "real6", "fallback", "fallback6" -> forwarding(value.split(" ", -1));
+            case "persistent" -> value.matches("0+") ? "" : "persistence";
+            case "virtual", "virtual6" -> value.matches(".*:(21|ftp)") ? "FTP" : "";
+            case "service" -> value.equals("ftp") ? "FTP" : "";
+            default -> "";
+        };
+    }
+
+    private static String forwarding(String[] server) {
+        // Only a fallback may omit the method.
+        String method = server.length > 1 ? server[1] : "gate";
+        if (method.equals("ipip")) {
+            return "tunnels";
+        }
+        boolean local = LOOPBACK.matcher(server[0]).matches();
+        return method.equals("gate") && !local ? "direct routing" : "";
+    }
+}

@@ -1,0 +1,167 @@
+package heartbeat4j.migrate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.PlainText;
+import heartbeat4j.config.Severity;
+import heartbeat4j.config.Texts;
+import heartbeat4j.director.DirectorFile;
+import heartbeat4j.director.Finding;
+import heartbeat4j.director.Surroundings;
+import heartbeat4j.migrate.KeepalivedImport.Input;
+
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.statistics.Statistics;
+
+import org.junit.jupiter.api.Test;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** What an import writes passes the validation of {@code ha check}, or the import says why not. */
+class ImportValidityTest {
+    private static final List<String> SAMPLES =
+            Stream.concat(
+                            ImportFuzzTest.SAMPLES.stream(),
+                            SourceFiles.all().stream().flatMap(s -> s.files().values().stream()))
+                    .filter(text -> text.matches("(?s).*virtual(_server|6?\\s*=).*"))
+                    .toList();
+
+    @Test
+    void everyErrorInTheImportedCorpusIsAnnounced() {
+        for (SourceFiles source : SourceFiles.all()) {
+            var ready = assertInstanceOf(Imported.Ready.class, source.imported(new Account()));
+
+            for (int features = 0; features < 4; features++) {
+                assertErrorsAreAnnounced(ready, new Node(features % 2 == 1, features >= 2));
+            }
+        }
+    }
+
+    @Property(tries = 4000, seed = "1", shrinking = ShrinkingMode.OFF)
+    void everyErrorInTheImportOfAMutatedFileIsAnnounced(@ForAll Random random) {
+        String sample = SAMPLES.get(random.nextInt(SAMPLES.size()));
+        String text = ImportFuzzTest.mutated(sample, random.nextInt(4), random);
+        Node node = new Node(random.nextBoolean(), random.nextBoolean());
+
+        String outcome = "not written";
+        if (imported(text) instanceof Imported.Ready ready) {
+            outcome = assertErrorsAreAnnounced(ready, node) == 0 ? "valid" : "announced";
+        }
+
+        Statistics.collect(outcome);
+        Statistics.coverage(
+                coverage -> {
+                    coverage.check("valid").count(count -> count >= 200);
+                    coverage.check("announced").count(count -> count >= 100);
+                });
+    }
+
+    private static Imported imported(String text) {
+        if (LdirectordImport.concerns("input", text)) {
+            return LdirectordImport.run("input", text);
+        }
+        List<Input> inputs = List.of(new Input("alice", "input", text));
+        return KeepalivedImport.run(inputs, List.of("bob"), Sources.NONE, "00".repeat(32));
+    }
+
+    /** Returns the number of errors. */
+    private static int assertErrorsAreAnnounced(Imported.Ready ready, Node node) {
+        assertClusterFilesAreValid(ready);
+        String text = ready.files().getOrDefault(LdirectordImport.LDIRECTORD_CF, "");
+        DirectorFile.Read read = DirectorFile.read(PlainText.of(text), node);
+        List<Finding> errors = new ArrayList<>(read.findings());
+        if (read instanceof DirectorFile.Read.Accepted accepted) {
+            errors.addAll(accepted.file().limits());
+        }
+        errors.removeIf(finding -> finding.weight() != Finding.Weight.ERROR);
+        String toDo = String.join("\n", ready.toDo()) + "\n";
+        for (Finding error : errors) {
+            boolean byLine =
+                    toDo.matches("(?s).*ldirectord.cf:(\\d+,)*" + error.line() + "[, ].*")
+                            && toDo.contains(Texts.visible(error.text()));
+            boolean byName =
+                    node.unknownNames().stream()
+                            .filter(error.text()::contains)
+                            .anyMatch(
+                                    name ->
+                                            toDo.contains(" " + name + ",")
+                                                    || toDo.contains(" " + name + "\n"));
+            assertTrue(byLine || byName, () -> error + " is not in:\n" + toDo + "for:\n" + text);
+        }
+        if (toDo.contains("\"ha check\" refuses")) {
+            assertTrue(!errors.isEmpty(), () -> "false alarm:\n" + toDo + "for:\n" + text);
+        }
+        return errors.size();
+    }
+
+    private static void assertClusterFilesAreValid(Imported.Ready ready) {
+        String haCf = ready.files().get(ConfigFiles.HA_CF);
+        if (haCf == null) {
+            return;
+        }
+        ConfigFiles files =
+                new ConfigFiles(
+                        Optional.of(haCf),
+                        Optional.of(ready.files().get(ConfigFiles.AUTHKEYS)),
+                        Optional.of(ready.files().get(ConfigFiles.HARESOURCES)));
+        assertEquals(
+                List.of(),
+                files.check(new MeantHost("bob")).problems().stream()
+                        .filter(problem -> problem.severity() == Severity.ERROR)
+                        .toList());
+    }
+
+    /** A node on which no name resolves. */
+    private record Node(boolean ipvs, boolean files, Set<String> unknownNames)
+            implements Surroundings {
+        Node(boolean ipvs, boolean files) {
+            this(ipvs, files, new TreeSet<>());
+        }
+
+        @Override
+        public String name() {
+            return "bob";
+        }
+
+        @Override
+        public Optional<InetAddress> resolve(String host, boolean v6) {
+            unknownNames.add(host);
+            return Optional.empty();
+        }
+
+        @Override
+        public OptionalInt port(String service, String protocol) {
+            unknownNames.add(service);
+            return OptionalInt.empty();
+        }
+
+        @Override
+        public boolean has(String file) {
+            return files;
+        }
+
+        @Override
+        public boolean hasIpvsModule(String module) {
+            return ipvs;
+        }
+
+        @Override
+        public String didYouMean(String word, Collection<String> known) {
+            return "";
+        }
+    }
+}
