@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * @param callback runs after a changed file was read
  * @param readdQuiescent a server that comes new by a reload waits for its first good check
  * @param maintenanceFolder a file there with the name of a server takes it out
- * @param dataPlane the {@code dataplane} directive, resolved for this host
+ * @param dataPlane the dataplane directive, resolved for this host
  * @param limits what {@link Director} does not do, or in another way than ldirectord
  */
 public record DirectorFile(

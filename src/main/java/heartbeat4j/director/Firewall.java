@@ -20,9 +20,9 @@ public final class Firewall {
     /** Conditions that a new balanced connection does not meet, in nft or iptables syntax. */
     private static final Pattern NEVER_MATCHES =
             Pattern.compile(
-                    "(ct state|(?<!! )--ctstate|(?<!! )--state) (\\{ )?"
-                            + "((established|related|invalid),? ?)+(?![\\w,])(?<!, )(?<!,)"
-                            + "|\\b(ipv6-)?icmp(v6)?\\b(?<!!= icmp)(?!,)"
+                    "(ct state|(?<!! )--(ct)?state) (?![^-]*\\b(new|untracked|dnat)\\b)(\\{ )?"
+                            + "(established|related|invalid)"
+                            + "|(l4proto|protocol|nexthdr|(?<!! )-p) (ipv6-)?icmp|\\bicmp(v6)? type"
                             + "|([io]if(name)?|(?<!! )-[io]) \"?(lo\\b|docker|br-|virbr|podman|lxcbr)",
                     Pattern.CASE_INSENSITIVE);
 

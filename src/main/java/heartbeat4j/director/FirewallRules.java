@@ -74,7 +74,7 @@ final class FirewallRules {
     /** Tables that cannot be listed, for example without root, are left out. */
     static List<Table> read() {
         List<Table> tables = new ArrayList<>();
-        for (String table : filterTables()) {
+        for (String table : foreignTables()) {
             String[] name = table.split(" ");
             List<String> lines = output("nft", "-s", "-t", "list", "table", name[0], name[1]);
             tables.add(parseNft(name[0], name[1], lines));
@@ -87,7 +87,7 @@ final class FirewallRules {
         return tables;
     }
 
-    private static Set<String> filterTables() {
+    private static Set<String> foreignTables() {
         Set<String> tables = new LinkedHashSet<>();
         for (String line : output("nft", "list", "tables")) {
             Matcher table = TABLE.matcher(line + " {");
@@ -153,6 +153,9 @@ final class FirewallRules {
                     verdict.group(2) == null
                             ? rule(condition, verdict.group(1))
                             : new Rule(condition, Verdict.JUMP, verdict.group(2)));
+            if (verdict.group(1).startsWith("goto")) {
+                chain.rules.add(new Rule(condition, Verdict.RETURN, ""));
+            }
         }
     }
 
@@ -167,6 +170,9 @@ final class FirewallRules {
                 table.chain(fields[1]).policyDrop = fields[2].equals("DROP");
             } else if (rule.matches()) {
                 table.chain(rule.group(1)).rules.add(rule(rule.group(2).strip(), rule.group(3)));
+                if (line.contains(" -g ")) {
+                    table.chain(rule.group(1)).rules.add(rule(rule.group(2).strip(), "return"));
+                }
             }
         }
         return table;

@@ -12,6 +12,9 @@ import java.util.regex.Pattern;
  * their source, and show where the client's next packet belongs; those of a client must not reach
  * this host's own ports, which would reset the connection.
  *
+ * <p>A base chain needs a new name when its priority changes: the kernel refuses the change, and
+ * replacing the table would lose the flows of the previous version.
+ *
  * <p>The forward chains run after IPVS (priority 100), whose replies from the same real server
  * would otherwise be taken for strays.
  */
@@ -134,7 +137,7 @@ final class SharedChains {
             meta nfproto ipv4 goto seen4
             goto seen6
             }
-            chain forward {
+            chain forwarded {
             type filter hook forward priority 120; policy accept;
             ct state invalid meta mark set ip saddr . tcp sport map @from4 goto stray4
             ct state invalid meta mark set ip6 saddr . tcp sport map @from6 goto stray6
@@ -241,6 +244,7 @@ final class SharedChains {
                         chain prerouting {
                         type filter hook prerouting priority dstnat - 10; policy accept;
                         ct state established,related accept
+                        iif lo accept
                         %1$s daddr . meta l4proto . th dport vmap @services
                         %3$s %1$s daddr @owned %2$s > 1 limit rate %4$d/second jump too_big
                         meta mark vmap @marked
@@ -258,7 +262,7 @@ final class SharedChains {
         }
         text.append(
                 """
-                        chain forward {
+                        chain forwarded {
                         type filter hook forward priority 110; policy accept;
                         ct state new,invalid tcp flags & (syn | ack) != syn \
                         meta mark set %s saddr . tcp sport map @shared goto ask1

@@ -108,6 +108,28 @@ class ChecksTest {
     }
 
     @Test
+    void builtInCheckCountsForItsGroupsAcrossReloadsAndDisappearsOnRecovery() {
+        Check check = unfit(DISK, 1, 1, WEB);
+        Checks board = board();
+
+        board.builtIn(START, new Event.BuiltInCheck(check, false, "refused"));
+        board.builtIn(START, new Event.BuiltInCheck(check, false, "refused"));
+        board.setRules(START, rules());
+
+        assertEquals(Points.UNFIT, board.points().of(WEB));
+        assertEquals(0, board.points().of(MAIL));
+        assertFalse(board.undecided(START));
+
+        board.builtIn(START, new Event.BuiltInCheck(check, true, "works"));
+
+        assertEquals(Points.NONE, board.points());
+        assertEquals(List.of(), board.views(START));
+        assertEquals(
+                List.of("check disk is bad", "check disk is good again"),
+                Fixture.lines(outbox.drain()));
+    }
+
+    @Test
     void itTakesSoManyAnswersInARowToChange() {
         Checks board = board(unfit(NGINX, 3, 2));
 

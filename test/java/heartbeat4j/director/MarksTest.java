@@ -1,0 +1,69 @@
+package heartbeat4j.director;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+class MarksTest {
+    private static final String WEB = "virtual6 = [2001:db8::1]:80\n\treal6 = [2001:db8::2] masq\n";
+    private static final String DNS =
+            "virtual = 192.0.2.1:53\n\tprotocol = udp\n\tchecktype = on\n\treal = 192.0.2.18 masq\n";
+
+    @TempDir private Path directory;
+
+    private static List<VirtualService> services(String text) {
+        return ServerVerdictsTest.file(text).services();
+    }
+
+    @Test
+    void assignmentsThatDependOnEarlierReloadsSurviveARestart() throws IOException {
+        // These two servers compete for the same mark.
+        List<VirtualService> now =
+                services(WEB + DNS.replace("\treal", "\treal = 192.0.2.2 masq\n\treal"));
+        Marks reloaded = Marks.NONE.next(services(DNS)).next(now);
+        Path file = directory.resolve("marks");
+        reloaded.write(file);
+
+        Marks restarted = Marks.read(file).next(now);
+
+        for (VirtualService service : now) {
+            assertEquals(reloaded.of(service.virtual()), restarted.of(service.virtual()));
+            assertEquals(reloaded.number(service.virtual()), restarted.number(service.virtual()));
+        }
+    }
+
+    @Test
+    void onlyRemovedUdpServersLoseTheirFlowsAlsoAfterARestart() throws IOException {
+        Marks before = Marks.NONE.next(services(WEB + DNS));
+        Path file = directory.resolve("marks");
+        before.write(file);
+
+        assertEquals(List.of(), Marks.read(file).removedUdp(before));
+        assertEquals(
+                List.copyOf(before.of(services(DNS).getFirst().virtual()).values()),
+                Marks.read(file).removedUdp(Marks.NONE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "x",
+                "-> 1000000000 192.0.2.1 80",
+                "-> 1212153857 1.2 80",
+                "-> 1212153857 ::1 99999"
+            })
+    void malformedFileIsRefused(String line) throws IOException {
+        Path file = Files.writeString(directory.resolve("marks"), "1 mark 7\n" + line + "\n");
+
+        assertThrows(IOException.class, () -> Marks.read(file));
+    }
+}
