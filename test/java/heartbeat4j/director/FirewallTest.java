@@ -40,7 +40,7 @@ class FirewallTest {
                     """
                     nothing | accept | counter
                     nothing | accept | ct state invalid drop
-                    nothing | accept | iifname "docker0" drop
+                    nothing | accept | iifname "lo" drop
                     nothing | accept | log prefix "drop " comment "reject"
                     nothing | drop   | counter accept
                     nothing | drop   | jump other / accept
@@ -52,13 +52,14 @@ class FirewallTest {
                     blocks  | drop   | ct state { established, related } accept
                     blocks  | drop   | ct state vmap { invalid : drop, established : accept }
                     blocks  | drop   | meta l4proto icmp icmp type echo-request accept
-                    blocks  | drop   | jump other; iifname "docker0" accept / return
-                    blocks  | drop   | oifname "br-12ab" jump other / tcp dport 80 accept
+                    blocks  | drop   | jump other; iif "lo" accept / return
+                    note    | drop   | oifname "br-lan" jump other / tcp dport 80 accept
                     blocks  | drop   | jump other / jump other
                     note    | drop   | ct state established,related,new accept
                     note    | drop   | ct state { established, new } accept
                     note    | drop   | ct state vmap { established : accept, new : accept }
-                    note    | drop   | iifname != "docker0" accept
+                    note    | drop   | iifname != "lo" accept
+                    note    | drop   | ct state new queue flags bypass to 0
                     note    | drop   | meta l4proto { icmp, tcp } accept
                     note    | drop   | meta l4proto { tcp, icmp } accept
                     note    | drop   | ip daddr vmap @servers
@@ -89,21 +90,21 @@ class FirewallTest {
 
     @Test
     void legacyIptablesIsEvaluatedToo() {
-        List<String> docker =
+        List<String> closed =
                 List.of(
                         "-P FORWARD DROP",
                         "-N USER",
                         "-A FORWARD -j USER",
                         "-A FORWARD -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT",
-                        "-A FORWARD -i docker0 ! -o docker0 -j ACCEPT");
-        List<String> opened = new ArrayList<>(docker);
+                        "-A FORWARD -p icmp -j ACCEPT");
+        List<String> opened = new ArrayList<>(closed);
         opened.add("-A USER -m comment --comment \"for -i lo\" -d 192.0.2.2/32 -j ACCEPT");
 
         assertEquals(
                 List.of(
                         "firewall chain iptables-legacy FORWARD drops all load-balanced traffic;"
                                 + " make it accept traffic to and from the masq servers"),
-                Firewall.inspect(file("masq"), List.of(FirewallRules.parseIptables("ip", docker)))
+                Firewall.inspect(file("masq"), List.of(FirewallRules.parseIptables("ip", closed)))
                         .blocks());
         assertEquals("note", finding("masq", FirewallRules.parseIptables("ip", opened)));
     }

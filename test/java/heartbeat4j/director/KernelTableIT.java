@@ -73,11 +73,11 @@ class KernelTableIT {
     }
 
     private static KernelTable table(DirectorFile file) {
-        return new KernelTable(file, LocalServers.NONE, Marks.NONE);
+        return new KernelTable(file, LocalServers.NONE, false, Marks.NONE);
     }
 
     private static KernelTable next(KernelTable former, DirectorFile file) {
-        return new KernelTable(file, LocalServers.NONE, former.marks());
+        return new KernelTable(file, LocalServers.NONE, false, former.marks());
     }
 
     private static List<Share> allGood(DirectorFile file) {
@@ -106,6 +106,24 @@ class KernelTableIT {
             assertEquals(Optional.empty(), nft.transaction(table.make(all)));
             assertEquals(Optional.empty(), nft.transaction(KernelTable.remove()));
         }
+    }
+
+    @Test
+    void rewriteKeepsPersistentClientsAndRemovesForeignRules() throws Exception {
+        DirectorFile file = ServerVerdictsTest.file(ALL_KINDS.formatted("wrr"));
+        KernelTable afterIpvs = new KernelTable(file, LocalServers.NONE, true, Marks.NONE);
+
+        String rules =
+                String.join(
+                        "\n",
+                        ruleset(
+                                table(file).make(allGood(file)),
+                                "add element inet heartbeat4j s2_stay { 203.0.113.0 : 1 }\n"
+                                        + "add rule inet heartbeat4j input ip saddr 203.0.113.9 drop\n",
+                                afterIpvs.make(allGood(file))));
+
+        assertTrue(rules.contains("203.0.113.0"), rules);
+        assertFalse(rules.contains("203.0.113.9"), rules);
     }
 
     @Test

@@ -19,6 +19,8 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 /** The nftables data plane under real traffic. Servers answer with a letter: a, b, 1 and 2. */
@@ -88,7 +90,7 @@ class NftablesIT {
                 List.of(
                         "nft flush ruleset",
                         "nft flush map inet heartbeat4j to4",
-                        "nft insert rule inet heartbeat4j forwarded drop",
+                        "nft insert rule inet heartbeat4j server drop",
                         "nft 'add table inet heartbeat4j { flags dormant; }'",
                         "sysctl -qw net.ipv4.ip_forward=0")) {
             shell(alice, damage);
@@ -178,7 +180,7 @@ class NftablesIT {
     }
 
     @Test
-    void directRoutingServesFromDirectorsAndSurvivesRestartAndTakeover() throws IOException {
+    void directRoutingServesFromDirectorsAndSurvivesRestartAndTakeover() throws Exception {
         startWithDirectRouting();
         awaitServers(lab.client(), VIRTUAL, PORT, "11aabb");
         awaitServers(alice, VIRTUAL, PORT, "11aabb");
@@ -195,14 +197,27 @@ class NftablesIT {
         awaitLog(bob, "198.51.100.8:7001 is out of");
         second.recover();
         for (LabHost node : List.of(alice, bob)) {
-            lab.await("all are in", () -> count(view(node), "weight 1") == 8);
+            lab.await("all are in", () -> count(view(node), "weight 1") == 10);
         }
         lab.await("both get clients", () -> seats(SECOND_PORT, 0).contains("2"));
         List<Socket> hashed = connections(SECOND_PORT);
         String hashedTo = ask(hashed);
-        assertTrue(hashedTo.matches("[12]+"), hashedTo);
+        assertTrue(hashedTo.contains("2"), hashedTo);
+        AtomicBoolean moved = new AtomicBoolean();
+        FutureTask<Boolean> busy =
+                new FutureTask<>(
+                        () -> {
+                            boolean same = true;
+                            while (same && !moved.get()) {
+                                same = ask(hashed).equals(hashedTo);
+                            }
+                            return same;
+                        });
+        Thread.ofPlatform().daemon().start(busy);
         alice.command("hb_standby", "all").mustSucceed();
         awaitActive(bob);
+        moved.set(true);
+        assertTrue(busy.get(), "busy connections are not reset during the move");
         awaitServers(lab.client(), VIRTUAL, PORT, "11aabb");
         assertEquals(hashedTo, ask(hashed), "hashed connections outlive a takeover");
     }
@@ -231,7 +246,7 @@ class NftablesIT {
                 service(PORT, "real = 198.51.100.5->198.51.100.7 gate")
                         + service(
                                 SECOND_PORT,
-                                "real = 198.51.100.7->198.51.100.8 gate",
+                                "real = 198.51.100.5->198.51.100.8 gate",
                                 "scheduler = sh")
                         + section(
                                 "virtual6 = [" + VIRTUAL6 + "]:" + PORT,

@@ -23,7 +23,7 @@ public final class Firewall {
                     "(ct state|(?<!! )--(ct)?state) (?![^-]*\\b(new|untracked|dnat)\\b)(\\{ )?"
                             + "(established|related|invalid)"
                             + "|(l4proto|protocol|nexthdr|(?<!! )-p) (ipv6-)?icmp|\\bicmp(v6)? type"
-                            + "|([io]if(name)?|(?<!! )-[io]) \"?(lo\\b|docker|br-|virbr|podman|lxcbr)",
+                            + "|([io]if(name)?|(?<!! )-[io]) \"?lo\"?( |$)",
                     Pattern.CASE_INSENSITIVE);
 
     private static final Pattern ALL_DNAT =

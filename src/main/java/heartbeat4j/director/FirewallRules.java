@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -32,7 +33,7 @@ final class FirewallRules {
     private static final Pattern COMMENT = Pattern.compile(" (comment|prefix) \"[^\"]*\"");
     private static final Pattern VERDICT =
             Pattern.compile(
-                    "(?<![\\w\"-])(accept|drop|reject|return|(?:jump|goto) ([\\w./-]+))\\b");
+                    "(?<![\\w\"-])(accept|queue|drop|reject|return|(?:jump|goto) ([\\w./-]+))\\b");
     private static final Pattern TARGET = Pattern.compile("-A (\\S+)(.*) -[jg] (\\S+).*");
 
     enum Verdict {
@@ -76,12 +77,15 @@ final class FirewallRules {
         List<Table> tables = new ArrayList<>();
         for (String table : foreignTables()) {
             String[] name = table.split(" ");
-            List<String> lines = output("nft", "-s", "-t", "list", "table", name[0], name[1]);
+            List<String> lines =
+                    output(_ -> true, "nft", "-s", "-t", "list", "table", name[0], name[1]);
             tables.add(parseNft(name[0], name[1], lines));
         }
         for (String family : List.of("ip", "ip6")) {
             if (hasLegacyTable(family)) {
-                tables.add(parseIptables(family, output(family + "tables-legacy", "-w", "-S")));
+                tables.add(
+                        parseIptables(
+                                family, output(_ -> true, family + "tables-legacy", "-w", "-S")));
             }
         }
         return tables;
@@ -89,8 +93,9 @@ final class FirewallRules {
 
     private static Set<String> foreignTables() {
         Set<String> tables = new LinkedHashSet<>();
-        for (String line : output("nft", "list", "tables")) {
-            Matcher table = TABLE.matcher(line + " {");
+        // "list tables" would make nft 1.0.6 fetch the elements of all sets.
+        for (String line : output(TABLE.asMatchPredicate(), "nft", "list", "chains")) {
+            Matcher table = TABLE.matcher(line);
             if (table.matches() && !table.group(2).equals(KernelTable.NAME)) {
                 tables.add(table.group(1) + " " + table.group(2));
             }
@@ -120,7 +125,9 @@ final class FirewallRules {
             String line = indented.strip();
             Matcher begin = CHAIN.matcher(line);
             Matcher hook = HOOK.matcher(line);
-            if (begin.matches()) {
+            if (line.matches("flags .*dormant.*")) {
+                break;
+            } else if (begin.matches()) {
                 chain = table.chain(begin.group(1));
             } else if (line.equals("}")) {
                 chain = new Chain();
@@ -135,7 +142,9 @@ final class FirewallRules {
     }
 
     private static void addRules(String line, Chain chain) {
-        String rule = line.replace("xt target \"REJECT\"", "reject");
+        String rule =
+                line.replace("xt target \"REJECT\"", "reject")
+                        .replace("xt target \"NFQUEUE\"", "queue");
         if (rule.contains(" vmap @")) {
             chain.rules.add(new Rule(rule.strip(), Verdict.ACCEPT, ""));
         }
@@ -180,7 +189,7 @@ final class FirewallRules {
 
     private static Rule rule(String condition, String target) {
         return switch (target.toLowerCase(Locale.ROOT)) {
-            case "accept" -> new Rule(condition, Verdict.ACCEPT, "");
+            case "accept", "queue", "nfqueue" -> new Rule(condition, Verdict.ACCEPT, "");
             case "drop", "reject" -> new Rule(condition, Verdict.DROP, "");
             case "return" -> new Rule(condition, Verdict.RETURN, "");
             default -> new Rule(condition, Verdict.JUMP, target);
@@ -188,7 +197,7 @@ final class FirewallRules {
     }
 
     /** Empty if the command cannot be run, or its output is too long to draw conclusions from. */
-    private static List<String> output(String... command) {
+    private static List<String> output(Predicate<String> wanted, String... command) {
         try {
             Process process =
                     new ProcessBuilder(command)
@@ -200,7 +209,7 @@ final class FirewallRules {
                                     process, COMMAND_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                             .thenAccept(it -> it.toHandle().destroyForcibly());
             try (BufferedReader out = process.inputReader(StandardCharsets.ISO_8859_1)) {
-                List<String> lines = out.lines().limit(LINES_MAX + 1L).toList();
+                List<String> lines = out.lines().filter(wanted).limit(LINES_MAX + 1L).toList();
                 return lines.size() > LINES_MAX ? List.of() : lines;
             }
         } catch (IOException | UncheckedIOException _) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,6 +43,7 @@ final class KernelTable {
     private static final int SLOTS_OF_A_SERVER = 4;
 
     private final Marks marks;
+    private final boolean afterIpvs;
 
     /** In the order of the file. */
     private final Map<Virtual, KernelService> services = new LinkedHashMap<>();
@@ -52,8 +54,13 @@ final class KernelTable {
     /** Of changes; see {@link Choice#slots}. */
     private int turn;
 
-    /** Services and servers that have numbers in {@code former} keep them. */
-    KernelTable(DirectorFile file, LocalServers local, Marks former) {
+    /**
+     * Services and servers that have numbers in {@code former} keep them.
+     *
+     * @param afterIpvs see {@link SharedChains}
+     */
+    KernelTable(DirectorFile file, LocalServers local, boolean afterIpvs, Marks former) {
+        this.afterIpvs = afterIpvs;
         marks = former.next(file.services());
         bypassed = local.bypassed();
         SharedServers shared = new SharedServers(file);
@@ -126,10 +133,13 @@ final class KernelTable {
      * packets fill are kept, and with them the flows and persistent clients.
      */
     String make(List<Share> shares) {
-        StringBuilder text = new StringBuilder(SharedChains.inet());
+        StringBuilder text = new StringBuilder(SharedChains.inet(afterIpvs));
         Set<Family> families = families();
         for (Family family : List.of(Family.IP, Family.IP6)) {
-            text.append(families.contains(family) ? SharedChains.beside(family) : remove(family));
+            text.append(
+                    families.contains(family)
+                            ? SharedChains.beside(family, afterIpvs)
+                            : remove(family));
         }
         TableChange change = new TableChange(text.toString());
         for (Share share : served(shares)) {
@@ -204,7 +214,8 @@ final class KernelTable {
 
     /** The tables of that one can be changed into these. */
     boolean follows(KernelTable former) {
-        return this == former || families().equals(former.families());
+        return this == former
+                || (afterIpvs == former.afterIpvs && families().equals(former.families()));
     }
 
     /**
@@ -317,6 +328,8 @@ final class KernelTable {
             add(text, INET + " grace" + v, taken, " timeout " + time);
             add(text, INET + " grace" + v, away, "");
             add(text, INET + " away" + v, away, "");
+            text.append("flush set " + INET + " bypassed" + v + "\n");
+            add(text, INET + " bypassed" + v, bypassedTcp(v6), "");
             Family family = v6 ? Family.IP6 : Family.IP;
             if (families().contains(family)) {
                 text.append("flush set " + family.table + " owned\n");
@@ -324,6 +337,16 @@ final class KernelTable {
             }
         }
         return text.toString();
+    }
+
+    private Set<String> bypassedTcp(boolean v6) {
+        Set<String> all = new TreeSet<>();
+        for (Virtual virtual : bypassed) {
+            if (virtual instanceof Virtual.Address a && a.v6() == v6 && !SharedServers.isUdp(a)) {
+                all.add(bare(a.endpoint().address()) + " . " + a.endpoint().port());
+            }
+        }
+        return all;
     }
 
     private Set<String> addresses(boolean v6, Predicate<Virtual> which) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
@@ -28,6 +29,8 @@ final class NftDataPlane implements DataPlane {
 
     /** A program that keeps changing the tables must not flood the log. */
     private static final Duration ALTERATION_LOG_INTERVAL = Duration.ofSeconds(5);
+
+    private static final Path IPVS = Path.of("/proc/net/ip_vs");
 
     /**
      * What the kernel has.
@@ -45,10 +48,15 @@ final class NftDataPlane implements DataPlane {
     private final FileOwnership ownership = new FileOwnership(this::flush);
     private final ConnectionWeights weights = new ConnectionWeights();
     private final FirewallMonitor firewall = new FirewallMonitor();
+    private final Worker udpSweeper = new Worker("director-udp");
+
+    /** The services of the queued sweep; empty if none is queued. */
+    private final AtomicReference<Set<Endpoint>> udpToSweep = new AtomicReference<>(Set.of());
 
     private DirectorFile file = DirectorFile.together(List.of());
     private boolean hasGates;
     private Set<InetAddress> hostAddresses = Set.of();
+    private boolean ipvsLoaded = Files.exists(IPVS);
     private LocalServers local = LocalServers.NONE;
 
     /** Also read by the thread that receives conntrack events. */
@@ -69,7 +77,7 @@ final class NftDataPlane implements DataPlane {
     private Marks committedMarks;
 
     /** Marks whose connections have been deleted. */
-    private Set<Integer> deadMarks = Set.of();
+    private volatile Set<Integer> deadMarks = Set.of();
 
     /** Stops the conntrack events for passive health checks. */
     private Optional<Runnable> listener = Optional.empty();
@@ -92,7 +100,7 @@ final class NftDataPlane implements DataPlane {
         this.marksFile = host.settings().resolveSibling("director.marks");
         this.settings = new HostSettings(host.settings(), settingsLog::add);
         this.committedMarks = readMarks();
-        this.table = new KernelTable(file, local, committedMarks);
+        this.table = new KernelTable(file, local, ipvsLoaded, committedMarks);
         this.nextRound = now();
         this.nextAlterationLog = nextRound;
     }
@@ -122,7 +130,12 @@ final class NftDataPlane implements DataPlane {
         firewall.invalidate();
         readHostAddresses();
         local = LocalServers.of(file, hostAddresses, ownership::isActive);
-        table = new KernelTable(file, local, applied.isPresent() ? table.marks() : committedMarks);
+        table =
+                new KernelTable(
+                        file,
+                        local,
+                        ipvsLoaded,
+                        applied.isPresent() ? table.marks() : committedMarks);
         ownershipCommands = Optional.empty();
     }
 
@@ -141,7 +154,7 @@ final class NftDataPlane implements DataPlane {
         LocalServers next = LocalServers.of(file, hostAddresses, ownership::isActive);
         if (!next.equals(local)) {
             local = next;
-            table = new KernelTable(file, local, table.marks());
+            table = new KernelTable(file, local, ipvsLoaded, table.marks());
         }
         ownershipCommands = Optional.empty();
     }
@@ -154,10 +167,7 @@ final class NftDataPlane implements DataPlane {
 
     @Override
     public void reconcile() {
-        Optional<String> alteredBy = ruleset.takeAlteration();
-        if (alteredBy.isPresent() && applied.isPresent()) {
-            restore(alteredBy.get());
-        }
+        ruleset.takeAlteration(now()).filter(_ -> applied.isPresent()).ifPresent(this::restore);
         if (ruleset.takeForeignChange()) {
             firewall.invalidate();
         }
@@ -169,18 +179,27 @@ final class NftDataPlane implements DataPlane {
         }
     }
 
-    private void restore(String alteredBy) {
+    private void restore(NftRuleset.Alteration alteration) {
         applied = Optional.empty();
         shares.ifPresent(this::apply);
         if (now().reached(nextAlterationLog)) {
             nextAlterationLog = now().plus(ALTERATION_LOG_INTERVAL);
             String outcome = applied.isPresent() ? "restored" : "not restored";
-            String line = "nftables table %s was changed or deleted by %s; %s";
-            host.log().say(true, line.formatted(KernelTable.NAME, alteredBy, outcome));
+            String what =
+                    alteration
+                            .process()
+                            .map(it -> "was changed or deleted by " + it)
+                            .orElse("may have been changed by another program");
+            host.log()
+                    .say(true, "nftables table " + KernelTable.NAME + " " + what + "; " + outcome);
         }
     }
 
     private void round(List<Share> wanted) {
+        if (!ipvsLoaded && Files.exists(IPVS)) {
+            ipvsLoaded = true;
+            table = new KernelTable(file, local, ipvsLoaded, table.marks());
+        }
         if (readHostAddresses()) {
             ownershipChanged();
         }
@@ -234,7 +253,13 @@ final class NftDataPlane implements DataPlane {
     /** Flows and persistent clients are lost only if the existing tables cannot be reused. */
     private Optional<String> rewrite(Applied next) {
         String rules = table.make(next.shares()) + next.ownership();
-        return ruleset.commit(rules).flatMap(_ -> ruleset.commit(KernelTable.remove() + rules));
+        Optional<String> failure = ruleset.commit(rules).flatMap(_ -> ruleset.commit(rules));
+        if (failure.isEmpty() || ruleset.commit(KernelTable.remove() + rules).isPresent()) {
+            return failure;
+        }
+        String line = "replaced the nftables tables and lost their flows and persistent clients: ";
+        host.log().say(true, line + failure.get());
+        return Optional.empty();
     }
 
     private void report(Optional<String> failure) {
@@ -264,12 +289,19 @@ final class NftDataPlane implements DataPlane {
         Set<Integer> newly = new HashSet<>(dead);
         newly.removeAll(deadMarks);
         deadMarks = dead;
+        if (!newly.isEmpty()) {
+            // A server may be back by the time its turn comes.
+            inBackground(
+                    () ->
+                            newly.stream()
+                                    .filter(it -> deadMarks.contains(it))
+                                    .forEach(it -> netfilter.forget(it, -1)));
+        }
         if (committedMarks != table.marks()) {
-            newly.addAll(committedMarks.removedUdp(table.marks()));
+            forget(committedMarks.removedUdp(table.marks()), -1);
             committedMarks = table.marks();
             writeMarks();
         }
-        forget(newly, -1);
     }
 
     private void writeMarks() {
@@ -293,8 +325,11 @@ final class NftDataPlane implements DataPlane {
                         .filter(it -> SharedServers.isUdp(it) && ownership.isActive(it))
                         .map(it -> ((Virtual.Address) it).endpoint())
                         .collect(Collectors.toSet());
-        if (!services.isEmpty()) {
-            inBackground(() -> netfilter.forgetUnmarked(services, Marks.FIRST, Marks.MASK));
+        if (!services.isEmpty() && udpToSweep.getAndSet(services).isEmpty()) {
+            udpSweeper.order(
+                    () ->
+                            netfilter.forgetUnmarked(
+                                    udpToSweep.getAndSet(Set.of()), Marks.FIRST, Marks.MASK));
         }
     }
 
@@ -399,6 +434,7 @@ final class NftDataPlane implements DataPlane {
     @Override
     public void close() {
         stopListening();
+        udpSweeper.end(Duration.ZERO);
         ruleset.close();
     }
 }

@@ -1,15 +1,22 @@
 package heartbeat4j.director;
 
+import heartbeat4j.core.Moment;
+
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 
 /** Commits nftables transactions, and tells them from those of other programs. */
 final class NftRuleset implements AutoCloseable {
+    private static final Duration SUSPICION_INTERVAL = Duration.ofSeconds(10);
+
     private final Nft nft;
     private final Netfilter netfilter;
     private Optional<Netfilter.Monitor> monitor = Optional.empty();
     private Optional<String> monitorError = Optional.empty();
     private Optional<String> alteredBy = Optional.empty();
+    private boolean altered;
+    private Moment nextSuspicion = Moment.LONG_AGO;
     private boolean foreignChange;
 
     NftRuleset(Nft nft, Netfilter netfilter) {
@@ -45,8 +52,8 @@ final class NftRuleset implements AutoCloseable {
             Netfilter.Transactions seen = monitor.get().poll();
             foreignChange |= seen.all() > own;
             if (seen.ofTable() > own) {
+                altered = true;
                 alteredBy = seen.process().filter(_ -> own == 0).or(() -> alteredBy);
-                alteredBy = Optional.of(alteredBy.orElse("another program"));
             }
         } catch (IOException e) {
             monitorError = Optional.of(e.getMessage());
@@ -54,12 +61,26 @@ final class NftRuleset implements AutoCloseable {
         }
     }
 
-    /** The program that has changed the load balancer's tables since the previous call. */
-    Optional<String> takeAlteration() {
+    /**
+     * A change of the load balancer's tables by another program.
+     *
+     * @param process absent if notifications were lost, so that the change is only suspected
+     */
+    record Alteration(Optional<String> process) {}
+
+    /**
+     * Reports each alteration once. Suspicions are spaced out: a rewrite can cause the next one.
+     */
+    Optional<Alteration> takeAlteration(Moment now) {
         poll(0);
-        Optional<String> by = alteredBy;
+        if (!altered || (alteredBy.isEmpty() && !now.reached(nextSuspicion))) {
+            return Optional.empty();
+        }
+        nextSuspicion = alteredBy.isEmpty() ? now.plus(SUSPICION_INTERVAL) : nextSuspicion;
+        Alteration alteration = new Alteration(alteredBy);
+        altered = false;
         alteredBy = Optional.empty();
-        return by;
+        return Optional.of(alteration);
     }
 
     /** Whether another program has changed any table since the previous call. */

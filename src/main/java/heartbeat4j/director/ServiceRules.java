@@ -53,6 +53,11 @@ final class ServiceRules {
         return service.service().persistentSeconds().isPresent();
     }
 
+    /** The map of a removed service may remain, and its number go to one of the other family. */
+    private String clientsMap() {
+        return name + (service.v6() ? "_stay6" : "_stay");
+    }
+
     /** What the rules remember, by name. */
     Map<String, String> maps() {
         Map<String, String> maps = new LinkedHashMap<>();
@@ -61,7 +66,7 @@ final class ServiceRules {
                 .ifPresent(
                         seconds ->
                                 maps.put(
-                                        name + "_stay",
+                                        clientsMap(),
                                         ("type %s : mark; flags dynamic,timeout; timeout %ds;"
                                                         + " size %d;")
                                                 .formatted(
@@ -206,11 +211,11 @@ final class ServiceRules {
         if (!persistent()) {
             return lookup(where, slots, next);
         }
-        String element = "@%s_stay { %s : %s mark }\n".formatted(name, client(), where);
+        String element = "@%s { %s : %s mark }\n".formatted(clientsMap(), client(), where);
         change.chain(family(), name + "_stays", "update " + element + next);
         String remember = "goto " + name + "_stays\n";
         String known =
-                "%1$s mark set %2$s map @%3$s_stay %1$s mark ".formatted(where, client(), name);
+                "%1$s mark set %2$s map @%3$s %1$s mark ".formatted(where, client(), clientsMap());
         // An update renews the timeout of an element, but never changes its value.
         return among(known, members, remember)
                 + "delete "

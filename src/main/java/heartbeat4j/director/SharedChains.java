@@ -12,11 +12,12 @@ import java.util.regex.Pattern;
  * their source, and show where the client's next packet belongs; those of a client must not reach
  * this host's own ports, which would reset the connection.
  *
- * <p>A base chain needs a new name when its priority changes: the kernel refuses the change, and
- * replacing the table would lose the flows of the previous version.
+ * <p>A standby that is a real server sends no resets for unknown connections. During a takeover it
+ * receives packets for other real servers, just before or after its rules for them exist.
  *
- * <p>The forward chains run after IPVS (priority 100), whose replies from the same real server
- * would otherwise be taken for strays.
+ * <p>Where IPVS is loaded, the forward chains run after it (priority 100): its replies from the
+ * same real server would be taken for strays. Elsewhere they run before the firewall, which may
+ * drop strays. The kernel cannot change the priority of a chain, so each variant has its own name.
  */
 final class SharedChains {
     /** Later ones wait for their server's next packet. */
@@ -137,8 +138,12 @@ final class SharedChains {
             meta nfproto ipv4 goto seen4
             goto seen6
             }
-            chain forwarded {
-            type filter hook forward priority 120; policy accept;
+            chain no_reset {
+            type filter hook output priority raw; policy accept;
+            tcp flags == rst ip saddr . tcp sport @bypassed4 drop
+            tcp flags == rst ip6 saddr . tcp sport @bypassed6 drop
+            }
+            chain find_strays {
             ct state invalid meta mark set ip saddr . tcp sport map @from4 goto stray4
             ct state invalid meta mark set ip6 saddr . tcp sport map @from6 goto stray6
             }
@@ -158,10 +163,24 @@ final class SharedChains {
                             KernelTable.hex(Marks.FIRST));
 
     /** Creates the inet table, or resets it to the shared rules. */
-    static String inet() {
+    static String inet(boolean afterIpvs) {
         String sets = "set accepted { type mark; }\nmap here { type mark : inet_service; }\n";
         return reset(
-                Family.INET, maps("4", "ipv4_addr") + maps("6", "ipv6_addr") + sets, INET_CHAINS);
+                Family.INET,
+                maps("4", "ipv4_addr") + maps("6", "ipv6_addr") + sets,
+                INET_CHAINS + forward(afterIpvs, 0));
+    }
+
+    private static String forward(boolean afterIpvs, int priority) {
+        return """
+        chain %s {
+        type filter hook forward priority %d; policy accept;
+        ct state new,invalid goto find_strays
+        }
+        """
+                .formatted(
+                        afterIpvs ? "forward_after_ipvs" : "forward",
+                        afterIpvs ? priority + 120 : priority);
     }
 
     /** Empties all chains and the given sets; other sets keep their elements. */
@@ -202,6 +221,7 @@ final class SharedChains {
         map address%1$s { type mark : %2$s; }
         map port%1$s { type mark : inet_service; }
         set grace%1$s { type %2$s; flags timeout; }
+        set bypassed%1$s { type %2$s . inet_service; }
         set away%1$s { type %2$s; }
         """
                 .formatted(v, address);
@@ -214,7 +234,7 @@ final class SharedChains {
      * resets those that he does not know, which ends here, and his answer to the other one shows
      * whose the connection is.
      */
-    static String beside(Family family) {
+    static String beside(Family family, boolean afterIpvs) {
         boolean v6 = family == Family.IP6;
         String ip = v6 ? "ip6" : "ip";
         String sets =
@@ -262,14 +282,13 @@ final class SharedChains {
         }
         text.append(
                 """
-                        chain forwarded {
-                        type filter hook forward priority 110; policy accept;
+                        chain find_strays {
                         ct state new,invalid tcp flags & (syn | ack) != syn \
                         meta mark set %s saddr . tcp sport map @shared goto ask1
                         }
                         """
                         .formatted(ip));
-        return reset(family, sets, text.toString());
+        return reset(family, sets, text + forward(afterIpvs, -10));
     }
 
     private static String ask(int turn, String ip) {

@@ -21,8 +21,11 @@ public final class NftablesMonitor implements AutoCloseable {
     private static final int PROCESS_ID = 2;
     private static final int PROCESS_NAME = 3;
 
-    /** On overflow, the generation counter still shows how many transactions were missed. */
-    private static final int BUFFER_BYTES = 1 << 18;
+    /**
+     * For some 300,000 set elements; the kernel uses it only while notifications are queued. On
+     * overflow, the generation counter still shows how many transactions were missed.
+     */
+    private static final int BUFFER_BYTES = 1 << 25;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
