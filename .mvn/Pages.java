@@ -31,9 +31,9 @@ public final class Pages {
 
     private static final Map<String, String> FILES =
             Map.of(
-                    "ha.cf", "nodes, links and times of a heartbeat cluster",
-                    "haresources", "the addresses and services that a heartbeat cluster keeps alive",
-                    "authkeys", "the keys with which the nodes of a heartbeat cluster sign");
+                    "ha.cf", "configuration of a high availability cluster",
+                    "haresources", "resource groups of a high availability cluster",
+                    "authkeys", "shared keys that authenticate heartbeat packets");
 
     private static final List<String> ADMINISTRATION = List.of("heartbeat", "ha");
 
@@ -128,9 +128,9 @@ public final class Pages {
                 codes.forEach((code, meaning) -> page.tagged(ManPage.bold(code.strip()), List.of(ManPage.escape(meaning))));
             }
             page.section("FILES");
-            page.tagged(ManPage.italic("/etc/ha.d"), List.of("ha.cf, haresources, authkeys; another folder by the variable HA_DIR"));
-            page.tagged(ManPage.italic("/run/heartbeat"), List.of("sockets and marks of what runs; HA_RUN_DIR"));
-            page.tagged(ManPage.italic("/var/lib/heartbeat"), List.of("the identity of the node; HA_LIB_DIR"));
+            page.tagged(ManPage.italic("/etc/ha.d"), List.of("Configuration: ha.cf, haresources and authkeys. Set HA_DIR to override."));
+            page.tagged(ManPage.italic("/run/heartbeat"), List.of("Sockets and records of running groups. Set HA_RUN_DIR to override."));
+            page.tagged(ManPage.italic("/var/lib/heartbeat"), List.of("Persistent state, such as the node's UUID. Set HA_LIB_DIR to override."));
         };
     }
 

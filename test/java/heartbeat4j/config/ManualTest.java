@@ -85,7 +85,7 @@ class ManualTest {
         String head =
                 """
 
-                | directive | values | default | what it does | here |
+                | Directive | Arguments | Recorded default | Description | Support |
                 | --- | --- | --- | --- | --- |
                 """;
         return Directive.all().stream()
@@ -106,10 +106,10 @@ class ManualTest {
 
     private static String here(Directive directive) {
         return switch (directive.effect()) {
-            case WORKS -> "works";
-            case LATER -> "**not yet**";
+            case WORKS -> "supported";
+            case LATER -> "**not implemented**";
             case NONE -> "no effect";
-            case OWN -> "works; unknown to Heartbeat 3";
+            case OWN -> "heartbeat4j only";
         };
     }
 }

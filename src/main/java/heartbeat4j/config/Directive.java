@@ -43,93 +43,93 @@ public record Directive(
     /** Name, kind (list or line; a star: recorded), effect, default, grammar, help. */
     private static final String TABLE =
             """
-            cluster                 list* works linux-ha | NAME | name of the cluster, for people
-            hopfudge                list* works 1 | 0..255 | added to the node count: packet hops
-            keepalive               list* works 1000ms | TIME | time between two heartbeats
+            cluster                 list* works linux-ha | NAME | descriptive cluster name
+            hopfudge                list* works 1 | 0..255 | hop limit minus the node count
+            keepalive               list* works 1000ms | TIME | heartbeat interval
             deadtime                list* works 30000ms | TIME | silence after which a node is dead
             deadping                list* works - | TIME | deadtime for ping nodes
-            initdead                list* works - | TIME | deadtime while this node starts
+            initdead                list* works - | TIME | deadtime during startup
             warntime                list* works - | TIME | silence after which a warning is logged
-            watchdog                list* works - | DEVICE | resets the host if heartbeat hangs
+            watchdog                list* works - | DEVICE | resets the host if the daemon hangs
             baud                    list* none 19200 | SPEED | speed of serial links
-            udpport                 list* works - | PORT | port of the bcast, ucast, ucast6 below it
+            udpport                 list* works - | PORT | port of later bcast, ucast, ucast6
             logfacility             list* works - | FACILITY | syslog facility, or none
             logfile                 list* works - | FILE | log without debug messages
             debugfile               list* works - | FILE | log with debug messages
             nice_failback           list  works - | on, off | obsolete: use auto_failback
-            auto_failback           list* works legacy | on, off, legacy, after 60s | back home?
+            auto_failback           list* works legacy | on, off, legacy, after 60s | failback
             rtprio                  list* works - | 1..99 | realtime priority
             hbgenmethod             list* works file | file, time | source of the generation number
             realtime                list* works true | BOOLEAN | run with realtime priority
-            debug                   list* works 0 | 0..255 | level of detail in the log
-            msgfmt                  list* works classic | classic, netstring | form of packets
+            debug                   list* works 0 | 0..255 | debug level
+            msgfmt                  list* works classic | classic, netstring | packet format
             use_logd                list* none - | BOOLEAN | log through a logging daemon
-            conn_logd_time          list* none 60 | TIME | time between attempts to reach logd
-            log_badpack             list* works true | BOOLEAN | log packets that are not understood
-            syslogmsgfmt            list* none true | BOOLEAN | syslog form of lines in log files
-            coredumps               list* none true | BOOLEAN | leave a core file when crashing
-            coreroot                list* none - | DIRECTORY | where core files go
+            conn_logd_time          list* none 60 | TIME | logd reconnection interval
+            log_badpack             list* works true | BOOLEAN | log invalid packets
+            syslogmsgfmt            list* none true | BOOLEAN | syslog format in log files
+            coredumps               list* none true | BOOLEAN | write a core dump on a crash
+            coreroot                list* none - | DIRECTORY | directory for core dumps
             use_apphbd              list* none - | BOOLEAN | report to the application watchdog
-            crm                     list* none - | off | resource manager; only off is possible
-            pacemaker               list* none false | off | resource manager; only off is possible
-            crm_daemon_dir          list* none - | DIRECTORY | where the resource manager is
-            crmd_spawns_pengine     list* none - | BOOLEAN | for the resource manager
-            autojoin                list* works none | none | nodes must be listed with node
+            crm                     list* none - | off | Pacemaker mode; must be off
+            pacemaker               list* none false | off | Pacemaker mode; must be off
+            crm_daemon_dir          list* none - | DIRECTORY | Pacemaker's program directory
+            crmd_spawns_pengine     list* none - | BOOLEAN | Pacemaker setting
+            autojoin                list* works none | none | automatic joining is not supported
             uuidfrom                list* works file | file, nodename | source of the node's UUID
             compression             list* works zlib | zlib, bz2 | compression of large messages
             compression_threshold   list* works 2 | KILOBYTES | smallest message to compress
             traditional_compression list* none no | BOOLEAN | compress whole messages
-            max_rexmit_delay        list* works 250 | MILLISECONDS | wait before asking again
-            record_config_changes   list* none on | BOOLEAN | for the resource manager
-            record_pengine_inputs   list* none on | BOOLEAN | for the resource manager
-            enable_config_writes    list* none on | BOOLEAN | for the resource manager
+            max_rexmit_delay        list* works 250 | MILLISECONDS | retransmit request delay
+            record_config_changes   list* none on | BOOLEAN | Pacemaker setting
+            record_pengine_inputs   list* none on | BOOLEAN | Pacemaker setting
+            enable_config_writes    list* none on | BOOLEAN | Pacemaker setting
             memreserve              list* none 6500 | KILOBYTES | memory to reserve
-            quorum_server           list* none - | HOST | for the membership service
-            script_timeout          list* own - | TIME | limit for start and stop of a resource
-            resource_timeout        line  own - | NAME [start=TIME] [stop=TIME] | per resource
-            address_lease           list* own - | auto, off, SECONDS | life of addresses without us
-            address_probe           list* own - | TIME, off | how long a rival is asked for (200ms)
-            address_conflict        list* own - | refuse, take | one outside the cluster (refuse)
-            announce_refresh        list* own - | TIME, off | time between announcements (60)
-            dual_stack              list* own - | all, any | IPv4 and IPv6 of one group (all)
-            groups_move             list* own -    | together, alone | those of one node
-            flap_damping            line  own - | off, MOVES TIME | so often a group moves (4 5m)
-            tiebreaker              line  own - | ping ADDRESS ... | decides between two nodes
-            monitor                 line  own - | GROUP [interval=5s] ... | asks what runs here
-            track_script            line  own - | NAME [interval=2s] ... COMMAND | own check
-            track_interface         line  own - | INTERFACE ..., off | its carrier makes a node fit
-            track_process           line  own - | PROGRAM [quorum=1] ... | so many must run
-            track_file              line  own - | FILE ... | unfit while it holds more than 0
-            notify                  line  own - | [group=NAME] ... COMMAND | told of each change
-            notify_master           line  own - | same as notify | told when a group runs here
-            notify_backup           line  own - | same as notify | told when it could run here
-            notify_fault            line  own - | same as notify | told when it could not
-            notify_stop             line  own - | same as notify | told when heartbeat ends
-            preempt_delay           line  own - | TIME | groups wait so long before they go home
-            quorum                  list* own - | on, off | majority needed among 3 nodes or more
-            witness                 list  own - | NAME ... | members that vote and own nothing
-            node                    list  works - | NAME ... | members of the cluster
-            env                     list  works - | NAME=VALUE ... | HA_NAME for all scripts
+            quorum_server           list* none - | HOST | quorum server for CCM
+            script_timeout          list* own - | TIME | timeout of resource start and stop
+            resource_timeout        line  own - | NAME [start=TIME] [stop=TIME] | timeout override
+            address_lease           list* own - | auto, off, SECONDS | virtual IP lifetime
+            address_probe           list* own - | TIME, off | duration of the conflict probe
+            address_conflict        list* own - | refuse, take | response to an IP conflict
+            announce_refresh        list* own - | TIME, off | gratuitous ARP interval
+            dual_stack              list* own - | all, any | IP families that a group requires
+            groups_move             list* own -    | together, alone | failover per node or group
+            flap_damping            line  own - | off, MOVES TIME | defers moves of flapping groups
+            tiebreaker              line  own - | ping ADDRESS ... | arbitrates between two nodes
+            monitor                 line  own - | GROUP [interval=5s] ... | resource health check
+            track_script            line  own - | NAME [interval=2s] ... COMMAND | script check
+            track_interface         line  own - | INTERFACE ..., off | interface health check
+            track_process           line  own - | PROGRAM [quorum=1] ... | process health check
+            track_file              line  own - | FILE ... | file health check
+            notify                  line  own - | [group=NAME] ... COMMAND | runs on role changes
+            notify_master           line  own - | same as notify | runs on entering MASTER
+            notify_backup           line  own - | same as notify | runs on entering BACKUP
+            notify_fault            line  own - | same as notify | runs on entering FAULT
+            notify_stop             line  own - | same as notify | runs on entering STOP
+            preempt_delay           line  own - | TIME | delay before failback
+            quorum                  list* own - | on, off | require a majority of 3 or more nodes
+            witness                 list  own - | NAME ... | members that only vote
+            node                    list  works - | NAME ... | cluster members
+            env                     list  works - | NAME=VALUE ... | sets HA_NAME for all scripts
             respawn                 line  works - | USER COMMAND | keep a program running
-            failfast                line  works - | USER COMMAND | same; its death reboots the host
-            apiauth                 line  works - | CLIENT [uid=A,B] [gid=C,D] | who may use the API
-            fence_delay             list* own - | TIME | the owner of a pair resets first (0 or 5)
-            self_fence              list* own - | watchdog, off | resets an owner without quorum
-            on_stop_failure         list* own - | reboot, fence-me, block | if a stop fails
-            stonith                 line  works - | TYPE FILE | device that resets dead nodes
-            stonith_host            line  works - | HOST TYPE PARAMETERS | same, without a file
-            fence_command           line  own - | [timeout=60s] PATH | own script that resets nodes
-            fence_agent             line  own - | [timeout=60s] NODE AGENT OPTION ... | fences NODE
-            bcast                   list  works - | INTERFACE ... | heartbeat by UDP broadcast
-            udp                     list  works - | INTERFACE ... | old name of bcast
-            ucast                   line  works - | INTERFACE PEER | heartbeat by UDP to one host
-            mcast                   line  works - | INTERFACE GROUP PORT TTL LOOP | by multicast
-            ucast6                  line  works - | INTERFACE ADDRESS | heartbeat by UDP over IPv6
-            mcast6                  line  works - | INTERFACE GROUP PORT HOPS LOOP | same over IPv6
-            serial                  list  none - | DEVICE ... | heartbeat over a serial cable
-            ping                    list  works - | HOST ... | hosts that show whether the net works
-            ping_group              line  works - | NAME HOST ... | hosts of which one must answer
-            ping6                   list  works - | ADDRESS ... | as ping, over IPv6
+            failfast                line  works - | USER COMMAND | respawn, but reboot on failure
+            apiauth                 line  works - | CLIENT [uid=A,B] [gid=C,D] | client API access
+            fence_delay             list* own - | TIME | head start in a pair's fence race
+            self_fence              list* own - | watchdog, off | watchdog reset on quorum loss
+            on_stop_failure         list* own - | reboot, fence-me, block | stop failure policy
+            stonith                 line  works - | TYPE FILE | cluster-glue fencing device
+            stonith_host            line  works - | HOST TYPE PARAMETERS | inline stonith device
+            fence_command           line  own - | [timeout=60s] PATH | custom fencing script
+            fence_agent             line  own - | [timeout=60s] NODE AGENT OPTION ... | fence agent
+            bcast                   list  works - | INTERFACE ... | UDP broadcast link
+            udp                     list  works - | INTERFACE ... | obsolete alias of bcast
+            ucast                   line  works - | INTERFACE PEER | UDP unicast link
+            mcast                   line  works - | INTERFACE GROUP PORT TTL LOOP | multicast link
+            ucast6                  line  works - | INTERFACE ADDRESS | IPv6 unicast link
+            mcast6                  line  works - | INTERFACE GROUP PORT HOPS LOOP | IPv6 multicast
+            serial                  list  none - | DEVICE ... | serial link; carries no heartbeats
+            ping                    list  works - | HOST ... | ping nodes that test connectivity
+            ping_group              line  works - | NAME HOST ... | ping node of several hosts
+            ping6                   list  works - | ADDRESS ... | IPv6 ping nodes
             """;
 
     private static final Map<String, Directive> ALL = new LinkedHashMap<>();
