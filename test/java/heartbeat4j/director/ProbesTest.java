@@ -9,6 +9,9 @@ import com.sun.net.httpserver.HttpServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -112,15 +115,114 @@ class ProbesTest {
         assertEquals("SELECT 1|{a}A 5%", query.get());
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "begin(.|\\n)*end",
+                "begin(.|\\s)+?end",
+                "n(?:x|\\n)*end",
+                "(?<=begin)([^y]|y)*end "
+            })
+    void repeatedChoiceMatchesAcrossALongPage(String receive) throws Exception {
+        page("/long", 200, "begin" + "x\n".repeat(1_500_000) + "end", "");
+
+        Answer answer = page("request = \"long\"\nreceive = \"" + receive + '"');
+
+        assertTrue(answer.good(), answer.text());
+    }
+
     @Test
-    void regularExpressionThatOverflowsTheStackGivesAResult() throws Exception {
-        page("/long", 200, "begin" + "x\n".repeat(400_000) + "end", "");
+    void groupOfVaryingLengthRepeatsAsOftenAsInPerlAndThenGivesAResult() throws Exception {
+        page("/perl", 200, "begin" + "x\n".repeat(32_767) + "end", "");
+        page("/long", 200, "begin" + "x\n".repeat(3_000_000) + "end", "");
+        String receive = "\nreceive = \"begin(.|\\r?\\n)*end\"";
 
-        Answer answer = page("request = \"long\"\nreceive = \"begin(.|\\n)*end\"");
-
+        assertTrue(page("request = \"perl\"" + receive).good());
+        Answer answer = page("request = \"long\"" + receive);
         assertFalse(answer.good());
         assertTrue(answer.text().contains("write (?s).*"), answer.text());
-        assertTrue(page("request = \"long\"\nreceive = \"begin(?s).*end\"").good());
+    }
+
+    @Test
+    void errorInACheckGivesAResult() throws Exception {
+        Programs failing =
+                (_, _, _) -> {
+                    throw new InternalError("unforeseen");
+                };
+        CompletableFuture<Answer> answer = new CompletableFuture<>();
+        try (Probes broken = new Probes(failing)) {
+            broken.look(check(80, "checktype = external\nchecktimeout = 600"), answer::complete);
+
+            assertEquals("unforeseen", answer.get(60, TimeUnit.SECONDS).text());
+        }
+    }
+
+    @Test
+    void checkcountIsTheNumberOfPings() {
+        ServerCheck ping = check(80, "checktype = ping\ncheckcount = 3\nchecktimeout = 2");
+
+        assertEquals(new ServerCheck.Ping(LOCAL, 3, Duration.ofSeconds(2)), ping);
+        assertEquals(Duration.ofSeconds(6), ping.limit());
+    }
+
+    @Test
+    void failedHandshakeNamesItsCause() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 5, LOCAL)) {
+            Thread.ofPlatform().daemon().start(() -> answer(server, "220 mail ready\r\n", ""));
+
+            assertEquals(
+                    "TLS handshake failed: the server does not speak TLS on this port",
+                    look(check(server.getLocalPort(), "service = https")).text());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "service = ftp, 220-, x, the response is longer than 2 MiB",
+        "service = http, HTTP/1.1 200 OK~A: , x, Maximum line length limit exceeded",
+        "service = http, HTTP/1.1 200 OK~, A: b~, Maximum header count exceeded",
+        "'receive = \"y\"', HTTP/1.1 200 OK~~, x, 'HTTP 200, but the page does not match \"y\"'",
+        "'receive = \"ok\"', HTTP/1.1 200 OK~~ok, x, 'HTTP 200, the page matches'"
+    })
+    void endlessResponseIsCutOff(String lines, String start, String repeated, String result)
+            throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 5, LOCAL)) {
+            Thread.ofPlatform().daemon().start(() -> answer(server, start, repeated));
+
+            assertEquals(result, look(check(server.getLocalPort(), lines)).text());
+        }
+    }
+
+    /** Answers one client, with up to 100,000 blocks of the repeated text; "~" ends a line. */
+    private static void answer(ServerSocket server, String start, String repeated) {
+        byte[] block = repeated.repeat(1000).replace("~", "\r\n").getBytes(StandardCharsets.UTF_8);
+        try (Socket client = server.accept()) {
+            client.getOutputStream()
+                    .write(start.replace("~", "\r\n").getBytes(StandardCharsets.UTF_8));
+            for (int i = 0; i < 100_000; i++) {
+                client.getOutputStream().write(block);
+            }
+            client.getInputStream().readAllBytes();
+        } catch (IOException _) {
+            // The check has hung up.
+        }
+    }
+
+    @Test
+    void simpletcpServerThatHangsUpOnAHalfCloseIsAskedAgain() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 5, LOCAL)) {
+            CompletableFuture<Answer> answer = new CompletableFuture<>();
+            String lines = "service = simpletcp\nrequest = \"a\"\nreceive = \"^fine$\"";
+            server.setSoTimeout(60_000);
+
+            probes.look(check(server.getLocalPort(), lines), answer::complete);
+            try (Socket first = server.accept()) {
+                assertEquals(1, first.getInputStream().readAllBytes().length);
+            }
+            answer(server, "fine~", "");
+
+            assertEquals("answer \"fine\"", answer.get(60, TimeUnit.SECONDS).text());
+        }
     }
 
     @Test
@@ -134,14 +236,16 @@ class ProbesTest {
             oneThread.look(check(port, lines), endless::complete);
             oneThread.look(check(port, "request = \"health\""), next::complete);
 
-            assertEquals("no answer", endless.get(60, TimeUnit.SECONDS).text());
+            // On a busy machine the time may be over before the page has come.
+            String reason = endless.get(60, TimeUnit.SECONDS).text();
+            assertTrue(reason.matches("no match for receive within the timeout|no answer"), reason);
             assertTrue(next.get(60, TimeUnit.SECONDS).good());
         }
     }
 
     @Test
     void controlCharactersBeyondAsciiAreRemovedToo() {
-        assertEquals("a 2J ü", Probes.Found.bad("a" + (char) 0x9b + "2J ü").text());
+        assertEquals("a 2J ü", new Answer(false, "a" + (char) 0x9b + "2J ü", Duration.ZERO).text());
     }
 
     @Test

@@ -71,6 +71,20 @@ class ServiceCommandsTest {
     }
 
     @Test
+    void serviceThatWasNeverUpStartsItsFallbackOnceAfterTheFirstResults() {
+        commands.startFallbacks(verdicts.down());
+        commands.close();
+        assertEquals(List.of(), List.copyOf(run));
+
+        answers(BAD);
+        commands.startFallbacks(verdicts.down());
+        commands.startFallbacks(verdicts.down());
+        commands.close();
+
+        assertEquals(List.of("/bin/sorry now start 192.0.2.100:80 tcp"), List.copyOf(run));
+    }
+
+    @Test
     void whatHasStartedIsStoppedBeforeTheProgramEnds() throws InterruptedException {
         begins();
         answers(BAD);

@@ -1,6 +1,7 @@
 package heartbeat4j.director;
 
 import java.time.Duration;
+import java.util.regex.Pattern;
 
 /**
  * What came of one look at a server.
@@ -9,6 +10,31 @@ import java.time.Duration;
  * @param took zero when clients have seen it, and nobody has looked
  */
 public record Answer(boolean good, String text, Duration took) {
+    /** The rest is cut off: the daemon keeps one text for each of thousands of servers. */
+    private static final int TEXT_CHARS_MAX = 500;
+
+    private static final Pattern UNPRINTABLE =
+            Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
+
+    public Answer {
+        text = shown(text);
+    }
+
+    /** A server's text as one short line, fit for a terminal, the log and a mail header. */
+    static String shown(String text) {
+        if (text.length() <= TEXT_CHARS_MAX) {
+            return printable(text);
+        }
+        return printable(text.substring(0, TEXT_CHARS_MAX - 3)) + "...";
+    }
+
+    /** Replaces control characters, C1 and bidirectional ones included, with spaces. */
+    static String printable(String text) {
+        return text.chars().allMatch(c -> c >= ' ' && c <= '~')
+                ? text
+                : UNPRINTABLE.matcher(text).replaceAll(" ");
+    }
+
     @Override
     public String toString() {
         return took.isZero() ? text : text + " after " + took.toMillis() + " ms";

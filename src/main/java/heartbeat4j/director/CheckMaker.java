@@ -5,8 +5,10 @@ import heartbeat4j.director.ServerCheck.Scheme;
 import heartbeat4j.director.Virtual.Protocol;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
@@ -20,6 +22,9 @@ final class CheckMaker {
     private final Virtual virtual;
     private final Findings findings;
     private final Surroundings host;
+
+    /** Expressions that have been compiled: thousands of servers may share one. */
+    private final Set<String> valid = new HashSet<>();
 
     CheckMaker(
             Section section,
@@ -39,7 +44,7 @@ final class CheckMaker {
         return switch (type) {
             case "on" -> new ServerCheck.Fixed(true);
             case "off" -> new ServerCheck.Fixed(false);
-            case "ping" -> new ServerCheck.Ping(server.address(), cheapTimeout(line));
+            case "ping" -> ping(line, server);
             case "external", "external-perl" -> program(line, server, type.endsWith("perl"));
             case "connect" -> connect(line, server);
             case "negotiate" -> negotiate(line, server);
@@ -86,6 +91,15 @@ final class CheckMaker {
                 .orElse(Duration.ofSeconds(otherwise));
     }
 
+    private ServerCheck ping(ServerLine line, Endpoint server) {
+        int attempts =
+                section.get("checkcount")
+                        .or(() -> globals.get("checkcount"))
+                        .map(Setting::number)
+                        .orElse(1);
+        return new ServerCheck.Ping(server.address(), attempts, cheapTimeout(line));
+    }
+
     private ServerCheck program(ServerLine line, Endpoint server, boolean perl) {
         String command = section.text("checkcommand").orElse("/bin/true");
         List<String> service =
@@ -107,7 +121,7 @@ final class CheckMaker {
 
     private ServerCheck connect(ServerLine line, Endpoint server) {
         if (virtual instanceof Virtual.Address a && a.protocol() == Protocol.UDP) {
-            return new ServerCheck.Ping(server.address(), cheapTimeout(line));
+            return ping(line, server);
         }
         Endpoint at = asked(line, server);
         if (at.port() == 0) {
@@ -155,15 +169,15 @@ final class CheckMaker {
                         .filter(text -> !text.isEmpty());
         receive.ifPresent(text -> judge(line, text));
         return switch (kind) {
-            case HTTP -> page(line, at, Scheme.HTTP, path(request), receive);
-            case HTTPS -> page(line, at, Scheme.HTTPS, path(request), receive);
-            case HTTP_PROXY -> page(line, at, Scheme.PROXY, request, receive);
+            case HTTP -> page(line, at, Scheme.HTTP, target(line, kind, request), receive);
+            case HTTPS -> page(line, at, Scheme.HTTPS, target(line, kind, request), receive);
+            case HTTP_PROXY -> page(line, at, Scheme.PROXY, request(kind, request), receive);
             default ->
                     new ServerCheck.Talk(
                             at,
                             kind,
                             udp(kind),
-                            request(kind, request),
+                            forLibrary(kind, request(kind, request)),
                             receive.filter(_ -> compares(kind)),
                             account(kind),
                             new Trust(word(line, "virtualhost").orElse(""), section.text("cafile")),
@@ -197,8 +211,12 @@ final class CheckMaker {
     }
 
     private void judge(ServerLine line, String receive) {
+        if (valid.contains(receive)) {
+            return;
+        }
         try {
             ReceivePattern.compile(receive);
+            valid.add(receive);
         } catch (PatternSyntaxException e) {
             int at = section.get("receive").map(Setting::line).orElse(line.line());
             findings.error(
@@ -207,6 +225,13 @@ final class CheckMaker {
                     receive,
                     e.getDescription());
         }
+    }
+
+    /** As in ldirectord, only a server's own request may be a whole URL. */
+    private static String target(ServerLine line, ServiceKind kind, String request) {
+        String url = request(kind, request);
+        boolean whole = line.question().isPresent() && url.startsWith(kind.word() + "://");
+        return whole ? url : path(request);
     }
 
     private static String path(String request) {
@@ -243,9 +268,17 @@ final class CheckMaker {
                     default -> "";
                 };
         return new Account(
-                section.text("login").orElse(login),
-                section.text("passwd").orElse(kind == ServiceKind.FTP ? me : ""),
-                section.text("database").orElse(""),
-                section.text("secret").orElse(""));
+                forLibrary(kind, section.text("login").orElse(login)),
+                forLibrary(kind, section.text("passwd").orElse(kind == ServiceKind.FTP ? me : "")),
+                forLibrary(kind, section.text("database").orElse("")),
+                forLibrary(kind, section.text("secret").orElse("")));
+    }
+
+    /** The server must get the file's bytes, and these libraries encode their text as UTF-8. */
+    private static String forLibrary(ServiceKind kind, String value) {
+        return switch (kind) {
+            case LDAP, LDAPS, MYSQL, ORACLE, PGSQL, RADIUS, REDIS, SIP -> FileText.decoded(value);
+            default -> value;
+        };
     }
 }

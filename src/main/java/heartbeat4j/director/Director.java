@@ -98,7 +98,11 @@ public final class Director implements AutoCloseable {
     private Map<String, DirectorFile> files;
 
     private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
+
+    /** Runs {@code checkcommand} programs; {@link #checks} has all checks that use the network. */
     private final Probes probes;
+
+    private final CheckSupervisor checks;
     private final Schedule schedule = new Schedule();
     private final ServiceCommands commands;
     private final DataPlaneWorker kernel;
@@ -110,6 +114,9 @@ public final class Director implements AutoCloseable {
 
     /** Read on other threads. */
     private volatile List<Share> published = List.of();
+
+    /** Names the servers whose results are overdue; read on other threads. */
+    private volatile Optional<String> stale = Optional.empty();
 
     /** What operators say of servers, as the verdicts know it. */
     private Map<String, ServerOrder> obeyed = Map.of();
@@ -138,6 +145,7 @@ public final class Director implements AutoCloseable {
         this.files = files;
         this.host = host;
         this.probes = new Probes(host.programs());
+        this.checks = new CheckSupervisor(host.log());
         this.commands = new ServiceCommands(host.programs(), host.log());
         this.kernel =
                 new DataPlaneWorker(
@@ -191,21 +199,48 @@ public final class Director implements AutoCloseable {
     }
 
     private void turn(Moment now) {
-        for (ServerCheck check : schedule.due(now)) {
-            probes.look(schedule.turn(check), answer -> events.add(() -> answered(check, answer)));
-        }
+        schedule.due(now).forEach(this::start);
         boolean round = now.reached(nextRound);
         if (round) {
             nextRound = now.plus(ROUND);
             obey();
             disk.look(files, servers -> events.add(() -> maintained(servers)));
             mails.round(now, verdicts);
+            commands.startFallbacks(verdicts.down());
+            reportStale(schedule.stale(now));
         }
         boolean complete = folders && !verdicts.incomplete();
         if (complete || kernel.snapshot().applied() || now.reached(patience)) {
             kernel.apply(files, verdicts.shares());
         }
         published = verdicts.shares();
+    }
+
+    private void start(ServerCheck check) {
+        ServerCheck turn = schedule.turn(check);
+        Consumer<Answer> then = answer -> events.add(() -> answered(check, answer));
+        if (turn instanceof ServerCheck.Program || turn instanceof ServerCheck.Fixed) {
+            probes.look(turn, then);
+        } else {
+            checks.run(turn, then);
+        }
+    }
+
+    private void reportStale(Set<ServerCheck> overdue) {
+        List<Endpoint> servers = verdicts.servers(overdue);
+        Optional<String> before = stale;
+        stale = servers.isEmpty() ? Optional.empty() : Optional.of(staleText(servers));
+        if (stale.isPresent() != before.isPresent()) {
+            host.log()
+                    .say(stale.isPresent(), stale.orElse("health check results are current again"));
+        }
+    }
+
+    private static String staleText(List<Endpoint> servers) {
+        String more = servers.size() == 1 ? "" : " and " + (servers.size() - 1) + " more servers";
+        return "stale health check result for %s%s: none within checkinterval plus the timeout;"
+                        .formatted(servers.getFirst(), more)
+                + " the last state stays in force. Check the log and the load of this node";
     }
 
     /** What operators have said before a restart. */
@@ -242,6 +277,7 @@ public final class Director implements AutoCloseable {
 
     private void answered(ServerCheck check, Answer answer) {
         schedule.ended(check, answer);
+        schedule.refresh(now(), check);
         say(verdicts.answered(now(), check, answer));
     }
 
@@ -467,7 +503,10 @@ public final class Director implements AutoCloseable {
 
     /** On any thread. */
     private List<String> problems() {
-        return kernel.snapshot().status().warnings();
+        List<String> problems = new ArrayList<>(kernel.snapshot().status().warnings());
+        checks.problem().ifPresent(problems::add);
+        stale.ifPresent(problems::add);
+        return problems;
     }
 
     public CompletableFuture<DirectorView> view() {
@@ -561,6 +600,7 @@ public final class Director implements AutoCloseable {
         commands.close();
         mails.close();
         probes.close();
+        checks.close();
         kernel.close();
         disk.close();
     }

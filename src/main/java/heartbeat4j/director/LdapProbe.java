@@ -39,7 +39,9 @@ final class LdapProbe {
             String wanted = talk.receive().orElse("");
             return ReceivePattern.find(wanted, name)
                     ? Found.good("entry \"" + name + '"')
-                    : Found.bad("entry \"%s\" does not match \"%s\"".formatted(name, wanted));
+                    : Found.bad(
+                            "entry \"%s\" does not match \"%s\""
+                                    .formatted(name, FileText.decoded(wanted)));
         } catch (NameNotFoundException _) {
             return Found.bad("no entry \"" + talk.request() + '"');
         } finally {

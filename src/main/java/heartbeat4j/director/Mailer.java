@@ -1,11 +1,15 @@
 package heartbeat4j.director;
 
+import org.apache.commons.net.DefaultSocketFactory;
 import org.apache.commons.net.smtp.SMTPClient;
 import org.apache.commons.net.smtp.SMTPReply;
 import org.apache.commons.net.smtp.SimpleSMTPHeader;
 
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.Writer;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +24,12 @@ final class Mailer {
 
     /** For each answer of a server, and for the program. */
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
+
+    /** The middle of a longer one is left out: a header line has at most 998 bytes. */
+    private static final int SUBJECT_CHARS_MAX = 300;
+
+    /** Of all replies of a mail server; the library would keep an endless one in memory. */
+    private static final int REPLY_BYTES_MAX = 32 << 10;
 
     private final int port;
     private final Path program;
@@ -36,7 +46,8 @@ final class Mailer {
     /** Returns when somebody has taken it. */
     void send(Alerts alerts, String subject, String text) throws IOException {
         SimpleSMTPHeader header =
-                new SimpleSMTPHeader(alerts.from(), String.join(", ", alerts.to()), subject);
+                new SimpleSMTPHeader(
+                        alerts.from(), String.join(", ", alerts.to()), header(subject));
         header.addHeaderField("Content-Type", "text/plain; charset=utf-8");
         String mail = header + text;
         if (alerts.smtp().isPresent()) {
@@ -46,8 +57,18 @@ final class Mailer {
         }
     }
 
+    /** A subject quotes a server. An encoded word in it could decode to control characters. */
+    private static String header(String subject) {
+        String line = Answer.printable(subject).replace("=?", "= ?");
+        int room = SUBJECT_CHARS_MAX / 2;
+        return line.length() <= SUBJECT_CHARS_MAX
+                ? line
+                : line.substring(0, room) + "..." + line.substring(line.length() - room);
+    }
+
     private void bySmtp(String server, Alerts alerts, String mail) throws IOException {
         SMTPClient client = new SMTPClient(StandardCharsets.UTF_8.name());
+        client.setSocketFactory(new BoundedSockets());
         client.setConnectTimeout((int) ANSWER_MAX.toMillis());
         client.setDefaultTimeout((int) ANSWER_MAX.toMillis());
         client.connect(server, port);
@@ -67,6 +88,37 @@ final class Mailer {
             client.logout();
         } finally {
             client.disconnect();
+        }
+    }
+
+    /** Makes sockets whose input fails after {@link #REPLY_BYTES_MAX}. */
+    private static final class BoundedSockets extends DefaultSocketFactory {
+        @Override
+        public Socket createSocket() {
+            return new Socket() {
+                @Override
+                public InputStream getInputStream() throws IOException {
+                    return new Replies(super.getInputStream());
+                }
+            };
+        }
+    }
+
+    private static final class Replies extends FilterInputStream {
+        private int total;
+
+        Replies(InputStream in) {
+            super(in);
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+            if (total > REPLY_BYTES_MAX) {
+                throw new IOException("the mail server's reply is too long");
+            }
+            int count = in.read(bytes, offset, length);
+            total += Math.max(0, count);
+            return count;
         }
     }
 

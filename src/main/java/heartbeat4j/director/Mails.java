@@ -121,7 +121,10 @@ final class Mails implements AutoCloseable {
                                     try {
                                         mailer.send(alerts, subject, text);
                                     } catch (IOException e) {
-                                        log.say(true, "a mail is not sent: " + Probes.words(e));
+                                        log.say(
+                                                true,
+                                                "a mail is not sent: "
+                                                        + Answer.shown(Probes.words(e)));
                                     }
                                 }));
     }

@@ -1,5 +1,7 @@
 package heartbeat4j.director;
 
+import static heartbeat4j.core.Invariants.check;
+
 import heartbeat4j.director.Probes.Found;
 import heartbeat4j.director.ServerCheck.Page;
 import heartbeat4j.director.ServerCheck.Scheme;
@@ -8,6 +10,7 @@ import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.Header;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.HttpHeaders;
+import org.apache.hc.core5.http.NoHttpResponseException;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
 import org.apache.hc.core5.http.impl.io.HttpRequestExecutor;
@@ -20,7 +23,10 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Asks a web server for a page, each time by a new connection, as its clients do. */
@@ -28,32 +34,48 @@ final class PageProbe {
     /** As a browser would, a few steps; then it leads in a circle. */
     private static final int REDIRECTS_MAX = 7;
 
-    /** What stands further back in a page is not looked at. */
-    private static final int PAGE_BYTES_MAX = 1 << 20;
+    /** A response with a longer header line, or with more of them, fails the check. */
+    private static final int LINE_BYTES_MAX = 64 << 10;
+
+    private static final int HEADERS_MAX = 256;
 
     /** Hundreds are asked at the same time, most of them for a few words. */
-    private static final Http1Config SMALL = Http1Config.custom().setBufferSize(2048).build();
+    private static final Http1Config SMALL =
+            Http1Config.custom()
+                    .setBufferSize(2048)
+                    .setMaxLineLength(LINE_BYTES_MAX)
+                    .setMaxHeaderCount(HEADERS_MAX)
+                    .build();
+
+    /** Scheme and authority, path, and query; each may be empty. */
+    private static final Pattern URL = Pattern.compile("(?s)((?:\\w+:)?//[^/?]*|)([^?]*)(.*)");
 
     /** ldirectord accepts these in a request; a percent sign may already begin an escape. */
     private static final Pattern ILLEGAL_IN_URI =
-            Pattern.compile("[ \\t\"<>\\\\^`{|}]|%(?!\\p{XDigit}{2})");
+            Pattern.compile("[^!-~]+|[\"<>\\\\^`{|}]|%(?!\\p{XDigit}{2})");
 
     private final Page page;
     private final Sockets sockets;
+    private final URI first;
 
     private PageProbe(Page page, Sockets sockets) {
         this.page = page;
         this.sockets = sockets;
+        String scheme = page.scheme() == Scheme.HTTPS ? "https" : "http";
+        String origin = page.request().startsWith("/") ? scheme + "://" + page.server() : "";
+        this.first = uri(origin + page.request());
     }
 
     static Found look(Page page, Sockets sockets) throws IOException, HttpException {
-        return new PageProbe(page, sockets).look();
+        try {
+            return new PageProbe(page, sockets).look();
+        } catch (NoHttpResponseException _) {
+            return Found.bad("the server closes the connection without an answer");
+        }
     }
 
     private Found look() throws IOException, HttpException {
-        String scheme = page.scheme() == Scheme.HTTPS ? "https" : "http";
-        String origin = page.scheme() == Scheme.PROXY ? "" : scheme + "://" + page.server();
-        URI uri = URI.create(origin + escaped(page.request()));
+        URI uri = first;
         for (int i = 0; i <= REDIRECTS_MAX; i++) {
             // What is left of a page need not come: to close the answer would wait for it.
             try (Socket socket = connected(uri)) {
@@ -72,10 +94,22 @@ final class PageProbe {
         return Found.bad("more than " + REDIRECTS_MAX + " redirections");
     }
 
-    private static String escaped(String request) {
+    private static URI uri(String url) {
+        Matcher parts = URL.matcher(url);
+        check(parts.matches(), "%s is no URL", url);
+        String path = escaped(parts.group(2)).replace("[", "%5B").replace("]", "%5D");
+        return URI.create(parts.group(1) + path + escaped(parts.group(3)));
+    }
+
+    /** In the file and in a header, each character stands for one byte. */
+    private static String escaped(String text) {
+        HexFormat percent = HexFormat.of().withPrefix("%").withUpperCase();
         return ILLEGAL_IN_URI
-                .matcher(request)
-                .replaceAll(match -> "%%%02X".formatted((int) match.group().charAt(0)));
+                .matcher(text)
+                .replaceAll(
+                        match ->
+                                percent.formatHex(
+                                        match.group().getBytes(StandardCharsets.ISO_8859_1)));
     }
 
     private boolean byProxy(URI uri) {
@@ -83,6 +117,9 @@ final class PageProbe {
     }
 
     private Socket connected(URI uri) throws IOException {
+        if (uri.getHost() == null && !byProxy(uri)) {
+            throw new IOException("no valid host name in the URL or redirection");
+        }
         boolean secured = uri.getScheme().equals("https");
         int usual = secured ? 443 : 80;
         Endpoint at =
@@ -102,12 +139,17 @@ final class PageProbe {
         request.setHeader(HttpHeaders.HOST, isServer(uri) ? page.host() : uri.getRawAuthority());
         request.setHeader(HttpHeaders.CONNECTION, "close");
         request.setHeader(HttpHeaders.USER_AGENT, "heartbeat4j");
+        if (uri.getUserInfo() != null) {
+            byte[] login = uri.getUserInfo().getBytes(StandardCharsets.UTF_8);
+            request.setHeader(
+                    HttpHeaders.AUTHORIZATION,
+                    "Basic " + Base64.getEncoder().encodeToString(login));
+        }
         return new HttpRequestExecutor().execute(request, connection, HttpCoreContext.create());
     }
 
     private boolean isServer(URI uri) {
-        return page.scheme() != Scheme.PROXY
-                && Endpoint.shown(page.server().address()).equals(uri.getHost());
+        return page.scheme() != Scheme.PROXY && first.getHost().equals(uri.getHost());
     }
 
     /** A page that has moved within the server is asked for there, whatever name it goes by. */
@@ -116,7 +158,7 @@ final class PageProbe {
         if (answer.getCode() / 100 != 3 || location == null) {
             return Optional.empty();
         }
-        URI to = from.resolve(location.getValue());
+        URI to = from.resolve(uri(location.getValue()));
         boolean within =
                 page.host().replaceFirst(":\\d+$", "").equalsIgnoreCase(to.getHost())
                         && isServer(from)
@@ -134,16 +176,16 @@ final class PageProbe {
             return Found.good("HTTP " + code);
         }
         String wanted = page.receive().get();
-        return ReceivePattern.find(wanted, text(answer))
+        return ReceiveSearch.find(wanted, body(answer), sockets)
                 ? Found.good("HTTP " + code + ", the page matches")
-                : Found.bad("HTTP " + code + ", but the page does not match \"" + wanted + "\"");
+                : Found.bad(
+                        "HTTP %d, but the page does not match \"%s\""
+                                .formatted(code, FileText.decoded(wanted)));
     }
 
-    private static String text(ClassicHttpResponse answer) throws IOException {
-        if (answer.getEntity() == null) {
-            return "";
-        }
-        InputStream body = answer.getEntity().getContent();
-        return new String(body.readNBytes(PAGE_BYTES_MAX), StandardCharsets.UTF_8);
+    private static InputStream body(ClassicHttpResponse answer) throws IOException {
+        return answer.getEntity() == null
+                ? InputStream.nullInputStream()
+                : answer.getEntity().getContent();
     }
 }

@@ -3,8 +3,6 @@ package heartbeat4j.director;
 import heartbeat4j.director.ServerCheck.Alternating;
 import heartbeat4j.director.ServerCheck.Fixed;
 
-import org.apache.hc.core5.http.NoHttpResponseException;
-
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -27,10 +25,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+
 /** Looks at servers, each on a thread of its own, and never for longer than their timeout. */
 final class Probes implements AutoCloseable {
     /** At the same time: a process may have 1024 files open. A further one waits for its turn. */
-    private static final int THREADS_MAX = 800;
+    static final int THREADS_MAX = 800;
 
     private static final int TURN_MILLIS = 50;
 
@@ -46,12 +47,23 @@ final class Probes implements AutoCloseable {
                     1, Thread.ofPlatform().daemon().name("look-limits").factory());
 
     private final Programs programs;
+    private final Consumer<LinkageError> broken;
 
     Probes(Programs programs) {
         this(programs, THREADS_MAX);
     }
 
     Probes(Programs programs, int threadsMax) {
+        this(programs, threadsMax, _ -> {});
+    }
+
+    /**
+     * Creates its threads on demand.
+     *
+     * @param broken is told before a check fails because a class cannot be loaded
+     */
+    Probes(Programs programs, int threadsMax, Consumer<LinkageError> broken) {
+        this.broken = broken;
         this.programs = programs;
         this.clock.setRemoveOnCancelPolicy(true);
         this.threads =
@@ -64,12 +76,8 @@ final class Probes implements AutoCloseable {
                         Thread.ofPlatform().daemon().name("look-", 0).factory());
     }
 
-    /** What a look has found, or why there is nothing: one line, whatever the server says. */
+    /** The result of a check, with the server's text as it came. */
     record Found(boolean good, String text) {
-        Found {
-            text = line(text);
-        }
-
         static Found good(String text) {
             return new Found(true, text);
         }
@@ -91,28 +99,9 @@ final class Probes implements AutoCloseable {
      * @param then gets exactly one answer, on another thread
      */
     void look(ServerCheck check, Consumer<Answer> then) {
-        long start = System.nanoTime();
-        AtomicBoolean answered = new AtomicBoolean();
-        Sockets sockets = new Sockets();
-        Consumer<Found> answer =
-                found -> {
-                    if (answered.compareAndSet(false, true)) {
-                        Duration took = Duration.ofNanos(System.nanoTime() - start);
-                        then.accept(new Answer(found.good(), found.text(), took));
-                    }
-                };
-        FutureTask<Void> work = new FutureTask<>(() -> answer.accept(found(check, sockets)), null);
         try {
-            ScheduledFuture<?> end =
-                    clock.schedule(
-                            () -> {
-                                answer.accept(Found.bad("no answer"));
-                                work.cancel(true);
-                                sockets.close();
-                            },
-                            limit(check).toMillis(),
-                            TimeUnit.MILLISECONDS);
-            if (!began(work, sockets, end)) {
+            Run run = new Run(check, then);
+            if (!run.start()) {
                 // That others are silent says nothing about this one.
                 ScheduledFuture<?> _ =
                         clock.schedule(() -> look(check, then), TURN_MILLIS, TimeUnit.MILLISECONDS);
@@ -122,46 +111,95 @@ final class Probes implements AutoCloseable {
         }
     }
 
-    /**
-     * Has a thread do it, where there is one left.
-     *
-     * @param end is of no use afterwards, and would keep in memory all that the look has used
-     */
-    private boolean began(Runnable work, Sockets sockets, Future<?> end) {
-        try {
-            threads.execute(
-                    () -> {
-                        work.run();
-                        end.cancel(false);
-                        sockets.close();
-                    });
-            return true;
-        } catch (RejectedExecutionException _) {
-            end.cancel(false);
-            return false;
+    /** Repeats a short task on the thread that enforces the timeouts. */
+    void repeat(Duration interval, Runnable task) {
+        long millis = interval.toMillis();
+        ScheduledFuture<?> _ =
+                clock.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** One check, answered when its task ends in any way or at its deadline. */
+    private final class Run {
+        private final ServerCheck check;
+        private final Consumer<Answer> then;
+        private final long start = System.nanoTime();
+        private final Sockets sockets = new Sockets();
+        private final AtomicBoolean answered = new AtomicBoolean();
+        private final FutureTask<Found> task;
+
+        /** Cancelled with the answer: it would keep in memory all that the check has used. */
+        private Optional<Future<?>> deadline = Optional.empty();
+
+        Run(ServerCheck check, Consumer<Answer> then) {
+            this.check = check;
+            this.then = then;
+            this.task = new FutureTask<>(() -> look(check).now(sockets));
+        }
+
+        /** Returns false if no thread is free. */
+        boolean start() {
+            try {
+                threads.execute(this::work);
+                return true;
+            } catch (RejectedExecutionException _) {
+                return false;
+            }
+        }
+
+        private void work() {
+            try {
+                enforceDeadline();
+                task.run();
+                if (!task.isCancelled()) {
+                    answer(
+                            task.state() == Future.State.SUCCESS
+                                    ? task.resultNow()
+                                    : failure(task.exceptionNow()));
+                }
+            } catch (RejectedExecutionException _) {
+                // All checks have ended.
+            }
+        }
+
+        private synchronized void enforceDeadline() {
+            Duration used =
+                    Duration.ofNanos(System.nanoTime() - start - sockets.budget().waitedNanos());
+            Duration left = check.limit().minus(used);
+            if (!left.isPositive()) {
+                String reason = sockets.timeoutReason();
+                if (task.cancel(true)) {
+                    answer(Found.bad(reason));
+                }
+            } else if (!answered.get()) {
+                long millis = Math.max(TURN_MILLIS, left.toMillis() + 1);
+                deadline =
+                        Optional.of(
+                                clock.schedule(
+                                        this::enforceDeadline, millis, TimeUnit.MILLISECONDS));
+            }
+        }
+
+        private synchronized void answer(Found found) {
+            if (answered.compareAndSet(false, true)) {
+                deadline.ifPresent(it -> it.cancel(false));
+                Duration took = Duration.ofNanos(System.nanoTime() - start);
+                then.accept(new Answer(found.good(), hidden(check, found.text()), took));
+                sockets.close();
+            }
         }
     }
 
-    private Found found(ServerCheck check, Sockets sockets) {
-        try {
-            return hidden(check, look(check).now(sockets));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return Found.bad("no answer");
-        } catch (LinkageError e) {
-            // An update has exchanged the libraries below this daemon.
+    private Found failure(Throwable e) {
+        if (e instanceof LinkageError error) {
+            broken.accept(error);
             return Found.bad("ha restart is needed: " + e);
-        } catch (Exception | StackOverflowError | AssertionError e) {
-            // FutureTask would swallow it, and the server would never be checked again.
-            return hidden(check, Found.bad(words(cause(e))));
         }
+        return Found.bad(e instanceof InterruptedException ? "no answer" : words(cause(e)));
     }
 
     /** Some servers repeat what they did not like, passwords too. */
-    private static Found hidden(ServerCheck check, Found found) {
-        return check instanceof ServerCheck.Talk talk
-                ? new Found(found.good(), talk.account().hidden(found.text()))
-                : found;
+    private static String hidden(ServerCheck check, String text) {
+        return check instanceof ServerCheck.Talk talk ? talk.account().hidden(text) : text;
     }
 
     /** Libraries wrap what happened to a connection. */
@@ -178,7 +216,10 @@ final class Probes implements AutoCloseable {
         String message = Optional.ofNullable(e.getMessage()).orElse(e.getClass().getSimpleName());
         return switch (e) {
             case NoRouteToHostException _ -> "no route to the server";
-            case NoHttpResponseException _ -> "the server closes the connection without an answer";
+            case SSLException _ when message.contains("unrecognized SSL message") ->
+                    "TLS handshake failed: the server does not speak TLS on this port";
+            case SSLHandshakeException _ -> "TLS handshake failed: " + message;
+            case SSLException _ -> "TLS error: " + message;
             case PortUnreachableException _ -> "connection refused";
             case NoSuchFileException _ -> "there is no file " + message;
             case ConnectException _ ->
@@ -187,25 +228,7 @@ final class Probes implements AutoCloseable {
                                     || message.contains("refused")
                             ? "connection refused"
                             : message;
-            default -> line(message);
-        };
-    }
-
-    /** Control characters, C1 included, must reach neither a terminal nor a mail header. */
-    private static String line(String text) {
-        return text.replaceAll("\\p{Cc}", " ");
-    }
-
-    private static Duration limit(ServerCheck check) {
-        return switch (check) {
-            case Fixed _ -> Duration.ofSeconds(1);
-            case ServerCheck.Ping p -> p.timeout();
-            case ServerCheck.Connect c -> c.timeout();
-            case ServerCheck.Program p -> p.timeout();
-            case ServerCheck.Page p -> p.timeout();
-            case ServerCheck.Talk t -> t.timeout();
-            case ServerCheck.Agent a -> a.timeout();
-            case Alternating a -> limit(a.seldom());
+            default -> message;
         };
     }
 
@@ -233,10 +256,13 @@ final class Probes implements AutoCloseable {
     }
 
     private static Found ping(ServerCheck.Ping ping) throws IOException {
-        int limit = (int) ping.timeout().toMillis();
-        return ping.host().isReachable(limit)
-                ? Found.good("answers ping")
-                : Found.bad("no answer to ping");
+        int millis = Math.clamp(ping.timeout().toMillis(), 1, Integer.MAX_VALUE);
+        for (int i = 0; i < ping.attempts() && !Thread.currentThread().isInterrupted(); i++) {
+            if (ping.host().isReachable(millis)) {
+                return Found.good("answers ping");
+            }
+        }
+        return Found.bad("no answer to ping");
     }
 
     private Found program(ServerCheck.Program check) throws InterruptedException {

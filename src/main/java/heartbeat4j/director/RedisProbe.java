@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 final class RedisProbe {
     private RedisProbe() {}
 
-    static Found look(Talk talk, Sockets sockets) {
+    static Found look(Talk talk, Sockets sockets) throws IOException {
         Account account = talk.account();
         DefaultJedisClientConfig.Builder config = DefaultJedisClientConfig.builder();
         if (!account.login().isEmpty()) {
@@ -37,11 +37,12 @@ final class RedisProbe {
             String answer = text(connection.getOne());
             String wanted = talk.receive().orElse("");
             String command = String.join(" ", words);
-            return ReceivePattern.find(wanted, answer)
+            return ReceiveSearch.find(wanted, SafeEncoder.encode(answer), sockets)
                     ? Found.good(
                             command + " is answered" + (wanted.isEmpty() ? "" : " and matches"))
                     : Found.bad(
-                            "the answer to %s does not match \"%s\"".formatted(command, wanted));
+                            "the answer to %s does not match \"%s\""
+                                    .formatted(command, FileText.decoded(wanted)));
         }
     }
 

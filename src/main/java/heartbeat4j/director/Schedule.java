@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -34,6 +35,9 @@ final class Schedule {
      */
     static final int SLOW_MAX = 600;
 
+    /** A result is stale this long after the interval and the timeout have passed. */
+    private static final Duration STALE_MARGIN = Duration.ofSeconds(5);
+
     /** A look that is planned or runs. */
     private static final class Look {
         final ServerCheck check;
@@ -46,6 +50,9 @@ final class Schedule {
         /** Until then it is not looked at before its time. */
         Moment patience = new Moment(0);
 
+        /** When its last result came, or when it got its interval. */
+        Moment fresh;
+
         boolean runs;
         boolean slow;
 
@@ -53,6 +60,7 @@ final class Schedule {
         int cheapLeft;
 
         Look(ServerCheck check, Duration interval, Moment next) {
+            this.fresh = next;
             this.check = check;
             this.interval = interval;
             this.next = next;
@@ -95,6 +103,9 @@ final class Schedule {
                 look.offset = interval.multipliedBy(place).dividedBy(wanted.size());
                 looks.put(check.getKey(), look);
                 next = next.plus(gap);
+            }
+            if (!interval.equals(look.interval)) {
+                look.fresh = now;
             }
             look.interval = interval;
             look.next = Moment.earlier(look.next, now.plus(interval));
@@ -146,6 +157,26 @@ final class Schedule {
             look.slow = answer.took().compareTo(SLOW) >= 0;
             waiting.add(look);
         }
+    }
+
+    /** Records that a result has come. */
+    void refresh(Moment now, ServerCheck check) {
+        Look look = looks.get(check);
+        if (look != null) {
+            look.fresh = now;
+        }
+    }
+
+    /** The checks whose result is overdue. */
+    Set<ServerCheck> stale(Moment now) {
+        Set<ServerCheck> stale = new LinkedHashSet<>();
+        for (Look look : looks.values()) {
+            Duration late = now.since(look.fresh).minus(look.interval).minus(STALE_MARGIN);
+            if (late.compareTo(look.check.limit()) > 0) {
+                stale.add(look.check);
+            }
+        }
+        return stale;
     }
 
     /**

@@ -4,6 +4,7 @@ import static heartbeat4j.core.Invariants.check;
 
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,11 +13,29 @@ import java.util.Optional;
  * many virtual services ask for it.
  */
 public sealed interface ServerCheck {
+    /** The time after which the check has failed. */
+    default Duration limit() {
+        return switch (this) {
+            case Fixed _ -> Duration.ofSeconds(1);
+            case Ping p -> p.timeout().multipliedBy(p.attempts());
+            case Connect c -> c.timeout();
+            case Program p -> p.timeout();
+            case Page p -> p.timeout();
+            case Talk t -> t.timeout();
+            case Agent a -> a.timeout();
+            case Alternating a -> Collections.max(List.of(a.often().limit(), a.seldom().limit()));
+        };
+    }
+
     /** Nobody looks: the server is always in, or always out. */
     record Fixed(boolean good) implements ServerCheck {}
 
-    /** It answers a ping. */
-    record Ping(InetAddress host, Duration timeout) implements ServerCheck {}
+    /**
+     * It answers one of several pings.
+     *
+     * @param timeout for each attempt
+     */
+    record Ping(InetAddress host, int attempts, Duration timeout) implements ServerCheck {}
 
     /** Its port takes a connection. */
     record Connect(Endpoint server, Duration timeout) implements ServerCheck {}
@@ -36,7 +55,7 @@ public sealed interface ServerCheck {
     /**
      * Its web server gives a page.
      *
-     * @param request a path; a whole URL when the server is a proxy
+     * @param request a path; a whole URL when the server is a proxy, or its line names one
      * @param host the name that the server is asked for
      * @param receive what the page must contain, as a regular expression
      */

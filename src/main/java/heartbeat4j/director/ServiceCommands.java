@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Runs operators' commands when a service has lost its servers, or has them back. */
 final class ServiceCommands implements AutoCloseable {
@@ -16,11 +17,17 @@ final class ServiceCommands implements AutoCloseable {
     /** So long the end waits for one that still runs. */
     private static final Duration LEFT_MAX = Duration.ofSeconds(5);
 
+    /** A fallback command waits so long for the previous one, which may run in the foreground. */
+    private static final Duration ORDER_MAX = Duration.ofSeconds(2);
+
     private final Programs programs;
     private final Director.Reporter log;
 
     /** Services whose command has heard "start", and no "stop" since. */
     private final Map<Virtual, VirtualService> told = new HashMap<>();
+
+    /** The last fallback command of each service: "stop" must not overtake "start". */
+    private final Map<Virtual, Thread> latest = new HashMap<>();
 
     private final List<Thread> running = new ArrayList<>();
 
@@ -42,6 +49,21 @@ final class ServiceCommands implements AutoCloseable {
         (news.worse() ? commands.down() : commands.up()).ifPresent(c -> run(c, List.of()));
     }
 
+    /**
+     * Starts the fallback command of services that were never up, or got the command by a reload.
+     * Their quorum was not lost, so {@code quorum_down} does not run.
+     */
+    void startFallbacks(List<VirtualService> down) {
+        for (VirtualService service : down) {
+            VirtualService before = told.get(service.virtual());
+            if (service.fallbackCommand().isPresent()
+                    && (before == null || before.fallbackCommand().isEmpty())) {
+                told.put(service.virtual(), service);
+                tell(service.fallbackCommand().get(), service, true);
+            }
+        }
+    }
+
     private void tell(String command, VirtualService service, boolean start) {
         String virtual =
                 switch (service.virtual()) {
@@ -50,17 +72,28 @@ final class ServiceCommands implements AutoCloseable {
                 };
         String protocol =
                 service.virtual() instanceof Virtual.Address a ? a.protocol().word() : "fwm";
-        run(command, List.of(start ? "start" : "stop", virtual, protocol));
+        List<String> arguments = List.of(start ? "start" : "stop", virtual, protocol);
+        latest.values().removeIf(thread -> !thread.isAlive());
+        Optional<Thread> previous = Optional.ofNullable(latest.get(service.virtual()));
+        latest.put(service.virtual(), runAfter(previous, command, arguments));
     }
 
     /** Does not wait for it. */
     void run(String command, List<String> arguments) {
-        running.removeIf(thread -> !thread.isAlive());
-        running.add(Thread.ofPlatform().daemon().start(() -> runNow(command, arguments)));
+        runAfter(Optional.empty(), command, arguments);
     }
 
-    private void runNow(String command, List<String> arguments) {
+    private Thread runAfter(Optional<Thread> previous, String command, List<String> arguments) {
+        running.removeIf(thread -> !thread.isAlive());
+        running.add(Thread.ofPlatform().daemon().start(() -> runNow(previous, command, arguments)));
+        return running.getLast();
+    }
+
+    private void runNow(Optional<Thread> previous, String command, List<String> arguments) {
         try {
+            if (previous.isPresent()) {
+                var _ = previous.get().join(ORDER_MAX);
+            }
             Programs.Ended ended = programs.run(command, arguments, COMMAND_MAX);
             if (!ended.succeeded()) {
                 log.say(true, "command " + command + ": " + ended.words());

@@ -4,14 +4,17 @@ import org.apache.commons.net.SocketClient;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 import javax.net.SocketFactory;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
 
 /** All sockets of one look, those of libraries too; closing it ends whoever waits for them. */
@@ -22,18 +25,37 @@ final class Sockets extends SocketFactory implements AutoCloseable {
     /** With TLS it shares the list of the look's plain ones. */
     private final Sockets all;
 
+    private final CheckBudget budget;
+    private volatile String timeoutReason = "no answer";
     private boolean closed;
 
     Sockets() {
         this.trust = Optional.empty();
         this.open = new ArrayList<>();
         this.all = this;
+        this.budget = new CheckBudget();
     }
 
     private Sockets(Sockets all, Trust trust) {
         this.trust = Optional.of(trust);
         this.open = List.of();
         this.all = all;
+        this.budget = all.budget;
+    }
+
+    CheckBudget budget() {
+        return budget;
+    }
+
+    /** Sets the reason that is reported if the check times out now; returns the previous one. */
+    String atTimeout(String reason) {
+        String before = all.timeoutReason;
+        all.timeoutReason = reason;
+        return before;
+    }
+
+    String timeoutReason() {
+        return all.timeoutReason;
     }
 
     /** The same for connections with TLS. */
@@ -53,9 +75,35 @@ final class Sockets extends SocketFactory implements AutoCloseable {
     }
 
     Socket open(Endpoint server) throws IOException {
-        Socket socket = createSocket();
-        socket.connect(new InetSocketAddress(server.address(), server.port()));
+        Socket socket = keep(new Metered());
+        InetSocketAddress address = new InetSocketAddress(server.address(), server.port());
+        socket.connect(address);
+        return trust.isEmpty() ? socket : handshake(socket, address);
+    }
+
+    private SSLSocket handshake(Socket plain, InetSocketAddress server) throws IOException {
+        Trust by = trust.orElseThrow();
+        SSLSocket socket =
+                (SSLSocket)
+                        by.context()
+                                .getSocketFactory()
+                                .createSocket(
+                                        plain, server.getHostString(), server.getPort(), true);
+        socket.setSSLParameters(by.parameters());
+        try {
+            socket.startHandshake();
+        } catch (SocketException e) {
+            throw new SSLHandshakeException(e.getMessage(), e);
+        }
         return socket;
+    }
+
+    /** A socket whose input counts against the budget. */
+    private final class Metered extends Socket {
+        @Override
+        public InputStream getInputStream() throws IOException {
+            return budget.metered(super.getInputStream());
+        }
     }
 
     /** A library's client, by a connection of this look. */
@@ -67,7 +115,7 @@ final class Sockets extends SocketFactory implements AutoCloseable {
 
     @Override
     public Socket createSocket() throws IOException {
-        return keep(trust.isEmpty() ? new Socket() : secured());
+        return keep(trust.isEmpty() ? new Metered() : secured());
     }
 
     private SSLSocket secured() throws IOException {
@@ -114,5 +162,6 @@ final class Sockets extends SocketFactory implements AutoCloseable {
                 // It is of no use any more.
             }
         }
+        budget.close();
     }
 }

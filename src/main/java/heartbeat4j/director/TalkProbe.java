@@ -33,7 +33,7 @@ final class TalkProbe {
             case POP, POPS -> login ? MailProbe.pop(talk, sockets) : greeting(talk, sockets, "+OK");
             case IMAP, IMAPS ->
                     login ? MailProbe.imap(talk, sockets) : greeting(talk, sockets, "* OK");
-            case SIMPLETCP -> question(talk, sockets);
+            case SIMPLETCP -> SimpleTcpProbe.look(talk, sockets);
             case DNS -> DnsProbe.look(talk);
             case FTP -> FtpProbe.look(talk, sockets);
             case LDAP, LDAPS -> LdapProbe.look(talk, sockets);
@@ -54,21 +54,6 @@ final class TalkProbe {
         }
     }
 
-    private static Found question(Talk talk, Sockets sockets) throws IOException {
-        try (Socket socket = sockets.open(talk.server())) {
-            String request = talk.request().replace("\\n", "\n").replace("\\r", "\r");
-            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
-            return matched(talk, line(reader(socket)));
-        }
-    }
-
-    private static Found matched(Talk talk, String answer) {
-        boolean good = talk.receive().map(text -> ReceivePattern.find(text, answer)).orElse(true);
-        String words = "answer \"" + answer + "\"";
-        return new Found(
-                good, good ? words : words + " does not match \"" + talk.receive().get() + "\"");
-    }
-
     static Reader reader(Socket socket) throws IOException {
         return new BufferedReader(
                 new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
@@ -84,6 +69,6 @@ final class TalkProbe {
         if (line.isEmpty() && c < 0) {
             throw new IOException("connection closed without an answer");
         }
-        return line.toString().strip().replaceAll("\\p{Cntrl}", " ");
+        return line.toString().strip();
     }
 }

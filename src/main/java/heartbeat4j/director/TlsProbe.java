@@ -17,7 +17,6 @@ final class TlsProbe {
 
     static Found look(Talk talk, Sockets sockets) throws IOException {
         try (SSLSocket socket = (SSLSocket) sockets.secured(talk.trust()).open(talk.server())) {
-            socket.startHandshake();
             SSLSession session = socket.getSession();
             X509Certificate own = (X509Certificate) session.getPeerCertificates()[0];
             LocalDate end = LocalDate.ofInstant(own.getNotAfter().toInstant(), ZoneOffset.UTC);

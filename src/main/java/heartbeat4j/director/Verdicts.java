@@ -273,6 +273,14 @@ final class Verdicts {
         return file.services().stream().filter(s -> up.getOrDefault(s.virtual(), false)).toList();
     }
 
+    /** Services without a quorum, all of whose servers have been checked. */
+    List<VirtualService> down() {
+        return file.services().stream()
+                .filter(s -> !up.getOrDefault(s.virtual(), false))
+                .filter(s -> s.servers().stream().allMatch(r -> standing(s, r) != Standing.UNKNOWN))
+                .toList();
+    }
+
     /** In the order of the file. */
     List<Share> shares() {
         if (together.isEmpty()) {
@@ -338,6 +346,15 @@ final class Verdicts {
     Standing standing(VirtualService service, RealServer server) {
         Standing standing = standings.get(new Seat(service.virtual(), server.endpoint()));
         return standing == Standing.IN && agent(server).down() ? Standing.OUT : standing;
+    }
+
+    /** The servers that depend on these checks. */
+    List<Endpoint> servers(Set<ServerCheck> checks) {
+        return checks.stream()
+                .flatMap(check -> places.getOrDefault(check, List.of()).stream())
+                .map(place -> place.server().endpoint())
+                .distinct()
+                .toList();
     }
 
     Optional<Streak> streak(RealServer server) {

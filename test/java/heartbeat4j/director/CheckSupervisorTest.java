@@ -1,0 +1,148 @@
+package heartbeat4j.director;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.core.Moment;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/** Health checks in a child process, against servers on the loopback interface. */
+class CheckSupervisorTest {
+    private static final InetAddress LOCAL = InetAddress.ofLiteral("127.0.0.1");
+
+    private final BlockingQueue<String> log = new LinkedBlockingQueue<>();
+
+    private static DirectorFile file(int port, String lines) {
+        return ServerVerdictsTest.file(
+                "virtual = 192.0.2.100:80\n    real = 127.0.0.1:%d masq\n".formatted(port)
+                        + lines.indent(4));
+    }
+
+    private static ServerCheck check(int port, String lines) {
+        return file(port, lines).services().getFirst().servers().getFirst().look();
+    }
+
+    private CheckSupervisor supervisor(List<String> command, int tickMillis) {
+        return new CheckSupervisor(
+                command, (_, line) -> log.add(line), Duration.ofMillis(tickMillis));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "checktype = ping\ncheckcount = 2",
+                "checktype = connect",
+                "service = https\nreceive = \"ä\"\nstatus = 200,301-302\ncafile = \"/ca\"",
+                "service = radius\nprotocol = udp\nlogin = \"a\"\npasswd = \"b\"\nsecret = \"c\"",
+                "service = pgsql\ndatabase = \"d\"\nrequest = \"r\"\nvirtualhost = \"v\""
+            })
+    void checkReachesTheProcessUnchanged(String lines) throws IOException {
+        ServerCheck check = check(81, lines);
+        ByteArrayOutputStream pipe = new ByteArrayOutputStream();
+
+        CheckProtocol.write(new DataOutputStream(pipe), check);
+
+        var in = new DataInputStream(new ByteArrayInputStream(pipe.toByteArray()));
+        assertEquals(check, CheckProtocol.readCheck(in));
+        assertEquals(-1, in.read());
+    }
+
+    /** The healthy server answers only at the end, so its check is part of the failures. */
+    @Test
+    void onlyTheServerThatExhaustsTheMemoryFails() throws Exception {
+        CompletableFuture<Answer> poisonous = new CompletableFuture<>();
+        CompletableFuture<Answer> healthy = new CompletableFuture<>();
+        try (ServerSocket redis = new ServerSocket(0, 50, LOCAL);
+                ServerSocket mail = new ServerSocket(0, 50, LOCAL);
+                CheckSupervisor checks = supervisor(CheckProcess.command(), 300)) {
+            serve(redis, "$2000000000\r\n");
+            String patient = "\nchecktimeout = 600";
+            checks.run(
+                    check(redis.getLocalPort(), "service = redis" + patient), poisonous::complete);
+            checks.run(check(mail.getLocalPort(), "service = smtp" + patient), healthy::complete);
+
+            assertEquals(
+                    "the response exhausts the memory of the health check process",
+                    poisonous.get(90, TimeUnit.SECONDS).text());
+            serve(mail, "220 ready\r\n");
+
+            assertFalse(poisonous.get().good());
+            assertTrue(healthy.get(90, TimeUnit.SECONDS).good());
+            assertTrue(log.toString().contains("has failed (out of memory)"), log::toString);
+        }
+    }
+
+    private static void serve(ServerSocket server, String text) {
+        Runnable loop =
+                () -> {
+                    while (!server.isClosed()) {
+                        try (Socket client = server.accept()) {
+                            client.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
+                            client.getInputStream().readAllBytes();
+                        } catch (IOException _) {
+                            // The client has died, or the test is over.
+                        }
+                    }
+                };
+        Thread.ofPlatform().daemon().start(loop);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "echo no class >&2; exit 1 # exit code 1: no class",
+                "echo other; exec sleep 60 # another version",
+                "printf 'HBC\\001'; exec sleep 60 # no response for"
+            })
+    void processThatCannotWorkIsRestartedAndFailsNoServer(String script) throws Exception {
+        CompletableFuture<Answer> answer = new CompletableFuture<>();
+        String reason = script.substring(script.indexOf('#') + 2);
+        try (CheckSupervisor checks = supervisor(List.of("sh", "-c", script), 50)) {
+            checks.run(check(1, "checktype = connect"), answer::complete);
+
+            for (int i = 0; i < 2; i++) {
+                String line = log.poll(60, TimeUnit.SECONDS);
+                assertTrue(line.contains(reason), line);
+            }
+
+            assertFalse(answer.isDone());
+            assertTrue(checks.problem().orElseThrow().contains(reason));
+        }
+    }
+
+    @Test
+    void resultIsStaleWellAfterIntervalAndTimeout() {
+        DirectorFile file = file(80, "checkinterval = 10\nchecktimeout = 3");
+        Moment start = new Moment(0);
+        Schedule schedule = new Schedule();
+        schedule.plan(start, file);
+        ServerCheck check = schedule.due(start).getFirst();
+        Moment late = start.plus(Duration.ofSeconds(19));
+
+        assertEquals(Set.of(), schedule.stale(start.plus(Duration.ofSeconds(18))));
+        assertEquals(Set.of(check), schedule.stale(late));
+        schedule.refresh(late, check);
+        assertEquals(Set.of(), schedule.stale(late));
+    }
+}
