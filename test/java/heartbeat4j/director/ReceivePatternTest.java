@@ -53,8 +53,20 @@ class ReceivePatternTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "the end", "the\\s+end", "^the end", "(?m)^the end$", "the end$", "the end\\z",
-                "(?<=x\\n)the", "(?s)the.*y", "(?s)^(?!.*end)", "\\Ax", "end(?!\\n)", "\\bhe\\b"
+                "the end",
+                "thex? end",
+                "absent|the end",
+                "the\\s+end",
+                "^the end",
+                "(?m)^the end$",
+                "the end$",
+                "the end\\z",
+                "(?<=x\\n)the",
+                "(?s)the.*y",
+                "(?s)^(?!.*end)",
+                "\\Ax",
+                "end(?!\\n)",
+                "\\bhe\\b"
             })
     void searchInBlocksAgreesWithSearchOfTheWholePage(String receive) throws IOException {
         int block = ReceivePattern.BLOCK_BYTES;

@@ -9,25 +9,30 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 
 /**
- * The memory of one health check. Every check may use a little; for more it waits for a slot that
- * all checks of the process share. That wait is not the server's fault, so it does not count
- * towards the timeout.
+ * The memory and CPU time of one health check. Every check may use a little; for more it waits for
+ * a slot that all checks of the process share. That wait is not the server's fault, so it does not
+ * count towards the timeout.
  */
 final class CheckBudget implements AutoCloseable {
     /** Slots are taken in this order, so that no two checks wait for each other. */
     enum Slot {
         /** A buffer of up to 2 MiB. */
-        MEDIUM(24),
+        MEDIUM(24, true),
         /** A buffer of up to 16 MiB. */
-        LARGE(2),
+        LARGE(2, true),
         /** A thread with a deep stack. */
-        STACK(1);
+        STACK(1, true),
+        /**
+         * A CPU for searching one block: hundreds at a time would all miss their deadlines. A fair
+         * queue would cost a thread switch for each block.
+         */
+        CPU(Runtime.getRuntime().availableProcessors(), false);
 
         @SuppressWarnings("ImmutableEnumChecker") // The limit is one for the whole process.
         private final Semaphore free;
 
-        Slot(int count) {
-            free = new Semaphore(count, true);
+        Slot(int count, boolean fair) {
+            free = new Semaphore(count, fair);
         }
     }
 

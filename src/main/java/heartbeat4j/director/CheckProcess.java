@@ -72,6 +72,7 @@ final class CheckProcess {
                 "-XX:ReservedCodeCacheSize=24m",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:+UseSerialGC",
+                "-XX:-ShrinkHeapInSteps",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:-UsePerfData",
                 // With reserved pages, a stack overflow costs several times the size of the stack.

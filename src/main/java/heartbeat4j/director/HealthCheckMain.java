@@ -17,6 +17,11 @@ public final class HealthCheckMain {
     private static final Duration TICK = Duration.ofMillis(250);
     private static final int TICKS_PER_ALIVE = 4;
 
+    /** Only a full collection returns a heap that large pages have grown to the system. */
+    private static final int TICKS_PER_SHRINK = 240;
+
+    private static final long HEAP_BYTES_IDLE = 64L << 20;
+
     /** A longer gap between two ticks means that this process did not run. */
     private static final Duration STALL = Duration.ofMillis(750);
 
@@ -91,6 +96,9 @@ public final class HealthCheckMain {
         stalls();
         if (++ticks % TICKS_PER_ALIVE == 0) {
             send(() -> out.writeLong(CheckProtocol.ALIVE));
+        }
+        if (ticks % TICKS_PER_SHRINK == 0 && Runtime.getRuntime().totalMemory() > HEAP_BYTES_IDLE) {
+            System.gc();
         }
     }
 

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
@@ -36,6 +37,10 @@ final class ReceivePattern {
 
     private static final Pattern LITERAL = Pattern.compile("[^\\\\.\\[()|*+?{^$]{1,1000}");
 
+    /** ASCII characters without a special meaning or a quantifier. */
+    private static final Pattern PLAIN =
+            Pattern.compile("[ -~&&[^\\\\.\\[()*+?{^$]]{1,100}(?![*?{])");
+
     /** Whether a match begins in a block. */
     enum Start {
         YES,
@@ -63,11 +68,19 @@ final class ReceivePattern {
     private final List<Reading> readings = new ArrayList<>();
     private final boolean literal;
 
+    /** Every match begins with this text, which is much cheaper to search for. */
+    private final Optional<Pattern> prefix;
+
     /** Both readings parse the expression alike, so they agree on ASCII without CR. */
     private final boolean uniform;
 
     private ReceivePattern(String receive) {
         literal = LITERAL.matcher(receive).matches();
+        Matcher plain = PLAIN.matcher(receive);
+        prefix =
+                plain.lookingAt() && !receive.contains("|") && !receive.contains("\\Q")
+                        ? Optional.of(Pattern.compile(plain.group(), Pattern.LITERAL))
+                        : Optional.empty();
         List<PatternSyntaxException> errors = new ArrayList<>();
         add(receive, false, errors);
         if (!literal || receive.chars().anyMatch(c -> c > '~')) {
@@ -128,11 +141,18 @@ final class ReceivePattern {
         return false;
     }
 
-    /** Whether a match begins in the block at {@code from} of a response that goes on. */
-    Start begins(byte[] bytes, int from, int length) {
+    /** A cheap {@link #begins}, which leaves the answer open unless plain text decides it. */
+    Start beginsPlainly(byte[] bytes, int from, int length) {
         if (literal) {
             return find(bytes, from, length) ? Start.YES : Start.NO;
         }
+        Subject block = new Subject(bytes, "", length, false);
+        boolean possible = prefix.isEmpty() || prefix.get().matcher(block).find(from);
+        return possible ? Start.UNDECIDED : Start.NO;
+    }
+
+    /** Whether a match begins in the block at {@code from} of a response that goes on. */
+    Start begins(byte[] bytes, int from, int length) {
         Start start = Start.NO;
         for (Reading reading : readings) {
             if (!differs(reading, bytes, length)) {

@@ -58,11 +58,7 @@ final class ReceiveSearch {
 
     private boolean search() throws IOException {
         while (fill()) {
-            Start start =
-                    window.length == WINDOW_BYTES
-                            ? pattern.begins(window, from, length)
-                            : Start.UNDECIDED;
-            switch (start) {
+            switch (window.length == WINDOW_BYTES ? searchBlock() : Start.UNDECIDED) {
                 case YES -> {
                     drain();
                     return true;
@@ -86,6 +82,19 @@ final class ReceiveSearch {
             total += count;
         }
         return total < RESPONSE_BYTES_MAX;
+    }
+
+    private Start searchBlock() throws IOException {
+        Start plain = pattern.beginsPlainly(window, from, length);
+        if (plain != Start.UNDECIDED) {
+            return plain;
+        }
+        sockets.budget().reserve(Slot.CPU);
+        try {
+            return pattern.begins(window, from, length);
+        } finally {
+            sockets.budget().release(Slot.CPU);
+        }
     }
 
     private void drain() throws IOException {
