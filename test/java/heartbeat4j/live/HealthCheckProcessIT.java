@@ -76,7 +76,7 @@ class HealthCheckProcessIT {
                         out.send("HTTP/1.0 " + (healthy.get() ? 200 : 500) + " x\r\n\r\n");
                         checks.incrementAndGet();
                     });
-            start(alice, service(80, "checkinterval=1\nchecktimeout=3"));
+            start(alice, service(80, "checkinterval=1\nchecktimeout=2"));
             lab.await("the server is in", () -> alice.log("ha-log").contains(":80 is in "));
             String first = child(alice);
             assertEquals("300", shell(alice, "cat /proc/" + first + "/oom_score_adj"));
