@@ -99,6 +99,17 @@ class ServerVerdictsTest {
     }
 
     @Test
+    void firstFailureAfterAStartDoesNotEndTheConnectionsOfAServer() {
+        answered(1, GOOD);
+
+        answered(0, BAD);
+        assertEquals("11:0 12:3", shared());
+
+        answered(0, BAD);
+        assertEquals("12:3", shared());
+    }
+
+    @Test
     void oneGoodAnswerForgetsTheFailuresBefore() {
         answered(0, GOOD);
         answered(0, BAD);
@@ -152,6 +163,7 @@ class ServerVerdictsTest {
     @Test
     void reloadKeepsWhatIsKnownAndANewServerWaits() {
         answered(0, GOOD);
+        answered(1, BAD);
         answered(1, BAD);
 
         verdicts.reloaded(file(TWO_SERVERS + "    real = 198.51.100.13:80 masq 1\n"));
@@ -285,7 +297,9 @@ class ServerVerdictsTest {
             int failed = good ? 0 : failures.merge(server.look(), 1, Integer::sum);
             failures.put(server.look(), failed);
             boolean before = in.getOrDefault(server.look(), false);
-            in.put(server.look(), good || (before && failed < server.fall()));
+            if (good || failed >= server.fall() || in.containsKey(server.look())) {
+                in.put(server.look(), good || (before && failed < server.fall()));
+            }
 
             for (Share share : judge.shares()) {
                 agrees(share, in);

@@ -210,7 +210,8 @@ public final class Director implements AutoCloseable {
             reportStale(schedule.stale(now));
         }
         boolean complete = folders && !verdicts.incomplete();
-        if (complete || kernel.snapshot().applied() || now.reached(patience)) {
+        boolean overdue = now.reached(patience) && checks.problem().isEmpty();
+        if (complete || overdue || kernel.snapshot().applied()) {
             kernel.apply(files, verdicts.shares());
         }
         published = verdicts.shares();

@@ -40,6 +40,13 @@ final class Verdicts {
     private final Map<ServerCheck, AgentWord> agents = new HashMap<>();
 
     private final Map<Seat, Standing> standings = new HashMap<>();
+
+    /**
+     * Out since their first check, but with fewer failures than {@code failurecount}. They keep the
+     * connections that they got from an earlier daemon.
+     */
+    private final Set<Seat> unconfirmed = new HashSet<>();
+
     private final Map<Endpoint, ServerOrder> orders = new LinkedHashMap<>();
     private final Set<Endpoint> maintained = new LinkedHashSet<>();
 
@@ -79,11 +86,30 @@ final class Verdicts {
 
     private List<News> judged(ServerCheck check, Streak streak) {
         List<News> news = new ArrayList<>();
+        Map<Virtual, VirtualService> changed = new LinkedHashMap<>();
         for (Place place : places.getOrDefault(check, List.of())) {
-            judge(place.service(), place.server(), streak).ifPresent(news::add);
+            boolean confirmed = confirm(place, streak);
+            Optional<News> verdict = judge(place.service(), place.server(), streak);
+            verdict.ifPresent(news::add);
+            if (confirmed || verdict.isPresent()) {
+                changed.put(place.service().virtual(), place.service());
+            }
         }
-        news.addAll(quorums(news.stream().map(News::service).distinct().toList()));
+        news.addAll(quorums(List.copyOf(changed.values())));
         return news;
+    }
+
+    /** Returns whether the state of an {@link #unconfirmed} server is now certain. */
+    private boolean confirm(Place place, Streak streak) {
+        Seat seat = new Seat(place.service().virtual(), place.server().endpoint());
+        boolean good = streak.last().good();
+        if (streak.count() >= (good ? place.server().rise() : place.server().fall())) {
+            return unconfirmed.remove(seat);
+        }
+        if (!good && standings.get(seat) == Standing.UNKNOWN) {
+            unconfirmed.add(seat);
+        }
+        return false;
     }
 
     private List<News> said(ServerCheck.Agent agent, Answer answer) {
@@ -187,6 +213,7 @@ final class Verdicts {
         others.forEach(service -> empty.removeAll(seats(service)));
         places.values().removeIf(List::isEmpty);
         standings.keySet().removeAll(empty);
+        unconfirmed.removeAll(empty);
         streaks.keySet().retainAll(places.keySet());
         agents.keySet().retainAll(places.keySet());
         others.forEach(service -> left.remove(service.virtual()));
@@ -219,6 +246,7 @@ final class Verdicts {
             Seat seat = new Seat(service.virtual(), server.endpoint());
             if (server.look() instanceof ServerCheck.Fixed) {
                 standings.put(seat, first);
+                unconfirmed.remove(seat);
             } else {
                 standings.putIfAbsent(seat, first);
             }
@@ -304,7 +332,9 @@ final class Verdicts {
         for (RealServer server : service.servers()) {
             Standing standing = standing(service, server);
             // An unchecked server keeps the connections that it got from an earlier daemon.
-            if (standing != Standing.OUT || server.quiescent()) {
+            if (standing != Standing.OUT
+                    || server.quiescent()
+                    || unconfirmed.contains(new Seat(service.virtual(), server.endpoint()))) {
                 int weight = standing == Standing.IN ? weight(server) : 0;
                 members.put(
                         server.endpoint(),
