@@ -179,8 +179,7 @@ final class DirectorDesk implements AutoCloseable {
             running = Optional.empty();
         } else {
             wanted.forEach(this::take);
-            use();
-            running.ifPresent(it -> left.forEach(file -> it.goOn(file.toString())));
+            use(left);
         }
         used = Set.copyOf(files.keySet());
     }
@@ -228,13 +227,17 @@ final class DirectorDesk implements AutoCloseable {
                 .findFirst();
     }
 
-    /** All at once: tables of a former daemon have the services of all. */
-    private void use() {
+    /**
+     * All at once: tables of a former daemon have the services of all.
+     *
+     * @param adopted the files that were active under that daemon
+     */
+    private void use(List<Path> adopted) {
         if (!files.isEmpty()) {
             Map<String, DirectorFile> all = new LinkedHashMap<>();
             files.forEach((file, read) -> all.put(file.toString(), read));
             running.ifPresentOrElse(
-                    it -> it.change(all), () -> running = Optional.of(director(all)));
+                    it -> it.change(all), () -> running = Optional.of(director(all, adopted)));
         }
     }
 
@@ -259,7 +262,7 @@ final class DirectorDesk implements AutoCloseable {
                 .orElse("it has mistakes");
     }
 
-    private Director director(Map<String, DirectorFile> all) {
+    private Director director(Map<String, DirectorFile> all, List<Path> adopted) {
         if (commands.isEmpty()) {
             commands = Optional.of(new OperatorCommands(state, run.resolve("director")));
             var _ =
@@ -268,6 +271,7 @@ final class DirectorDesk implements AutoCloseable {
         }
         return new Director(
                 all,
+                adopted.stream().map(Path::toString).toList(),
                 new Director.Host(
                         site.configuration().self().text(),
                         site::now,
@@ -301,7 +305,7 @@ final class DirectorDesk implements AutoCloseable {
             desk.execute(
                     () -> {
                         take(file);
-                        use();
+                        use(List.of());
                     });
         }
     }
@@ -356,7 +360,7 @@ final class DirectorDesk implements AutoCloseable {
     private Optional<String> prepared(Path file) {
         if (!files.containsKey(file)) {
             take(file);
-            use();
+            use(List.of());
             used = Set.copyOf(files.keySet());
         }
         return files.containsKey(file)

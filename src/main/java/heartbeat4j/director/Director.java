@@ -55,7 +55,7 @@ public final class Director implements AutoCloseable {
      * All services in few words.
      *
      * @param idle those that no server of theirs serves
-     * @param error why the kernel does not forward as it should
+     * @param error why this node cannot balance
      * @param problems what else needs an operator
      * @param notes facts that are not problems
      */
@@ -115,6 +115,9 @@ public final class Director implements AutoCloseable {
     /** Read on other threads. */
     private volatile List<Share> published = List.of();
 
+    /** Some server has no health check result yet; read on other threads. */
+    private volatile boolean unchecked = true;
+
     /** Names the servers whose results are overdue; read on other threads. */
     private volatile Optional<String> stale = Optional.empty();
 
@@ -135,12 +138,13 @@ public final class Director implements AutoCloseable {
      * Begins at once to look at the servers.
      *
      * @param files by their names; they have no service in common
+     * @param adopted the files whose virtual IPs were on this node before the daemon started
      */
-    public Director(Map<String, DirectorFile> files, Host host) {
-        this(files, host, new Nft());
+    public Director(Map<String, DirectorFile> files, List<String> adopted, Host host) {
+        this(files, adopted, host, new Nft());
     }
 
-    Director(Map<String, DirectorFile> files, Host host, Nft nft) {
+    Director(Map<String, DirectorFile> files, List<String> adopted, Host host, Nft nft) {
         DirectorFile file = DirectorFile.together(files.values());
         this.files = files;
         this.host = host;
@@ -152,6 +156,7 @@ public final class Director implements AutoCloseable {
                         new NftDataPlane(
                                 host, nft, (place, why) -> events.add(() -> dead(place, why))),
                         files);
+        adopted.forEach(kernel::adopt);
         this.disk = new DiskDesk(host);
         this.mails = new Mails(new Mailer(), it -> kernel.snapshot().owns(it), host.log());
         this.orders = new Orders(host.orders(), System::currentTimeMillis);
@@ -209,7 +214,8 @@ public final class Director implements AutoCloseable {
             commands.startFallbacks(verdicts.down());
             reportStale(schedule.stale(now));
         }
-        boolean complete = folders && !verdicts.incomplete();
+        unchecked = verdicts.incomplete();
+        boolean complete = folders && !unchecked;
         boolean overdue = now.reached(patience) && checks.problem().isEmpty();
         if (complete || overdue || kernel.snapshot().applied()) {
             kernel.apply(files, verdicts.shares());
@@ -383,11 +389,6 @@ public final class Director implements AutoCloseable {
         events.add(() -> reloaded(changed));
     }
 
-    /** The virtual addresses of that file are here since the life of a former daemon. */
-    public void goOn(String name) {
-        kernel.adopt(name);
-    }
-
     /**
      * The virtual addresses may come soon. What is forgotten only when they are here may be a
      * connection that has just begun: its next packet would go to another server.
@@ -497,7 +498,7 @@ public final class Director implements AutoCloseable {
                         .filter(share -> !share.served())
                         .map(share -> share.service().virtual().toString())
                         .toList(),
-                status.error(),
+                status.error().or(() -> checks.problem().filter(_ -> unchecked)),
                 problems(),
                 status.notes());
     }
