@@ -14,6 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -354,6 +356,42 @@ class ProbesTest {
 
             assertEquals("fine", one.get(60, TimeUnit.SECONDS).text());
             assertEquals("fine", other.get(60, TimeUnit.SECONDS).text());
+        }
+    }
+
+    /** UDP answers before or after the TCP connection is made; an empty text is silence. */
+    @ParameterizedTest
+    @CsvSource({"'', '', fine~", "other, '', fine~", "'', fine, ''"})
+    void simpletcpOnUdpPassesIfEitherProtocolMatches(String early, String late, String tcp)
+            throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 5, LOCAL);
+                DatagramSocket udp = new DatagramSocket(server.getLocalPort(), LOCAL)) {
+            server.setSoTimeout(60_000);
+            udp.setSoTimeout(60_000);
+            String lines =
+                    "service = simpletcp\nprotocol = udp\nrequest = \"a\"\nreceive = \"fine\"\n"
+                            + "negotiatetimeout = 600";
+            CompletableFuture<Answer> answer = new CompletableFuture<>();
+            DatagramPacket request = new DatagramPacket(new byte[1], 1);
+
+            probes.look(check(server.getLocalPort(), lines), answer::complete);
+            udp.receive(request);
+            reply(udp, request, early);
+            try (Socket client = server.accept()) {
+                reply(udp, request, late);
+                client.getOutputStream()
+                        .write(tcp.replace("~", "\n").getBytes(StandardCharsets.UTF_8));
+
+                assertEquals("answer \"fine\"", answer.get(60, TimeUnit.SECONDS).text());
+            }
+        }
+    }
+
+    private static void reply(DatagramSocket udp, DatagramPacket request, String text)
+            throws IOException {
+        if (!text.isEmpty()) {
+            request.setData(text.getBytes(StandardCharsets.UTF_8));
+            udp.send(request);
         }
     }
 }

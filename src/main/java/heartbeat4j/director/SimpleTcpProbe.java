@@ -14,11 +14,12 @@ import java.io.InputStream;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
-import java.net.PortUnreachableException;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 
 /** The {@code simpletcp} check: sends a request and reads lines until one matches. */
 final class SimpleTcpProbe {
@@ -26,6 +27,9 @@ final class SimpleTcpProbe {
     private static final int LINE_BYTES_MAX = 1 << 20;
 
     private static final int PACKET_BYTES_MAX = 65_535;
+
+    /** TCP is tried after so long without a datagram. */
+    private static final int UDP_ALONE_MILLIS = 1000;
 
     private final Talk talk;
     private final Sockets sockets;
@@ -38,7 +42,8 @@ final class SimpleTcpProbe {
         this.sockets = sockets;
     }
 
-    static Found look(Talk talk, Sockets sockets) throws IOException {
+    static Found look(Talk talk, Sockets sockets)
+            throws IOException, InterruptedException, ExecutionException {
         SimpleTcpProbe probe = new SimpleTcpProbe(talk, sockets);
         return talk.udp() ? probe.byUdp() : probe.byTcp();
     }
@@ -83,42 +88,63 @@ final class SimpleTcpProbe {
         }
     }
 
-    /** A UDP service may report its health on a TCP port, which is tried if UDP has no answer. */
-    private Found byUdp() throws IOException {
+    /** A UDP service may report its health on a TCP port, which is tried unless UDP matches. */
+    private Found byUdp() throws IOException, InterruptedException, ExecutionException {
         try (DatagramSocket socket = sockets.keep(new DatagramSocket())) {
-            socket.connect(new InetSocketAddress(talk.server().address(), talk.server().port()));
-            socket.setSoTimeout(Math.clamp(talk.timeout().toMillis() / 2, 1, Integer.MAX_VALUE));
+            Optional<Found> match = Optional.empty();
             try {
-                return matchingPacket(socket);
-            } catch (PortUnreachableException _) {
+                socket.connect(
+                        new InetSocketAddress(talk.server().address(), talk.server().port()));
+                socket.setSoTimeout(Math.clamp(talk.timeout().toMillis() / 2, 1, UDP_ALONE_MILLIS));
+                send(socket);
+                match = matchingPacket(socket);
+            } catch (SocketException _) {
                 return byTcp();
             } catch (SocketTimeoutException _) {
-                Optional<Found> match = mismatch.isEmpty() ? matchByTcp() : Optional.empty();
-                socket.setSoTimeout(0);
-                return match.isPresent() ? match.get() : matchingPacket(socket);
+                // The answer may still come.
             }
+            return match.isPresent() ? match.get() : byBoth(socket);
         }
     }
 
-    private Optional<Found> matchByTcp() {
+    /** Either protocol may stay silent, so neither waits for the other. */
+    private Found byBoth(DatagramSocket socket)
+            throws IOException, InterruptedException, ExecutionException {
+        FutureTask<Found> tcp =
+                new FutureTask<>(
+                        () -> {
+                            Found found = new SimpleTcpProbe(talk, sockets).byTcp();
+                            if (found.good()) {
+                                socket.close();
+                            }
+                            return found;
+                        });
+        Thread.ofPlatform().daemon().name("simpletcp").start(tcp);
         try {
-            return Optional.of(byTcp()).filter(Found::good);
-        } catch (IOException _) {
-            return Optional.empty();
+            socket.setSoTimeout(0);
+            send(socket);
+            Optional<Found> match = Optional.empty();
+            while (match.isEmpty()) {
+                match = matchingPacket(socket);
+            }
+            return match.get();
+        } catch (SocketException _) {
+            return tcp.get();
+        } finally {
+            tcp.cancel(true);
         }
     }
 
-    private Found matchingPacket(DatagramSocket socket) throws IOException {
+    private void send(DatagramSocket socket) throws IOException {
         byte[] request = bytes(request());
         socket.send(new DatagramPacket(request, request.length));
+    }
+
+    private Optional<Found> matchingPacket(DatagramSocket socket) throws IOException {
         byte[] buffer = new byte[PACKET_BYTES_MAX];
-        Optional<Found> match = Optional.empty();
-        while (match.isEmpty()) {
-            DatagramPacket packet = new DatagramPacket(buffer, buffer.length);
-            socket.receive(packet);
-            match = matchingLine(new ByteArrayInputStream(buffer, 0, packet.getLength()));
-        }
-        return match.get();
+        DatagramPacket packet = new DatagramPacket(buffer, buffer.length);
+        socket.receive(packet);
+        return matchingLine(new ByteArrayInputStream(buffer, 0, packet.getLength()));
     }
 
     private Optional<Found> matchingLine(InputStream in) throws IOException {
