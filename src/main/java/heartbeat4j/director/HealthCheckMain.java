@@ -4,10 +4,13 @@ import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The health check process: runs the checks that the daemon writes to its standard input, and exits
@@ -29,13 +32,15 @@ public final class HealthCheckMain {
             new DataOutputStream(
                     new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)));
 
+    private final List<Long> classPathAtStart = classPathTimes();
+
     private final Probes probes =
             new Probes(
                     (line, _, _) -> {
                         throw new IllegalArgumentException("only the daemon runs " + line);
                     },
                     Probes.THREADS_MAX,
-                    HealthCheckMain::broken);
+                    this::broken);
 
     private long lastTick = System.nanoTime();
     private long stalls;
@@ -53,10 +58,19 @@ public final class HealthCheckMain {
         }
     }
 
-    /** An upgrade has replaced the libraries, which is no reason to take a server out. */
-    private static void broken(LinkageError error) {
-        System.err.println("after an upgrade, run ha restart: " + error);
-        Runtime.getRuntime().halt(1);
+    /** Libraries that an upgrade has replaced are no reason to take a server out. */
+    private void broken(LinkageError error) {
+        if (!classPathTimes().equals(classPathAtStart)) {
+            System.err.println("after an upgrade, run ha restart: " + error);
+            Runtime.getRuntime().halt(1);
+        }
+    }
+
+    /** When each file was modified; 0 if it is missing. */
+    private static List<Long> classPathTimes() {
+        return Stream.of(System.getProperty("java.class.path").split(":"))
+                .map(entry -> new File(entry).lastModified())
+                .toList();
     }
 
     private void serve() throws IOException {

@@ -192,7 +192,7 @@ final class Probes implements AutoCloseable {
     private Found failure(Throwable e) {
         if (e instanceof LinkageError error) {
             broken.accept(error);
-            return Found.bad("ha restart is needed: " + e);
+            return Found.bad("a class cannot be loaded: " + e);
         }
         return Found.bad(e instanceof InterruptedException ? "no answer" : words(cause(e)));
     }
