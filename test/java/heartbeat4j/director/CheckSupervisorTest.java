@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.core.Moment;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,6 +20,8 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -45,7 +48,7 @@ class CheckSupervisorTest {
 
     private CheckSupervisor supervisor(List<String> command, int tickMillis) {
         return new CheckSupervisor(
-                command, (_, line) -> log.add(line), Duration.ofMillis(tickMillis));
+                () -> command, (_, line) -> log.add(line), Duration.ofMillis(tickMillis));
     }
 
     @ParameterizedTest
@@ -144,5 +147,13 @@ class CheckSupervisorTest {
         assertEquals(Set.of(check), schedule.stale(late));
         schedule.refresh(late, check);
         assertEquals(Set.of(), schedule.stale(late));
+    }
+
+    @Test
+    void removedJarIsReplacedByTheInstalledOnes(@TempDir Path lib) throws IOException {
+        String kept = Files.createFile(lib.resolve("kept.jar")).toString();
+
+        assertEquals(kept, CheckProcess.classPath(kept));
+        assertEquals(lib + "/*", CheckProcess.classPath(kept + ":" + lib + "/removed.jar"));
     }
 }

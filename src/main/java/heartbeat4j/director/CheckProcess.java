@@ -8,10 +8,13 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The daemon's end of one health check process. No method waits for that process. */
 final class CheckProcess {
@@ -85,8 +88,21 @@ final class CheckProcess {
                 "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
                 "-Dslf4j.internal.verbosity=ERROR",
                 "-cp",
-                System.getProperty("java.class.path"),
+                classPath(System.getProperty("java.class.path")),
                 "heartbeat4j.director.HealthCheckMain");
+    }
+
+    /** If an upgrade has removed one of the daemon's jars, the jars now installed are used. */
+    static String classPath(String daemon) {
+        List<Path> entries = Stream.of(daemon.split(":")).map(Path::of).toList();
+        if (entries.stream().allMatch(Files::exists)) {
+            return daemon;
+        }
+        return entries.stream()
+                .map(it -> it.toString().endsWith(".jar") ? it.resolveSibling("*") : it)
+                .map(Path::toString)
+                .distinct()
+                .collect(Collectors.joining(":"));
     }
 
     void send(long id, ServerCheck check) {

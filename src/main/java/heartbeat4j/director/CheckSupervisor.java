@@ -12,6 +12,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Runs network health checks in a child process, so that nothing a real server sends can harm the
@@ -48,7 +49,7 @@ final class CheckSupervisor implements AutoCloseable {
 
     private record Job(long id, ServerCheck check, Consumer<Answer> then, int failures) {}
 
-    private final List<String> command;
+    private final Supplier<List<String>> command;
     private final Director.Reporter log;
     private final Duration tick;
 
@@ -62,10 +63,10 @@ final class CheckSupervisor implements AutoCloseable {
     private boolean closed;
 
     CheckSupervisor(Director.Reporter log) {
-        this(CheckProcess.command(), log, TICK);
+        this(CheckProcess::command, log, TICK);
     }
 
-    CheckSupervisor(List<String> command, Director.Reporter log, Duration tick) {
+    CheckSupervisor(Supplier<List<String>> command, Director.Reporter log, Duration tick) {
         this.command = command;
         this.log = log;
         this.tick = tick;
@@ -161,7 +162,7 @@ final class CheckSupervisor implements AutoCloseable {
             silentTicks = 0;
             ageTicks = 0;
             try {
-                process = Optional.of(new CheckProcess(command, this));
+                process = Optional.of(new CheckProcess(command.get(), this));
             } catch (IOException e) {
                 failed(Probes.words(e));
             }
