@@ -121,7 +121,18 @@ class CheckSupervisorTest {
     void processThatCannotWorkIsRestartedAndFailsNoServer(String script) throws Exception {
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         String reason = script.substring(script.indexOf('#') + 2);
-        try (CheckSupervisor checks = supervisor(List.of("sh", "-c", script), 50)) {
+        CompletableFuture<CheckSupervisor> started = new CompletableFuture<>();
+        // A restart clears the problem, so it is read while the failure is logged.
+        BlockingQueue<String> problems = new LinkedBlockingQueue<>();
+        Director.Reporter reporter =
+                (_, line) -> {
+                    problems.add(started.join().problem().orElse(""));
+                    log.add(line);
+                };
+        try (CheckSupervisor checks =
+                new CheckSupervisor(
+                        () -> List.of("sh", "-c", script), reporter, Duration.ofMillis(50))) {
+            started.complete(checks);
             checks.run(check(1, "checktype = connect"), answer::complete);
 
             for (int i = 0; i < 2; i++) {
@@ -130,7 +141,7 @@ class CheckSupervisorTest {
             }
 
             assertFalse(answer.isDone());
-            assertTrue(checks.problem().orElseThrow().contains(reason));
+            assertTrue(problems.remove().contains(reason));
         }
     }
 
