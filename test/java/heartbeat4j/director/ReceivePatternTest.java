@@ -85,4 +85,13 @@ class ReceivePatternTest {
             }
         }
     }
+
+    @Test
+    void endOfTheDecodedTextIsNotTheEndOfThePage() {
+        String page = "ok\r\n".repeat(300_000);
+
+        assertFalse(ReceivePattern.find("(?s)^(?!.*ERROR)", page + "ERROR"));
+        assertTrue(ReceivePattern.find("(?s)^(?!.*ERROR)", page));
+        assertTrue(ReceivePattern.find("(?m)^ok$", page));
+    }
 }

@@ -133,8 +133,12 @@ final class ReceivePattern {
      */
     boolean find(byte[] bytes, int from, int length) {
         for (Reading reading : readings) {
-            if (differs(reading, bytes, length)
-                    && matcher(reading, false, bytes, from, length).find()) {
+            if (!differs(reading, bytes, length)) {
+                continue;
+            }
+            Matcher matcher = matcher(reading, false, bytes, from, length);
+            boolean truncated = reading.text() && length > TEXT_BYTES_MAX;
+            if (matcher.find() && !(truncated && matcher.hitEnd())) {
                 return true;
             }
         }
