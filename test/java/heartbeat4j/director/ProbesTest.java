@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,11 +22,16 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 
 /** Looks at servers that the tests open on the loopback interface. */
 class ProbesTest {
@@ -393,5 +399,48 @@ class ProbesTest {
             request.setData(text.getBytes(StandardCharsets.UTF_8));
             udp.send(request);
         }
+    }
+
+    @Test
+    void limitOfAResponseHoldsWithTlsToo(@TempDir Path directory) throws Exception {
+        String tooLong = "the response is longer than 2 MiB";
+        try (ServerSocket server =
+                tls(directory).getServerSocketFactory().createServerSocket(0, 5, LOCAL)) {
+            assertEquals(tooLong, login(server, "imaps", "* OK", "x"));
+            assertEquals(tooLong, login(server, "pops", "+OK", "x"));
+            assertEquals("a is logged in", login(server, "pops", "+OK~+OK~+OK~+OK~", ""));
+            assertEquals(tooLong, login(server, "ldaps", "", "x"));
+        }
+    }
+
+    private String login(ServerSocket server, String service, String start, String repeated)
+            throws Exception {
+        Thread.ofPlatform().daemon().start(() -> answer(server, start, repeated));
+        String lines = "login = \"a\"\npasswd = \"secret\"\nservice = " + service;
+        return look(check(server.getLocalPort(), lines)).text();
+    }
+
+    private static SSLContext tls(Path directory) throws Exception {
+        Path store = directory.resolve("keys");
+        Process keytool =
+                new ProcessBuilder(
+                                System.getProperty("java.home") + "/bin/keytool",
+                                "-genkeypair",
+                                "-keyalg",
+                                "EC",
+                                "-dname",
+                                "CN=test",
+                                "-storepass",
+                                "secret",
+                                "-keystore",
+                                store.toString())
+                        .start();
+        assertEquals(0, keytool.waitFor());
+        char[] password = "secret".toCharArray();
+        KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
+        keys.init(KeyStore.getInstance(store.toFile(), password), password);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(keys.getKeyManagers(), null, null);
+        return context;
     }
 }

@@ -1,13 +1,16 @@
 package heartbeat4j.director;
 
+import org.apache.commons.net.DefaultSocketFactory;
 import org.apache.commons.net.SocketClient;
 
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketAddress;
 import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,13 +78,11 @@ final class Sockets extends SocketFactory implements AutoCloseable {
     }
 
     Socket open(Endpoint server) throws IOException {
-        Socket socket = keep(new Metered());
-        InetSocketAddress address = new InetSocketAddress(server.address(), server.port());
-        socket.connect(address);
-        return trust.isEmpty() ? socket : handshake(socket, address);
+        Socket socket = createSocket(server.address(), server.port());
+        return socket instanceof SSLSocket secured ? handshake(secured) : socket;
     }
 
-    private SSLSocket handshake(Socket plain, InetSocketAddress server) throws IOException {
+    private SSLSocket layered(Socket plain, InetSocketAddress server) throws IOException {
         Trust by = trust.orElseThrow();
         SSLSocket socket =
                 (SSLSocket)
@@ -90,6 +91,10 @@ final class Sockets extends SocketFactory implements AutoCloseable {
                                 .createSocket(
                                         plain, server.getHostString(), server.getPort(), true);
         socket.setSSLParameters(by.parameters());
+        return socket;
+    }
+
+    private static SSLSocket handshake(SSLSocket socket) throws IOException {
         try {
             socket.startHandshake();
         } catch (SocketException e) {
@@ -106,28 +111,59 @@ final class Sockets extends SocketFactory implements AutoCloseable {
         }
     }
 
+    /** Presents a TLS connection to a library that insists on connecting a socket itself. */
+    private static final class Connected extends Socket {
+        private final Socket secured;
+
+        Connected(Socket secured) {
+            this.secured = secured;
+        }
+
+        @Override
+        public void connect(SocketAddress server, int timeout) {}
+
+        @Override
+        public InputStream getInputStream() throws IOException {
+            return secured.getInputStream();
+        }
+
+        @Override
+        public OutputStream getOutputStream() throws IOException {
+            return secured.getOutputStream();
+        }
+    }
+
     /** A library's client, by a connection of this look. */
     <T extends SocketClient> T connected(T client, Endpoint server) throws IOException {
-        client.setSocketFactory(this);
+        client.setSocketFactory(
+                trust.isEmpty()
+                        ? this
+                        : new DefaultSocketFactory() {
+                            @Override
+                            public Socket createSocket() throws IOException {
+                                return keep(new Connected(open(server)));
+                            }
+                        });
         client.connect(server.address(), server.port());
         return client;
     }
 
+    /** TLS can be layered only over a connected socket; LDAP then asks for one. */
     @Override
     public Socket createSocket() throws IOException {
-        return keep(trust.isEmpty() ? new Metered() : secured());
+        if (trust.isPresent()) {
+            throw new SocketException("unconnected TLS sockets are not supported");
+        }
+        return keep(new Metered());
     }
 
-    private SSLSocket secured() throws IOException {
-        Trust by = trust.orElseThrow();
-        SSLSocket socket = (SSLSocket) by.context().getSocketFactory().createSocket();
-        socket.setSSLParameters(by.parameters());
-        return socket;
-    }
-
+    /** Leaves the TLS handshake to the caller, which may set parameters first. */
     @Override
     public Socket createSocket(InetAddress host, int port) throws IOException {
-        return open(new Endpoint(host, port));
+        Socket socket = keep(new Metered());
+        InetSocketAddress address = new InetSocketAddress(host, port);
+        socket.connect(address);
+        return trust.isEmpty() ? socket : layered(socket, address);
     }
 
     @Override
