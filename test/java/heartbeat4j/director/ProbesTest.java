@@ -443,4 +443,23 @@ class ProbesTest {
         context.init(keys.getKeyManagers(), null, null);
         return context;
     }
+
+    @Test
+    void serverThatDiesWhileItsCheckWaitsForMemoryFails() throws Exception {
+        CompletableFuture<Answer> answer = new CompletableFuture<>();
+        try (CheckBudget one = new CheckBudget();
+                CheckBudget other = new CheckBudget()) {
+            one.reserve(CheckBudget.Slot.LARGE);
+            other.reserve(CheckBudget.Slot.LARGE);
+            try (ServerSocket server = new ServerSocket(0, 5, LOCAL)) {
+                server.setSoTimeout(60_000);
+                String lines = "service = ftp\nnegotiatetimeout = 2";
+
+                probes.look(check(server.getLocalPort(), lines), answer::complete);
+                answer(server, "220-", "x");
+            }
+
+            assertFalse(answer.get(60, TimeUnit.SECONDS).good());
+        }
+    }
 }

@@ -2,6 +2,7 @@ package heartbeat4j.director;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
@@ -93,5 +94,18 @@ class ReceivePatternTest {
         assertFalse(ReceivePattern.find("(?s)^(?!.*ERROR)", page + "ERROR"));
         assertTrue(ReceivePattern.find("(?s)^(?!.*ERROR)", page));
         assertTrue(ReceivePattern.find("(?m)^ok$", page));
+    }
+
+    @Test
+    void endlessBacktrackingInABlockPauses() {
+        byte[] page = ("a".repeat(5000) + "c".repeat(30_000)).getBytes(StandardCharsets.UTF_8);
+        ReceivePattern pattern = ReceivePattern.compile("a*a*a*a*a*a*b");
+        Runnable pause =
+                () -> {
+                    throw new IllegalStateException("paused");
+                };
+
+        assertThrows(
+                IllegalStateException.class, () -> pattern.begins(page, 0, page.length, pause));
     }
 }

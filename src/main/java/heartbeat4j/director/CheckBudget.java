@@ -17,22 +17,19 @@ final class CheckBudget implements AutoCloseable {
     /** Slots are taken in this order, so that no two checks wait for each other. */
     enum Slot {
         /** A buffer of up to 2 MiB. */
-        MEDIUM(24, true),
+        MEDIUM(24),
         /** A buffer of up to 16 MiB. */
-        LARGE(2, true),
+        LARGE(2),
         /** A thread with a deep stack. */
-        STACK(1, true),
-        /**
-         * A CPU for searching one block: hundreds at a time would all miss their deadlines. A fair
-         * queue would cost a thread switch for each block.
-         */
-        CPU(Runtime.getRuntime().availableProcessors(), false);
+        STACK(1),
+        /** A CPU for searching one block: hundreds at a time would all miss their deadlines. */
+        CPU(Runtime.getRuntime().availableProcessors());
 
         @SuppressWarnings("ImmutableEnumChecker") // The limit is one for the whole process.
         private final Semaphore free;
 
-        Slot(int count, boolean fair) {
-            free = new Semaphore(count, fair);
+        Slot(int count) {
+            free = new Semaphore(count, true);
         }
     }
 
@@ -53,6 +50,21 @@ final class CheckBudget implements AutoCloseable {
 
     /** Waits for the slot, unless this check has it already. */
     void reserve(Slot slot) throws InterruptedIOException {
+        // To queue for a CPU that is free would cost a thread switch for each block.
+        reserve(slot, slot == Slot.CPU);
+    }
+
+    /** Lets the checks that wait for a CPU go first. An interrupt stays pending. */
+    void yieldCpu() {
+        release(Slot.CPU);
+        try {
+            reserve(Slot.CPU, false);
+        } catch (InterruptedIOException _) {
+            // The search ends at its next character.
+        }
+    }
+
+    private void reserve(Slot slot, boolean overtake) throws InterruptedIOException {
         synchronized (this) {
             if (held.contains(slot)) {
                 return;
@@ -61,7 +73,9 @@ final class CheckBudget implements AutoCloseable {
             waitStart = System.nanoTime();
         }
         try {
-            slot.free.acquire();
+            if (!overtake || !slot.free.tryAcquire()) {
+                slot.free.acquire();
+            }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("no answer");
@@ -79,6 +93,10 @@ final class CheckBudget implements AutoCloseable {
         if (held.remove(slot)) {
             slot.free.release();
         }
+    }
+
+    synchronized boolean waiting() {
+        return waiting;
     }
 
     synchronized long waitedNanos() {

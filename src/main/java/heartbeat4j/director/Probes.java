@@ -99,12 +99,19 @@ final class Probes implements AutoCloseable {
      * @param then gets exactly one answer, on another thread
      */
     void look(ServerCheck check, Consumer<Answer> then) {
+        look(check, then, check.limit());
+    }
+
+    private void look(ServerCheck check, Consumer<Answer> then, Duration patience) {
         try {
-            Run run = new Run(check, then);
+            Run run = new Run(check, then, patience);
             if (!run.start()) {
                 // That others are silent says nothing about this one.
                 ScheduledFuture<?> _ =
-                        clock.schedule(() -> look(check, then), TURN_MILLIS, TimeUnit.MILLISECONDS);
+                        clock.schedule(
+                                () -> look(check, then, patience),
+                                TURN_MILLIS,
+                                TimeUnit.MILLISECONDS);
             }
         } catch (RejectedExecutionException _) {
             // All looks have ended.
@@ -122,6 +129,14 @@ final class Probes implements AutoCloseable {
     private final class Run {
         private final ServerCheck check;
         private final Consumer<Answer> then;
+
+        /**
+         * After waiting so long for slots the check starts again without a result: it does not read
+         * while it waits, so it would miss the death of its server. The time doubles with each
+         * attempt, so that every check reaches the head of the queue.
+         */
+        private final Duration patience;
+
         private final long start = System.nanoTime();
         private final Sockets sockets = new Sockets();
         private final AtomicBoolean answered = new AtomicBoolean();
@@ -130,7 +145,8 @@ final class Probes implements AutoCloseable {
         /** Cancelled with the answer: it would keep in memory all that the check has used. */
         private Optional<Future<?>> deadline = Optional.empty();
 
-        Run(ServerCheck check, Consumer<Answer> then) {
+        Run(ServerCheck check, Consumer<Answer> then, Duration patience) {
+            this.patience = patience;
             this.check = check;
             this.then = then;
             this.task = new FutureTask<>(() -> look(check).now(sockets));
@@ -162,16 +178,22 @@ final class Probes implements AutoCloseable {
         }
 
         private synchronized void enforceDeadline() {
-            Duration used =
-                    Duration.ofNanos(System.nanoTime() - start - sockets.budget().waitedNanos());
-            Duration left = check.limit().minus(used);
+            Duration waited = Duration.ofNanos(sockets.budget().waitedNanos());
+            Duration left = check.limit().plus(waited).minusNanos(System.nanoTime() - start);
+            Duration waitLeft = patience.minus(waited);
             if (!left.isPositive()) {
                 String reason = sockets.timeoutReason();
                 if (task.cancel(true)) {
                     answer(Found.bad(reason));
                 }
+            } else if (!waitLeft.isPositive() && sockets.budget().waiting()) {
+                if (task.cancel(true)) {
+                    sockets.close();
+                    look(check, then, patience.multipliedBy(2));
+                }
             } else if (!answered.get()) {
-                long millis = Math.max(TURN_MILLIS, left.toMillis() + 1);
+                long millis =
+                        Math.max(TURN_MILLIS, Math.min(left.toMillis(), waitLeft.toMillis()) + 1);
                 deadline =
                         Optional.of(
                                 clock.schedule(

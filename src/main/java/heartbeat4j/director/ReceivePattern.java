@@ -30,6 +30,11 @@ final class ReceivePattern {
     /** An incomplete character or line ending may lie this close to the end of a buffer. */
     private static final int EDGE = 4;
 
+    /** A search of a block pauses after reading so many characters. */
+    private static final int SLICE_READS = 1 << 20;
+
+    private static final Runnable NO_PAUSE = () -> {};
+
     /** The cache is emptied when it is full. */
     private static final int CACHED_MAX = 2000;
 
@@ -136,7 +141,7 @@ final class ReceivePattern {
             if (!differs(reading, bytes, length)) {
                 continue;
             }
-            Matcher matcher = matcher(reading, false, bytes, from, length);
+            Matcher matcher = matcher(reading, false, bytes, from, length, NO_PAUSE);
             boolean truncated = reading.text() && length > TEXT_BYTES_MAX;
             if (matcher.find() && !(truncated && matcher.hitEnd())) {
                 return true;
@@ -150,19 +155,23 @@ final class ReceivePattern {
         if (literal) {
             return find(bytes, from, length) ? Start.YES : Start.NO;
         }
-        Subject block = new Subject(bytes, "", length, false);
+        Subject block = new Subject(bytes, "", length, false, NO_PAUSE);
         boolean possible = prefix.isEmpty() || prefix.get().matcher(block).find(from);
         return possible ? Start.UNDECIDED : Start.NO;
     }
 
-    /** Whether a match begins in the block at {@code from} of a response that goes on. */
-    Start begins(byte[] bytes, int from, int length) {
+    /**
+     * Whether a match begins in the block at {@code from} of a response that goes on.
+     *
+     * @param pause is run at intervals during a long search
+     */
+    Start begins(byte[] bytes, int from, int length, Runnable pause) {
         Start start = Start.NO;
         for (Reading reading : readings) {
             if (!differs(reading, bytes, length)) {
                 continue;
             }
-            Matcher matcher = matcher(reading, true, bytes, from, length);
+            Matcher matcher = matcher(reading, true, bytes, from, length, pause);
             try {
                 boolean found = matcher.lookingAt();
                 if (matcher.hitEnd()) {
@@ -190,12 +199,12 @@ final class ReceivePattern {
     }
 
     private static Matcher matcher(
-            Reading reading, boolean partial, byte[] bytes, int from, int length) {
-        Subject subject = new Subject(bytes, "", length, partial);
+            Reading reading, boolean partial, byte[] bytes, int from, int length, Runnable pause) {
+        Subject subject = new Subject(bytes, "", length, partial, pause);
         int start = from;
         if (reading.text()) {
             String text = new String(bytes, 0, Math.min(length, TEXT_BYTES_MAX), UTF_8);
-            subject = new Subject(new byte[0], text, text.length(), partial);
+            subject = new Subject(new byte[0], text, text.length(), partial, pause);
             start = new String(bytes, 0, from, UTF_8).length();
         }
         return (partial ? reading.inBlock() : reading.anywhere())
@@ -220,8 +229,11 @@ final class ReceivePattern {
         private final String text;
         private final int length;
         private final int edge;
+        private final Runnable pause;
+        private int reads;
 
-        Subject(byte[] bytes, String text, int length, boolean partial) {
+        Subject(byte[] bytes, String text, int length, boolean partial, Runnable pause) {
+            this.pause = pause;
             this.bytes = bytes;
             this.text = text;
             this.length = length;
@@ -232,6 +244,9 @@ final class ReceivePattern {
         public char charAt(int index) {
             if (index >= edge) {
                 throw new EdgeReached();
+            }
+            if (++reads % SLICE_READS == 0) {
+                pause.run();
             }
             if (Thread.currentThread().isInterrupted()) {
                 throw new CancellationException("the health check has timed out");

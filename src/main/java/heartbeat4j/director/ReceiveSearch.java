@@ -91,7 +91,7 @@ final class ReceiveSearch {
         }
         sockets.budget().reserve(Slot.CPU);
         try {
-            return pattern.begins(window, from, length);
+            return pattern.begins(window, from, length, sockets.budget()::yieldCpu);
         } finally {
             sockets.budget().release(Slot.CPU);
         }
