@@ -167,4 +167,22 @@ class CheckSupervisorTest {
         assertEquals(kept, CheckProcess.classPath(kept));
         assertEquals(lib + "/*", CheckProcess.classPath(kept + ":" + lib + "/removed.jar"));
     }
+
+    @Test
+    void classThatCannotBeLoadedFailsOnlyItsCheck() throws Exception {
+        List<String> command =
+                CheckProcess.command().stream()
+                        .map(word -> word.replaceAll(":[^:]*/httpcore5[^:/]*\\.jar", ""))
+                        .toList();
+        CompletableFuture<Answer> answer = new CompletableFuture<>();
+        try (ServerSocket web = new ServerSocket(0, 5, LOCAL);
+                CheckSupervisor checks = supervisor(command, 1000)) {
+            checks.run(check(web.getLocalPort(), "service = http"), answer::complete);
+
+            String text = answer.get(60, TimeUnit.SECONDS).text();
+
+            assertTrue(text.startsWith("a class cannot be loaded"), text);
+            assertEquals(List.of(), List.copyOf(log));
+        }
+    }
 }

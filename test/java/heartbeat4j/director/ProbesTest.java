@@ -2,6 +2,7 @@ package heartbeat4j.director;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
@@ -9,6 +10,7 @@ import com.sun.net.httpserver.HttpServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -403,13 +405,16 @@ class ProbesTest {
 
     @Test
     void limitOfAResponseHoldsWithTlsToo(@TempDir Path directory) throws Exception {
-        String tooLong = "the response is longer than 2 MiB";
+        String tooLong = "TLS error: .*the response is longer than 2 MiB";
         try (ServerSocket server =
                 tls(directory).getServerSocketFactory().createServerSocket(0, 5, LOCAL)) {
-            assertEquals(tooLong, login(server, "imaps", "* OK", "x"));
-            assertEquals(tooLong, login(server, "pops", "+OK", "x"));
+            assertLinesMatch(List.of(tooLong), List.of(login(server, "imaps", "* OK", "x")));
+            assertLinesMatch(List.of(tooLong), List.of(login(server, "pops", "+OK", "x")));
             assertEquals("a is logged in", login(server, "pops", "+OK~+OK~+OK~+OK~", ""));
-            assertEquals(tooLong, login(server, "ldaps", "", "x"));
+            // The library hides the cause; without the limit the result is "no answer".
+            assertLinesMatch(
+                    List.of("LDAP connection has been closed|" + tooLong),
+                    List.of(login(server, "ldaps", "", "x")));
         }
     }
 
@@ -445,6 +450,7 @@ class ProbesTest {
     }
 
     @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void serverThatDiesWhileItsCheckWaitsForMemoryFails() throws Exception {
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         try (CheckBudget one = new CheckBudget();

@@ -131,6 +131,12 @@ final class Sockets extends SocketFactory implements AutoCloseable {
         public OutputStream getOutputStream() throws IOException {
             return secured.getOutputStream();
         }
+
+        @Override
+        public void close() throws IOException {
+            super.close();
+            secured.close();
+        }
     }
 
     /** A library's client, by a connection of this look. */
