@@ -89,6 +89,7 @@ class DirectorTest {
         Director director =
                 new Director(
                         Map.of(NAME, ServerVerdictsTest.file(SERVICE)),
+                        List.of(),
                         host(),
                         new Nft(List.of("sh", "-c", silent)));
         try {

@@ -119,11 +119,11 @@ class KernelTableIT {
                         ruleset(
                                 table(file).make(allGood(file)),
                                 "add element inet heartbeat4j s2_stay { 203.0.113.0 : 1 }\n"
-                                        + "add rule inet heartbeat4j input ip saddr 203.0.113.9 drop\n",
+                                        + "add rule inet heartbeat4j input tcp dport 4711 drop\n",
                                 afterIpvs.make(allGood(file))));
 
         assertTrue(rules.contains("203.0.113.0"), rules);
-        assertFalse(rules.contains("203.0.113.9"), rules);
+        assertFalse(rules.contains("dport 4711"), rules);
     }
 
     @Test

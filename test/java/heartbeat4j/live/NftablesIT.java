@@ -107,7 +107,7 @@ class NftablesIT {
         awaitActive(bob);
         awaitServers(lab.client(), VIRTUAL, PORT, "1122");
         awaitLog(alice, "check director.dataplane is bad");
-        awaitStatus(alice, "load balancer: cannot program the kernel");
+        awaitStatus(alice, "load balancer: not operational");
     }
 
     private void firewallIsNamed() {
@@ -170,9 +170,7 @@ class NftablesIT {
 
         // With a stateful firewall, a flow that arrives without our rules gets a conntrack entry.
         alice.freeze();
-        shell(
-                alice,
-                "nft 'flush ruleset; table ip fw { chain in { type filter hook input priority 0; ct state invalid drop; }; }'");
+        shell(alice, "nft flush ruleset; " + inputRule("fw", "ct state invalid drop"));
         DatagramSocket unbalanced = newFlow();
         assertEquals('-', ask(unbalanced));
         alice.thaw();
@@ -234,9 +232,10 @@ class NftablesIT {
             // Ends any loop before it takes the machine's CPUs.
             shell(
                     host,
-                    "nft 'table ip brake { chain in { type filter hook prerouting priority raw; ip daddr "
-                            + VIRTUAL
-                            + " ip ttl < 60 drop; }; }'");
+                    rule(
+                            "brake",
+                            "prerouting priority raw",
+                            "ip daddr " + VIRTUAL + " ip ttl < 60 drop"));
         }
         for (LabHost host : List.of(alice, bob, lab.host("web1"))) {
             shell(host, "ip addr add " + VIRTUAL6 + "/128 dev lo preferred_lft 0");
@@ -259,14 +258,8 @@ class NftablesIT {
 
     private void pathMtuErrorReachesTheServer() {
         LabHost server = lab.host("web1");
-        shell(
-                server,
-                "nft 'table ip seen { chain in { type filter hook input priority 0; ip daddr "
-                        + VIRTUAL
-                        + " icmp code frag-needed counter; }; }'");
-        shell(
-                lab.client(),
-                "nft 'table ip mtu { chain in { type filter hook input priority 0; tcp sport 7000 reject with icmp frag-needed; }; }'");
+        shell(server, inputRule("seen", "ip daddr " + VIRTUAL + " icmp code frag-needed counter"));
+        shell(lab.client(), inputRule("mtu", "tcp sport 7000 reject with icmp frag-needed"));
         lab.await(
                 "the server gets the error",
                 () -> {
@@ -282,6 +275,15 @@ class NftablesIT {
 
     private static void shell(LabHost host, String command) {
         host.run("sh", "-c", command).mustSucceed();
+    }
+
+    private static String inputRule(String table, String rule) {
+        return rule(table, "input priority 0", rule);
+    }
+
+    private static String rule(String table, String hook, String rule) {
+        return "nft 'table ip %s { chain in { type filter hook %s; %s; }; }'"
+                .formatted(table, hook, rule);
     }
 
     private void reload(String services) {

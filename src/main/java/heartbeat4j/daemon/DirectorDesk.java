@@ -428,10 +428,7 @@ final class DirectorDesk implements AutoCloseable {
     private static StatusDocument.Balancer summary(Director.Summary summary) {
         List<String> problems =
                 Stream.concat(
-                                summary
-                                        .error()
-                                        .map(it -> "cannot program the kernel: " + it)
-                                        .stream(),
+                                summary.error().map(it -> "not operational: " + it).stream(),
                                 summary.problems().stream())
                         .toList();
         return new StatusDocument.Balancer(
