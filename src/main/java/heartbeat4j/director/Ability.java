@@ -19,20 +19,20 @@ final class Ability {
     private final Findings findings = new Findings();
     private final Surroundings host;
 
-    /** Mostly it stands at the top, for all. */
-    private boolean cleanStopSaid;
-
     Ability(Surroundings host) {
         this.host = host;
     }
 
     /**
-     * Chooses the data plane.
+     * Chooses the data plane and reports its limits.
      *
      * @param services by line
      */
     DataPlaneKind dataPlane(Section globals, SortedMap<Integer, VirtualService> services) {
-        return new DataPlaneChoice(host, findings).resolve(globals.get("dataplane"), services);
+        DataPlaneKind plane =
+                new DataPlaneChoice(host, findings).resolve(globals.get("dataplane"), services);
+        DataPlaneLimits.report(plane, globals, services, host, findings);
+        return plane;
     }
 
     /** Those of the whole file, in its order. */
@@ -48,6 +48,13 @@ final class Ability {
             globals.get(word.getKey())
                     .ifPresent(it -> findings.note(it.line(), "%s", word.getValue()));
         }
+        globals.get("readdquiescent")
+                .filter(it -> !it.yes())
+                .ifPresent(
+                        it ->
+                                findings.note(
+                                        it.line(),
+                                        "readdquiescent = no has no effect: a new server has weight 0 until its first successful health check"));
         globals.get("callback").ifPresent(it -> command(it.line(), "callback", it.text()));
         return findings.sorted();
     }
@@ -58,12 +65,6 @@ final class Ability {
      * @param line where it begins
      */
     void service(int line, VirtualService service) {
-        if (Choice.of(service).isEmpty() && !service.scheduler().matches("lblcr?")) {
-            findings.error(
-                    line,
-                    "scheduler %s: there is none of that name; write wrr, wlc, sh or mh",
-                    service.scheduler());
-        }
         if (!service.alerts().to().isEmpty()
                 && service.alerts().smtp().isEmpty()
                 && !host.has(Mailer.PROGRAM.toString())) {
@@ -74,19 +75,6 @@ final class Ability {
         }
         if (service.monitorFile().isPresent()) {
             findings.warn(line, "monitorfile is not written; see ha director");
-        }
-        if (service.onePacket()) {
-            findings.warn(
-                    line,
-                    "ops needs IPVS: here packets from one port of a client go to one server, until"
-                            + " none has come for some time");
-        }
-        if (!service.cleanStop() && !cleanStopSaid) {
-            cleanStopSaid = true;
-            findings.warn(
-                    line,
-                    "cleanstop = no: all the same nothing is shared here when heartbeat has ended;"
-                            + " connections go on at the node that takes the address");
         }
         service.fallbackCommand().ifPresent(it -> command(line, "fallbackcommand", it));
         service.quorumCommands().up().ifPresent(it -> command(line, "quorum_up", it));

@@ -8,13 +8,7 @@ import java.util.SortedMap;
 final class DataPlaneChoice {
     static final List<String> VALUES = List.of("nftables", "ipvs", "auto");
 
-    /** Where distributions install ipvsadm. */
-    static final List<String> IPVSADM =
-            List.of(
-                    "/usr/sbin/ipvsadm",
-                    "/sbin/ipvsadm",
-                    "/usr/bin/ipvsadm",
-                    "/usr/local/sbin/ipvsadm");
+    private static final String FALLBACK = "dataplane = auto uses nftables here because ";
 
     private final Surroundings host;
     private final Findings findings;
@@ -50,8 +44,7 @@ final class DataPlaneChoice {
 
     /** The first setting of a service that nftables cannot provide. */
     private static Optional<String> ipvsOnly(VirtualService service) {
-        if (service.servers().stream().anyMatch(server -> server.forward() == Forward.IPIP)
-                || service.fallback().filter(it -> it.forward() == Forward.IPIP).isPresent()) {
+        if (service.uses(Forward.IPIP)) {
             return Optional.of("ipip");
         }
         return Optional.of(service.scheduler())
@@ -73,9 +66,16 @@ final class DataPlaneChoice {
 
     private DataPlaneKind auto(int line) {
         Optional<String> missing = missing();
-        missing.ifPresent(
-                why -> findings.note(line, "dataplane = auto uses nftables here because %s", why));
+        missing.ifPresent(why -> findings.note(line, "%s%s", FALLBACK, why));
         return missing.isPresent() ? DataPlaneKind.NFTABLES : DataPlaneKind.IPVS;
+    }
+
+    /** The finding that says why {@code auto} chose nftables for a file. */
+    static Optional<String> fallback(DirectorFile file) {
+        return file.limits().stream()
+                .map(Finding::text)
+                .filter(it -> it.startsWith(FALLBACK))
+                .findFirst();
     }
 
     /** Why this host cannot use IPVS, and the fix. */
@@ -84,7 +84,7 @@ final class DataPlaneChoice {
             return Optional.of(
                     "this kernel has no ip_vs module; boot a kernel that has it (CONFIG_IP_VS)");
         }
-        return IPVSADM.stream().anyMatch(host::has)
+        return LinuxIpvs.paths("ipvsadm").anyMatch(host::has)
                 ? Optional.empty()
                 : Optional.of("ipvsadm is not installed; install the package ipvsadm");
     }

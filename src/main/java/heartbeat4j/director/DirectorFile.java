@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
  * @param readdQuiescent a server that comes new by a reload waits for its first good check
  * @param maintenanceFolder a file there with the name of a server takes it out
  * @param dataPlane the dataplane directive, resolved for this host
+ * @param sync how IPVS connections are synchronised between the nodes
  * @param limits what {@link Director} does not do, or in another way than ldirectord
  */
 public record DirectorFile(
@@ -22,6 +23,7 @@ public record DirectorFile(
         boolean readdQuiescent,
         Optional<String> maintenanceFolder,
         DataPlaneKind dataPlane,
+        SyncSettings sync,
         List<VirtualService> services,
         List<Finding> limits) {
     public DirectorFile {
@@ -65,6 +67,7 @@ public record DirectorFile(
                         files.stream().anyMatch(file -> file.dataPlane() == DataPlaneKind.IPVS)
                                 ? DataPlaneKind.IPVS
                                 : DataPlaneKind.NFTABLES,
+                        SyncSettings.DEFAULT,
                         files.stream().flatMap(file -> file.services().stream()).toList(),
                         files.stream().flatMap(file -> file.limits().stream()).toList());
     }

@@ -39,6 +39,9 @@ public record DirectorWord(String name, List<Place> places, Kind kind) {
         FALLBACK,
         CHECKTYPE,
         DATAPLANE,
+        /** An interface name, yes or no. */
+        SYNC_INTERFACE,
+        SYNC_ID,
         SERVICE,
         SCHEDULER,
         PROTOCOL,
@@ -80,6 +83,8 @@ public record DirectorWord(String name, List<Place> places, Kind kind) {
             fork G TRUTH
             httpmethod S METHOD
             hysteresis S NUMBER
+            ipvs_sync G SYNC_INTERFACE
+            ipvs_syncid G SYNC_ID
             load S QUOTED
             logfile G QUOTED
             login S QUOTED
@@ -119,6 +124,8 @@ public record DirectorWord(String name, List<Place> places, Kind kind) {
             List.of(
                     "dataplane",
                     "hysteresis",
+                    "ipvs_sync",
+                    "ipvs_syncid",
                     "omega",
                     "passive",
                     "quorum",

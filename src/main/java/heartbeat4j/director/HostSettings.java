@@ -1,11 +1,14 @@
 package heartbeat4j.director;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -13,13 +16,19 @@ import java.util.function.Consumer;
  * file, so that a daemon that follows another one knows it too.
  */
 final class HostSettings {
-    private static final Path KERNEL = Path.of("/proc/sys");
+    static final Path KERNEL = Path.of("/proc/sys");
 
     private final Path file;
+    private final Path sysctls;
     private final Consumer<String> log;
 
     HostSettings(Path file, Consumer<String> log) {
+        this(file, KERNEL, log);
+    }
+
+    HostSettings(Path file, Path sysctls, Consumer<String> log) {
         this.file = file;
+        this.sysctls = sysctls;
         this.log = log;
     }
 
@@ -27,9 +36,7 @@ final class HostSettings {
     static Map<String, String> wanted(DirectorFile services) {
         Map<String, String> wanted = new LinkedHashMap<>();
         for (VirtualService service : services.services()) {
-            wanted.put(
-                    service.virtual().v6() ? "net/ipv6/conf/all/forwarding" : "net/ipv4/ip_forward",
-                    "1");
+            wanted.put(forwarding(service.virtual()), "1");
         }
         // Connections go on here that have begun at the other director.
         wanted.put("net/netfilter/nf_conntrack_tcp_loose", "1");
@@ -37,29 +44,48 @@ final class HostSettings {
         return wanted;
     }
 
+    /** The sysctl that enables forwarding for a service's address family. */
+    static String forwarding(Virtual service) {
+        return service.v6() ? "net/ipv6/conf/all/forwarding" : "net/ipv4/ip_forward";
+    }
+
     void set(Map<String, String> wanted) {
+        enforce(wanted).forEach(log);
+    }
+
+    /** Like {@link #set}, but returns the failures instead of logging them. */
+    List<String> enforce(Map<String, String> wanted) {
+        List<String> failures = new ArrayList<>();
         Map<String, String> before = kept();
         wanted.forEach(
                 (name, value) -> {
                     try {
-                        String now = Files.readString(KERNEL.resolve(name)).strip();
+                        String now = read(name);
                         if (!now.equals(value)) {
                             before.putIfAbsent(name, now);
                             keep(before);
-                            Files.writeString(KERNEL.resolve(name), value);
+                            Files.writeString(sysctls.resolve(name), value);
                             log.accept("%s is %s now (was %s)".formatted(name, value, now));
                         }
                     } catch (IOException e) {
-                        log.accept("%s cannot be set to %s: %s".formatted(name, value, e));
+                        failures.add("%s cannot be set to %s: %s".formatted(name, value, e));
                     }
                 });
+        return failures;
+    }
+
+    /** Files.readString starts with a one-byte read, after which a numeric sysctl reports EOF. */
+    private String read(String name) throws IOException {
+        try (BufferedReader value = Files.newBufferedReader(sysctls.resolve(name))) {
+            return Objects.requireNonNullElse(value.readLine(), "").strip();
+        }
     }
 
     void putBack() {
         kept().forEach(
                         (name, value) -> {
                             try {
-                                Files.writeString(KERNEL.resolve(name), value);
+                                Files.writeString(sysctls.resolve(name), value);
                                 log.accept("%s is %s again".formatted(name, value));
                             } catch (IOException e) {
                                 log.accept("%s stays as it is: %s".formatted(name, e));

@@ -18,10 +18,14 @@ final class InWords {
 
     static List<String> of(DirectorFile file) {
         List<String> lines = new ArrayList<>();
+        boolean ipvs = file.dataPlane() == DataPlaneKind.IPVS;
+        if (ipvs) {
+            lines.add("the data plane is IPVS; " + synchronisation(file.sync()));
+        }
         for (VirtualService service : file.services()) {
-            lines.add("service " + service.virtual() + ": " + sharing(service));
+            lines.add("service " + service.virtual() + ": " + sharing(service, ipvs));
             lines.addAll(looks(service));
-            if (service.passive()) {
+            if (service.passive() && !ipvs) {
                 lines.add(
                         "  one is also out when %d clients in a row fail"
                                 .formatted(RealTraffic.FAILURES));
@@ -35,12 +39,26 @@ final class InWords {
         return lines;
     }
 
+    private static String synchronisation(SyncSettings sync) {
+        if (sync.off()) {
+            return "connections are not synchronised, and end at a takeover";
+        }
+        return "connections are synchronised between the nodes by unauthenticated multicast on "
+                + sync.device()
+                        .orElse("the network of the real servers, or else of the virtual IPs");
+    }
+
     /** What the file cannot say, since it is done at the servers. */
     private static List<String> needs(DirectorFile file) {
         List<String> needs = new ArrayList<>();
         List<RealServer> all =
                 file.services().stream().flatMap(service -> service.servers().stream()).toList();
-        if (all.stream().anyMatch(server -> server.forward() == Forward.MASQ)) {
+        boolean ipvs = file.dataPlane() == DataPlaneKind.IPVS;
+        boolean masq = all.stream().anyMatch(server -> server.forward() == Forward.MASQ);
+        if (masq && ipvs) {
+            needs.add(
+                    "servers with masq need an address that moves with the virtual IP as their default route");
+        } else if (masq) {
             needs.add(
                     "servers with masq need an address that moves with the virtual one as their"
                             + " default route, and TCP keep-alive probes; then connections go on"
@@ -51,7 +69,11 @@ final class InWords {
                     "servers with gate need the virtual address on lo, without answering ARP for"
                             + " it");
         }
-        List<Endpoint> lost = new SharedServers(file).lost();
+        if (all.stream().anyMatch(server -> server.forward() == Forward.IPIP)) {
+            needs.add(
+                    "servers with ipip need the virtual IP on a tunnel interface (tunl0, or ip6tnl0 for IPv6), with rp_filter off for it");
+        }
+        List<Endpoint> lost = ipvs ? List.of() : new SharedServers(file).lost();
         if (!lost.isEmpty()) {
             needs.add(
                     ("connections to %s end when the director changes: a mark and another service,"
@@ -68,7 +90,7 @@ final class InWords {
                 : first + " and " + (servers.size() - 1) + " more servers";
     }
 
-    private static String sharing(VirtualService service) {
+    private static String sharing(VirtualService service, boolean ipvs) {
         if (service.servers().isEmpty()) {
             return "has no server";
         }
@@ -79,7 +101,10 @@ final class InWords {
                                 + service.persistentSeconds().getAsInt()
                                 + " s";
         return "new connections go "
-                + scheduler(service.scheduler())
+                + scheduler(
+                        !ipvs && DataPlaneLimits.isWeightedRr(service)
+                                ? "wrr"
+                                : service.scheduler())
                 + " to "
                 + servers(service.servers())
                 + stay;

@@ -40,6 +40,12 @@ public record VirtualService(
         check(quorum > 0 && hysteresis >= 0, "quorum %d, hysteresis %d", quorum, hysteresis);
     }
 
+    /** Whether a real server or the fallback has this forwarding method. */
+    boolean uses(Forward forward) {
+        return servers.stream().anyMatch(server -> server.forward() == forward)
+                || fallback.filter(it -> it.forward() == forward).isPresent();
+    }
+
     /**
      * Commands that are told of the quorum.
      *

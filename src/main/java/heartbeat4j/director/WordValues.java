@@ -70,6 +70,14 @@ final class WordValues {
             case FALLBACK -> fallback(word, line, value);
             case CHECKTYPE -> checktype(word, line, value);
             case DATAPLANE -> oneOf(word, line, value, DataPlaneChoice.VALUES);
+            case SYNC_INTERFACE ->
+                    matching(
+                            word,
+                            line,
+                            value,
+                            "^\\w[\\w.-]{0,14}(?=\\s|$)",
+                            "an interface name, yes or no");
+            case SYNC_ID -> number(word, line, value, 1, SyncSettings.ID_MAX);
             case SERVICE -> oneOf(word, line, first("\\w+", value), ServiceKind.words());
             case SCHEDULER -> matching(word, line, value, "^[a-z]+(?=\\s|$)", "a name like wrr");
             case PROTOCOL -> protocol(word, line, first("\\w+", value), section.mark());

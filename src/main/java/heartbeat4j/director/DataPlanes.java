@@ -1,0 +1,194 @@
+package heartbeat4j.director;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Gives each file to the data plane that it chose. The nftables data plane exists only while a file
+ * uses it, so that a host that uses IPVS needs no nft.
+ */
+final class DataPlanes implements DataPlane {
+    private final Director.Host host;
+    private final Supplier<DataPlane> nftables;
+    private final Map<DataPlaneKind, DataPlane> planes = new EnumMap<>(DataPlaneKind.class);
+
+    /** Exists while the kernel may have nftables state of this daemon or an earlier one. */
+    private final Path nftablesMarker;
+
+    private Map<String, DirectorFile> files = Map.of();
+    private Set<Virtual> ipvsServices = Set.of();
+    private final Set<String> active = new HashSet<>();
+    private List<String> notes = List.of();
+
+    /** No file uses nftables, and the next {@link #apply} removes its state. */
+    private boolean nftablesObsolete;
+
+    DataPlanes(Director.Host host, Supplier<DataPlane> nftables) {
+        this(host, nftables, new IpvsDataPlane(host));
+    }
+
+    DataPlanes(Director.Host host, Supplier<DataPlane> nftables, DataPlane ipvs) {
+        this.host = host;
+        this.nftables = nftables;
+        this.nftablesMarker = host.settings().resolveSibling("director.uses-nftables");
+        planes.put(DataPlaneKind.IPVS, ipvs);
+    }
+
+    @Override
+    public void configure(Map<String, DirectorFile> next) {
+        active.retainAll(next.keySet());
+        List<String> moved =
+                active.stream()
+                        .filter(name -> files.get(name).dataPlane() != next.get(name).dataPlane())
+                        .toList();
+        moved.forEach(name -> planeOf(name).deactivate(name));
+        logChoices(next);
+        files = next;
+        ipvsServices =
+                filesOf(DataPlaneKind.IPVS).values().stream()
+                        .flatMap(file -> file.services().stream())
+                        .map(VirtualService::virtual)
+                        .collect(Collectors.toSet());
+        boolean used = !filesOf(DataPlaneKind.NFTABLES).isEmpty();
+        if (used && !planes.containsKey(DataPlaneKind.NFTABLES)) {
+            planes.put(DataPlaneKind.NFTABLES, nftables.get());
+            mark(true);
+        }
+        // Released versions wrote no marker, only the settings file.
+        nftablesObsolete =
+                !used
+                        && (planes.containsKey(DataPlaneKind.NFTABLES)
+                                || Files.exists(nftablesMarker)
+                                || Files.exists(host.settings()));
+        planes.forEach((kind, plane) -> plane.configure(filesOf(kind)));
+        moved.forEach(name -> planeOf(name).activate(name));
+    }
+
+    private void logChoices(Map<String, DirectorFile> next) {
+        List<String> fallbacks = new ArrayList<>();
+        next.forEach(
+                (name, file) -> {
+                    DirectorFile before = files.get(name);
+                    if (file.dataPlane()
+                            != (before == null ? DataPlaneKind.NFTABLES : before.dataPlane())) {
+                        boolean ipvs = file.dataPlane() == DataPlaneKind.IPVS;
+                        host.log().say(false, name + " uses " + (ipvs ? "IPVS" : "nftables"));
+                    }
+                    DataPlaneChoice.fallback(file)
+                            .ifPresent(why -> fallbacks.add(name + ": " + why));
+                });
+        fallbacks.stream()
+                .filter(it -> !notes.contains(it))
+                .forEach(it -> host.log().say(false, it));
+        notes = fallbacks;
+    }
+
+    private Map<String, DirectorFile> filesOf(DataPlaneKind kind) {
+        Map<String, DirectorFile> its = new LinkedHashMap<>(files);
+        its.values().removeIf(file -> file.dataPlane() != kind);
+        return its;
+    }
+
+    private DataPlane planeOf(String file) {
+        return planes.get(files.get(file).dataPlane());
+    }
+
+    private void mark(boolean used) {
+        try {
+            if (used) {
+                Files.writeString(nftablesMarker, "");
+            } else {
+                Files.deleteIfExists(nftablesMarker);
+            }
+        } catch (IOException e) {
+            host.log().say(true, "cannot update " + nftablesMarker + ": " + e);
+        }
+    }
+
+    @Override
+    public void apply(List<Share> shares) {
+        // First, because it may turn off IP forwarding, which IPVS then turns on again.
+        removeObsoleteNftables();
+        Map<Boolean, List<Share>> byIpvs =
+                shares.stream()
+                        .collect(
+                                Collectors.partitioningBy(
+                                        it -> ipvsServices.contains(it.service().virtual())));
+        planes.forEach((kind, plane) -> plane.apply(byIpvs.get(kind == DataPlaneKind.IPVS)));
+    }
+
+    private void removeObsoleteNftables() {
+        if (nftablesObsolete) {
+            nftablesObsolete = false;
+            try (DataPlane plane =
+                    Optional.ofNullable(planes.remove(DataPlaneKind.NFTABLES))
+                            .orElseGet(nftables)) {
+                plane.remove();
+            }
+            mark(false);
+        }
+    }
+
+    @Override
+    public void reconcile() {
+        planes.values().forEach(DataPlane::reconcile);
+    }
+
+    @Override
+    public void adopt(String file) {
+        active.add(file);
+        planeOf(file).adopt(file);
+    }
+
+    @Override
+    public void prepare() {
+        planes.values().forEach(DataPlane::prepare);
+    }
+
+    @Override
+    public void activate(String file) {
+        active.add(file);
+        planeOf(file).activate(file);
+    }
+
+    @Override
+    public void deactivate(String file) {
+        active.remove(file);
+        planeOf(file).deactivate(file);
+    }
+
+    @Override
+    public Status status() {
+        List<Status> all = planes.values().stream().map(DataPlane::status).toList();
+        List<String> allNotes = new ArrayList<>(notes);
+        all.forEach(status -> allNotes.addAll(status.notes()));
+        return new Status(
+                all.stream().flatMap(it -> it.error().stream()).reduce((a, b) -> a + "; " + b),
+                all.stream().flatMap(it -> it.warnings().stream()).toList(),
+                allNotes,
+                all.stream().flatMap(it -> it.full().stream()).collect(Collectors.toSet()));
+    }
+
+    @Override
+    public void remove() {
+        removeObsoleteNftables();
+        planes.values().forEach(DataPlane::remove);
+        mark(false);
+    }
+
+    @Override
+    public void close() {
+        planes.values().forEach(DataPlane::close);
+    }
+}
