@@ -1,0 +1,50 @@
+package heartbeat4j.director;
+
+import heartbeat4j.core.Moment;
+
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** The host and the shares that a data plane gets from its director. */
+final class DataPlaneFixture {
+    private DataPlaneFixture() {}
+
+    /** Any use of conntrack or of an operator's program fails the test. */
+    static Director.Host host(Path directory, Supplier<Moment> clock, List<String> log) {
+        return new Director.Host(
+                "alice",
+                clock,
+                unused(Programs.class),
+                (_, line) -> log.add(line),
+                directory.resolve("director.settings"),
+                directory.resolve("director.orders"),
+                _ -> {},
+                _ -> {},
+                unused(Netfilter.class));
+    }
+
+    private static <T> T unused(Class<T> type) {
+        return type.cast(
+                Proxy.newProxyInstance(
+                        type.getClassLoader(),
+                        new Class<?>[] {type},
+                        (_, method, _) -> {
+                            throw new AssertionError("unexpected call of " + method);
+                        }));
+    }
+
+    static DirectorFile file(String text) {
+        return switch (DirectorFile.read(text, new AnyHost())) {
+            case DirectorFile.Read.Accepted accepted -> accepted.file();
+            case DirectorFile.Read.Refused refused -> throw new AssertionError(refused.findings());
+        };
+    }
+
+    /** Before any health check: only {@code checktype = on} and {@code off} have a result. */
+    static List<Share> shares(Map<String, DirectorFile> files) {
+        return new Verdicts(DirectorFile.together(files.values())).shares();
+    }
+}
