@@ -7,6 +7,8 @@
 #   vm.sh run HOST COMMAND       run a shell command as root; standard input is passed on
 #   vm.sh put HOST FILE          copy a file to /root
 #   vm.sh client COMMAND...      run a program on the network, as 198.51.100.1
+#   vm.sh farm                   add the real servers w1 and w2, and the client cl behind a router
+#   vm.sh in w1|w2|cl COMMAND... run a program there
 #   vm.sh on|off HOST            switch the power
 #   vm.sh pause|resume HOST      stop or continue the CPU and its clocks
 #   vm.sh link HOST ethN up|down connect or disconnect a port at the switch
@@ -14,8 +16,12 @@
 #          eth0 (LAN)    eth1 (replication)  eth2 (ssh)        BMC (IPMI, admin/SECRET)
 #   alice  198.51.100.5  203.0.113.5/25      203.0.113.205/25  198.51.100.60
 #   bob    198.51.100.6  203.0.113.6/25      203.0.113.206/25  198.51.100.61
+#   w1     198.51.100.7  203.0.113.7/25      default route: 203.0.113.100
+#   w2     198.51.100.8  203.0.113.8/25
+#   cl     192.0.2.10 to 192.0.2.29, behind 198.51.100.1
 #
-# Each has an empty /dev/vdb and an i6300esb watchdog. Consoles are logged to $VM_DIR/HOST.console.
+# w1, w2 and cl are network namespaces of this machine, because emulation is slow.
+# Each guest has an empty /dev/vdb and an i6300esb watchdog. Consoles are logged to $VM_DIR/HOST.console.
 # VM_DIR defaults to target/vm. VM_ACCEL=kvm replaces software emulation, which runs anywhere.
 set -euo pipefail
 self=$(readlink -f "$0")
@@ -26,7 +32,7 @@ kernel_line='root=/dev/vda console=ttyS0 loglevel=4 net.ifnames=0 norandmaps nok
 # The guests reach no mirror, so the image has every package that a test installs.
 packages='linux-image-amd64 systemd-sysv udev dbus ifupdown iproute2 iputils-arping iputils-ping
     openssh-server openssl procps psmisc e2fsprogs curl logrotate nftables
-    drbd-utils postgresql resource-agents fence-agents ipmitool'
+    drbd-utils postgresql resource-agents fence-agents ipmitool ipvsadm ldirectord python3'
 
 die() {
     echo "${0##*/}: $*" >&2
@@ -78,7 +84,9 @@ install_debian() {
             apt-get install -o Dpkg::Options::=--force-unsafe-io ${packages//$'\n'/}
             apt-get clean
             rm -r /var/lib/apt/lists/*
-            systemctl mask apt-daily.timer apt-daily-upgrade.timer e2scrub_reap.service"
+            systemctl mask apt-daily.timer apt-daily-upgrade.timer e2scrub_reap.service \
+                ipvsadm.service ldirectord.service"
+    rm "$root/etc/ha.d/ldirectord.cf"
     rm -f "$root/usr/sbin/policy-rc.d" "$root/etc/hostname" "$root/var/lib/dbus/machine-id"
     : >"$root/etc/machine-id"
     : >"$root/etc/resolv.conf"
@@ -122,6 +130,38 @@ create_network() {
     done
     client ip address add 198.51.100.1/24 dev eth0
     client ip address add 203.0.113.129/25 dev eth2
+}
+
+# plug NAME INTERFACE ADDRESS: connects a namespace to the bridge with the interface's name.
+plug() {
+    client ip link add name "$1-$2" up master "$2" type veth peer name "$2" netns "$namespace-$1"
+    ip -n "$namespace-$1" address add "$3" dev "$2"
+    ip -n "$namespace-$1" link set "$2" up
+}
+
+farm() {
+    local name n=7
+    for name in w1 w2 cl; do
+        ip netns add "$namespace-$name"
+        ip -n "$namespace-$name" link set lo up
+    done
+    for name in w1 w2; do
+        plug $name eth0 198.51.100.$n/24
+        plug $name eth1 203.0.113.$n/25
+        ip -n "$namespace-$name" address add 2001:db8::$n/64 dev eth0 nodad
+        ip -n "$namespace-$name" route add default via 203.0.113.100
+        ip netns exec "$namespace-$name" sysctl -qw net.ipv4.conf.{all,eth0,eth1}.rp_filter=0
+        ip netns exec "$namespace-$name" python3 "${self%/*}/traffic.py" serve $name "$dir" \
+            </dev/null >"$dir/$name.log" 2>&1 &
+        n=$((n + 1))
+    done
+    client ip link add eth3 up type bridge
+    client ip address add 192.0.2.1/24 dev eth3
+    client ip address add 2001:db8::1/64 dev eth0 nodad
+    client sysctl -qw net.ipv4.ip_forward=1
+    plug cl eth3 192.0.2.10/24
+    seq -f 'address add 192.0.2.%g/24 dev eth3' 11 29 | ip -n "$namespace-cl" -batch -
+    ip -n "$namespace-cl" route add default via 192.0.2.1
 }
 
 start_bmc() {
@@ -200,6 +240,12 @@ down() {
         power_off $host
         rm -f "$dir/$host.disk" "$dir/$host.data"
     done
+    for host in w1 w2 cl; do
+        [ -e "/run/netns/$namespace-$host" ] || continue
+        ip netns pids "$namespace-$host" | xargs -r kill || true
+        ip netns delete "$namespace-$host"
+        rm -f "$dir/$host.sick"
+    done
     [ ! -e "/run/netns/$namespace" ] || ip netns delete "$namespace"
 }
 
@@ -211,13 +257,14 @@ claim_directory() {
 }
 
 case $#:${1:-} in
-    1:build | 1:up | 1:down)
+    1:build | 1:up | 1:farm | 1:down)
         claim_directory
         "$1"
         ;;
     3:run) run "$2" "$3" ;;
     3:put) run "$2" "cat >'/root/${3##*/}'" <"$3" ;;
     *:client) exec ip netns exec "$namespace" "${@:2}" ;;
+    *:in) exec ip netns exec "$namespace-$2" "${@:3}" ;;
     2:on) power_on "$2" ;;
     2:off) power_off "$2" ;;
     2:pause) monitor "$2" stop ;;

@@ -3,7 +3,7 @@ package heartbeat4j.vm;
 import static heartbeat4j.vm.VmLab.ALICE;
 import static heartbeat4j.vm.VmLab.HOSTS;
 import static heartbeat4j.vm.VmLab.await;
-import static heartbeat4j.vm.VmLab.control;
+import static heartbeat4j.vm.VmLab.copyToBoth;
 import static heartbeat4j.vm.VmLab.follow;
 import static heartbeat4j.vm.VmLab.onBoth;
 import static heartbeat4j.vm.VmLab.peerOf;
@@ -19,15 +19,6 @@ import java.nio.file.Path;
 final class DatabaseCluster {
     private static final Path PAGE = Path.of("src/site/markdown/database.md");
     private static final Path RELEASE = Path.of("target/releases/8a47d4b.deb");
-
-    private static final String BUILD_CACHES =
-            """
-            root=$(mktemp -d)
-            trap 'rm -r "$root"' EXIT
-            dpkg-deb -x '%s' "$root"
-            env -u JAVA_HOME "$root/usr/lib/heartbeat4j/lib/make-archives"
-            (cd "$root/usr/lib/heartbeat4j/lib" && tar -c ./*.aot*) >'%s'
-            """;
 
     /** That release has no Filesystem script, systemd units, fence agents or dopd. */
     private static final String RELEASE_SETUP =
@@ -62,11 +53,11 @@ final class DatabaseCluster {
 
     static void install() throws IOException {
         VmLab.up();
-        Path built = Path.of(run("client", "ls -t target/heartbeat4j_*.deb | head -n 1"));
+        Path built = GuestPackage.built();
         copyToBoth(built);
         ManualPage page = ManualPage.read(PAGE);
         follow(page.section("Install"));
-        speedUpTheJvm(built);
+        GuestPackage.speedUpTheJvm(built);
         follow(page.section("Replicate the disk"));
         follow(page.section("Configure the cluster"));
         follow(page.section("Verify"));
@@ -80,21 +71,6 @@ final class DatabaseCluster {
         awaitRedundancy();
     }
 
-    /**
-     * Under emulation the installation gives up on the AOT caches. Those built here also show that
-     * a cache from a different CPU does no harm.
-     */
-    private static void speedUpTheJvm(Path built) {
-        Path caches = VmLab.DIRECTORY.resolve("aot.tar");
-        run("client", BUILD_CACHES.formatted(built, caches));
-        copyToBoth(caches);
-        onBoth(
-                """
-                tar -xf aot.tar -C /usr/lib/heartbeat4j/lib
-                echo HEARTBEAT_LAZY_JIT=1 >/etc/default/heartbeat
-                """);
-    }
-
     /** Leaves both daemons stopped. */
     static void configureSelfFencing() throws IOException {
         stop();
@@ -106,10 +82,6 @@ final class DatabaseCluster {
         stop();
         copyToBoth(RELEASE);
         onBoth(RELEASE_SETUP);
-    }
-
-    private static void copyToBoth(Path file) {
-        HOSTS.forEach(host -> control("put", host, file.toString()));
     }
 
     /** The standby first, so that the database does not move. */

@@ -69,6 +69,10 @@ final class VmLab {
         HOSTS.parallelStream().forEach(host -> run(host, script));
     }
 
+    static void copyToBoth(Path file) {
+        HOSTS.forEach(host -> control("put", host, file.toString()));
+    }
+
     static List<String> command(String... arguments) {
         return Stream.concat(Stream.of(SCRIPT), Stream.of(arguments)).toList();
     }
