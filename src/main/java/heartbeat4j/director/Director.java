@@ -153,8 +153,14 @@ public final class Director implements AutoCloseable {
         this.commands = new ServiceCommands(host.programs(), host.log());
         this.kernel =
                 new DataPlaneWorker(
-                        new NftDataPlane(
-                                host, nft, (place, why) -> events.add(() -> dead(place, why))),
+                        new DataPlanes(
+                                host,
+                                () ->
+                                        new NftDataPlane(
+                                                host,
+                                                nft,
+                                                (place, why) ->
+                                                        events.add(() -> dead(place, why)))),
                         files);
         adopted.forEach(kernel::adopt);
         this.disk = new DiskDesk(host);
