@@ -93,7 +93,6 @@ class AbilityTest {
                     ipvs | 80; masq | ip_vs | IPVS | ERROR dataplane = ipvs needs IPVS
                     ipvs | 80; masq | ip_vs_wrr | IPVS | ERROR no ip_vs_wrr module
                     ipvs | 21; masq | ip_vs_ftp | IPVS | WARNING ip_vs_ftp module
-                    ipvs | 21; masq | nft | IPVS | WARNING install the package nftables
                     nftables | 80; ipip | - | NFTABLES | ERROR write dataplane = ipvs
                     nftables | 80; masq; scheduler = lblc | - | NFTABLES | ERROR lblc needs IPVS
                     """)

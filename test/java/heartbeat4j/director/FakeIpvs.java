@@ -136,13 +136,8 @@ final class FakeIpvs implements IpvsKernel {
     }
 
     @Override
-    public void enableFtp() {
+    public void loadFtpHelper() {
         ftp = true;
-    }
-
-    @Override
-    public void disableFtp() {
-        ftp = false;
     }
 
     @Override

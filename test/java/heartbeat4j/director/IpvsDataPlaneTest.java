@@ -374,12 +374,12 @@ class IpvsDataPlaneTest {
     }
 
     @Test
-    void ftpSupportFollowsMasqServicesOnPort21() {
-        use(MAIL.replace(":25", ":21"));
-        assertTrue(kernel.ftp);
-
+    void ftpHelperIsLoadedForMasqServicesOnPort21() {
         use(MAIL);
         assertFalse(kernel.ftp);
+
+        use(MAIL.replace(":25", ":21"));
+        assertTrue(kernel.ftp);
     }
 
     @Test

@@ -210,11 +210,9 @@ class IpvsIT {
 
     @Test
     @Order(6)
-    void passiveFtpWorksAlsoAfterAFirewallReload() {
+    void passiveFtpWorksWithNatAndDirectRouting() {
         use(4, nat(21), direct(21, "persistent=600"));
-        await("FTP support is enabled", () -> succeeds(ALICE, "nft list table ip heartbeat4j_ftp"));
-        run(ALICE, "nft flush ruleset");
-        await("FTP support is back", () -> succeeds(ALICE, "nft list table ip heartbeat4j_ftp"));
+        await("the helper is loaded", () -> succeeds(ALICE, "test -e /sys/module/ip_vs_ftp"));
 
         Set<String> nat = Set.of(Traffic.run("ftp " + NAT), Traffic.run("ftp " + NAT));
 

@@ -300,10 +300,6 @@ final class DataPlaneLimits {
         warn(
                 helper && lacksModule("ip_vs_ftp"),
                 "FTP: with masq a data connection needs the ip_vs_ftp module, which this kernel lacks");
-        warn(
-                helper && LinuxIpvs.paths("nft").noneMatch(host::has),
-                "FTP: with masq a data connection needs connection tracking, which is enabled with"
-                        + " nft; install the package nftables");
     }
 
     /** A kernel without any IPVS has been reported already. */

@@ -162,12 +162,10 @@ final class IpvsDataPlane implements DataPlane {
         activating = false;
     }
 
-    private boolean frequent(List<Share> wanted) {
-        return setup.usesFtp()
-                || wanted.stream()
-                        .map(Share::service)
-                        .anyMatch(
-                                it -> FullServers.concerns(it) || it.schedulerFlags().isPresent());
+    private static boolean frequent(List<Share> wanted) {
+        return wanted.stream()
+                .map(Share::service)
+                .anyMatch(it -> FullServers.concerns(it) || it.schedulerFlags().isPresent());
     }
 
     private void program(List<Share> wanted, boolean audit) throws IOException {

@@ -30,13 +30,10 @@ final class IpvsHostSetup {
     private static final Map<String, String> SYNC =
             Map.of("net/ipv4/vs/sync_threshold", "0\t0", "net/ipv4/vs/sync_refresh_period", "10");
 
-    private static final String FTP = "ftp";
-
     private final IpvsKernel kernel;
     private final HostSettings ipvsSysctls;
     private final HostSettings forwarding;
     private final OwnedNames channels;
-    private final OwnedNames helpers;
 
     private Map<String, String> wantedForwarding = Map.of();
     private boolean used;
@@ -53,7 +50,6 @@ final class IpvsHostSetup {
         this.ipvsSysctls = new HostSettings(Path.of(state + ".sysctls"), sysctls, log);
         this.forwarding = new HostSettings(Path.of(state + ".forwarding"), sysctls, log);
         this.channels = new OwnedNames(Path.of(state + ".sync"));
-        this.helpers = new OwnedNames(Path.of(state + ".helpers"));
     }
 
     void configure(Collection<VirtualService> services) {
@@ -75,10 +71,6 @@ final class IpvsHostSetup {
                 && protocol == Virtual.Protocol.TCP
                 && !endpoint.v6()
                 && endpoint.port() == ServiceKind.FTP.port();
-    }
-
-    boolean usesFtp() {
-        return ftp;
     }
 
     /** Cheap when nothing has changed. */
@@ -104,7 +96,9 @@ final class IpvsHostSetup {
             problems.add("IPVS connection synchronisation failed: " + e.getMessage());
         }
         try {
-            supportFtp();
+            if (ftp) {
+                kernel.loadFtpHelper();
+            }
         } catch (IOException e) {
             problems.add("FTP data connections through masq fail: " + e.getMessage());
         }
@@ -139,16 +133,6 @@ final class IpvsHostSetup {
                                                                     "IPVS connections are synchronised on "
                                                                             + it))
                                     .orElse("IPVS connections are not synchronised"));
-        }
-    }
-
-    private void supportFtp() throws IOException {
-        if (ftp) {
-            helpers.add(List.of(FTP));
-            kernel.enableFtp();
-        } else if (helpers.all().contains(FTP)) {
-            helpers.retain(Set.of());
-            kernel.disableFtp();
         }
     }
 

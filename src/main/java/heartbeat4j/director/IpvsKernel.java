@@ -21,11 +21,8 @@ interface IpvsKernel {
      */
     long checksum() throws IOException;
 
-    /** Loads or checks what NAT needs to carry FTP data connections. */
-    void enableFtp() throws IOException;
-
-    /** Undoes {@link #enableFtp}, except for loaded modules. */
-    void disableFtp() throws IOException;
+    /** Loads ip_vs_ftp, which NAT needs for FTP data connections, unless it is loaded. */
+    void loadFtpHelper() throws IOException;
 
     /** The addresses of all interfaces except loopback. */
     List<Address> addresses() throws IOException;

@@ -33,19 +33,6 @@ final class LinuxIpvs implements IpvsKernel {
     private static final List<String> PROGRAM_DIRECTORIES =
             List.of("usr/sbin", "sbin", "usr/bin", "usr/local/sbin");
 
-    private static final String FTP_TABLE = "ip heartbeat4j_ftp";
-
-    /**
-     * ip_vs_ftp rewrites replies through connection tracking, which the kernel only runs in a
-     * network namespace where some rule needs it. This rule has no other effect.
-     */
-    private static final List<String> FTP_RULES =
-            List.of(
-                    "add table " + FTP_TABLE,
-                    "add chain " + FTP_TABLE + " conntrack",
-                    "flush chain " + FTP_TABLE + " conntrack",
-                    "add rule " + FTP_TABLE + " conntrack ct state new");
-
     private final Path root;
     private final Duration timeout;
 
@@ -98,21 +85,10 @@ final class LinuxIpvs implements IpvsKernel {
     }
 
     @Override
-    public void enableFtp() throws IOException {
+    public void loadFtpHelper() throws IOException {
         if (!Files.exists(root.resolve("sys/module/ip_vs_ftp"))) {
             run("modprobe", List.of("ip_vs_ftp"), List.of(), _ -> {});
         }
-        try {
-            run("nft", List.of("list chain " + FTP_TABLE + " conntrack"), List.of(), _ -> {});
-        } catch (IOException _) {
-            run("nft", List.of("-f", "-"), FTP_RULES, _ -> {});
-        }
-    }
-
-    @Override
-    public void disableFtp() throws IOException {
-        List<String> rules = List.of("add table " + FTP_TABLE, "delete table " + FTP_TABLE);
-        run("nft", List.of("-f", "-"), rules, _ -> {});
     }
 
     @Override
