@@ -125,6 +125,16 @@ class IpvsDataPlaneTest {
     }
 
     @Test
+    void restartKeepsTheWeightOfAServerThatHasNoHealthCheckResultYet() {
+        use(WEB);
+        startDaemon();
+
+        use(WEB.replace("checktype = on", "checktype = connect"));
+
+        assertEquals(List.of(), kernel.changes);
+    }
+
+    @Test
     void withoutFilesNoProgramRuns() {
         use();
         pass(10_000);

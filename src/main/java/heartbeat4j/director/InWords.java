@@ -176,7 +176,12 @@ final class InWords {
     private static String look(ServerCheck check) {
         return switch (check) {
             case ServerCheck.Fixed(boolean good) -> good ? "always good" : "always bad";
-            case ServerCheck.Ping p -> "an answer to ping within " + seconds(p.timeout());
+            case ServerCheck.Ping p ->
+                    (p.attempts() == 1
+                                    ? "an answer to ping"
+                                    : "an answer to one of %d pings, each".formatted(p.attempts()))
+                            + " within "
+                            + seconds(p.timeout());
             case ServerCheck.Connect c ->
                     "port %d takes a connection within %s"
                             .formatted(c.server().port(), seconds(c.timeout()));
@@ -212,7 +217,7 @@ final class InWords {
     }
 
     private static String matching(Optional<String> receive) {
-        return receive.map(text -> ", and matches \"" + text + "\"").orElse("");
+        return receive.map(text -> ", and matches \"" + FileText.decoded(text) + "\"").orElse("");
     }
 
     private static String few(VirtualService service) {

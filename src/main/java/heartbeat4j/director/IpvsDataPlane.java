@@ -171,7 +171,7 @@ final class IpvsDataPlane implements DataPlane {
     private void program(List<Share> wanted, boolean audit) throws IOException {
         List<IpvsKernel.Address> addresses = kernel.addresses();
         Map<String, IpvsService> services = services(wanted, addresses);
-        owned.add(services.keySet());
+        claim(services.keySet());
         IpvsListing listing = converge(services, audit && services.equals(verified));
         verified = services;
         setup.ensure(
@@ -181,6 +181,34 @@ final class IpvsDataPlane implements DataPlane {
         logNews();
         count(wanted, listing);
         setup.ensureForwarding();
+    }
+
+    private void claim(Set<String> keys) throws IOException {
+        if (owned.all().containsAll(keys)) {
+            return;
+        }
+        IpvsListing listing = list();
+        for (String key : keys) {
+            if (!owned.all().contains(key) && listing.service(key).isPresent()) {
+                host.log().say(true, "taking over the existing IPVS service " + key);
+            }
+        }
+        owned.add(keys);
+    }
+
+    /** Tries twice: ipvsadm fails if another program deletes a service while it is listed. */
+    private IpvsListing list() throws IOException {
+        try {
+            return listOnce();
+        } catch (IOException _) {
+            return listOnce();
+        }
+    }
+
+    private IpvsListing listOnce() throws IOException {
+        IpvsListing listing = new IpvsListing();
+        kernel.ipvsadm(IpvsListing.COMMANDS, listing::add);
+        return listing;
     }
 
     private Map<String, IpvsService> services(
@@ -211,8 +239,7 @@ final class IpvsDataPlane implements DataPlane {
         for (int batch = 0; ; batch++) {
             // The checksum comes first: a change after it is found by the next poll.
             long checksum = kernel.checksum();
-            IpvsListing listing = new IpvsListing();
-            kernel.ipvsadm(IpvsListing.COMMANDS, listing::add);
+            IpvsListing listing = list();
             List<String> commands = changes(services, listing);
             if (commands.isEmpty()) {
                 verifiedChecksum = OptionalLong.of(checksum);
@@ -323,8 +350,7 @@ final class IpvsDataPlane implements DataPlane {
 
     private void removeAllBut(List<VirtualService> kept) {
         try {
-            IpvsListing listing = new IpvsListing();
-            kernel.ipvsadm(IpvsListing.COMMANDS, listing::add);
+            IpvsListing listing = list();
             Map<String, IpvsService> services = new HashMap<>();
             for (VirtualService service : kept) {
                 String key = IpvsService.key(service.virtual());

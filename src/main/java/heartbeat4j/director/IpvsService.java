@@ -20,6 +20,12 @@ import java.util.TreeSet;
  * @param servers in the order in which they are added
  */
 record IpvsService(String options, Map<Endpoint, Server> servers) {
+    /**
+     * The weight of an undecided server: what the kernel has, or 0 if it is new. Setting 0 would
+     * end the persistence of its clients.
+     */
+    private static final int UNCHANGED = -1;
+
     IpvsService {
         servers = Collections.unmodifiableMap(new LinkedHashMap<>(servers));
     }
@@ -33,6 +39,12 @@ record IpvsService(String options, Map<Endpoint, Server> servers) {
     record Server(String method, int weight, int upper, int lower) {
         Server withThresholds(int newUpper, int newLower) {
             return new Server(method, weight, newUpper, newLower);
+        }
+
+        private Server resolve(Optional<Server> kernel) {
+            return weight == UNCHANGED
+                    ? new Server(method, kernel.map(Server::weight).orElse(0), upper, lower)
+                    : this;
         }
 
         String arguments() {
@@ -59,7 +71,7 @@ record IpvsService(String options, Map<Endpoint, Server> servers) {
             RealServer server = configured.get(member.endpoint());
             servers.put(
                     member.endpoint(),
-                    server(member.forward(), member.weight())
+                    server(member.forward(), member.undecided() ? UNCHANGED : member.weight())
                             .withThresholds(server.most().orElse(0), server.least().orElse(0)));
         }
         share.fallback()
@@ -174,7 +186,8 @@ record IpvsService(String options, Map<Endpoint, Server> servers) {
         Map<Endpoint, Server> present = kernel.map(IpvsService::servers).orElse(Map.of());
         List<String> last = new ArrayList<>();
         servers.forEach(
-                (endpoint, server) -> {
+                (endpoint, wanted) -> {
+                    Server server = wanted.resolve(Optional.ofNullable(present.get(endpoint)));
                     if (!server.equals(present.get(endpoint))) {
                         String verb = present.containsKey(endpoint) ? "-e " : "-a ";
                         // A batch is not atomic: servers go last, so that one is always available.

@@ -19,10 +19,15 @@ public record Share(
      * A server that keeps what it has.
      *
      * @param weight its part of the new connections; 0 means none
+     * @param undecided its health checks have no certain result since the daemon started
      */
-    public record Member(Endpoint endpoint, Forward forward, int weight) {
+    public record Member(Endpoint endpoint, Forward forward, int weight, boolean undecided) {
+        public Member(Endpoint endpoint, Forward forward, int weight) {
+            this(endpoint, forward, weight, false);
+        }
+
         Member withWeight(int other) {
-            return new Member(endpoint, forward, other);
+            return new Member(endpoint, forward, other, undecided);
         }
     }
 

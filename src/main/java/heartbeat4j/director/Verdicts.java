@@ -331,14 +331,15 @@ final class Verdicts {
         Map<Endpoint, Share.Member> members = new LinkedHashMap<>();
         for (RealServer server : service.servers()) {
             Standing standing = standing(service, server);
-            // An unchecked server keeps the connections that it got from an earlier daemon.
-            if (standing != Standing.OUT
-                    || server.quiescent()
-                    || unconfirmed.contains(new Seat(service.virtual(), server.endpoint()))) {
+            // An undecided server keeps the connections that it got from an earlier daemon.
+            boolean undecided =
+                    standing == Standing.UNKNOWN
+                            || unconfirmed.contains(new Seat(service.virtual(), server.endpoint()));
+            if (standing == Standing.IN || undecided || server.quiescent()) {
                 int weight = standing == Standing.IN ? weight(server) : 0;
                 members.put(
                         server.endpoint(),
-                        new Share.Member(server.endpoint(), server.forward(), weight));
+                        new Share.Member(server.endpoint(), server.forward(), weight, undecided));
             }
         }
         return List.copyOf(members.values());
