@@ -25,15 +25,23 @@ final class BalancerValidation {
     /** Empty if the file is valid on every node. */
     static List<String> toDo(String text) {
         TargetHost complete = new TargetHost(Lacks.NOTHING);
-        List<Finding> always = errors(text, complete);
+        List<Finding> withIpvs = errors(text, complete);
+        List<Finding> withoutIpvs = errors(text, new TargetHost(Lacks.IPVS));
         List<Finding> onSomeNodes =
-                Stream.of(Lacks.IPVS, Lacks.FILES)
-                        .flatMap(lacks -> errors(text, new TargetHost(lacks)).stream())
-                        .filter(error -> !always.contains(error))
+                Stream.concat(
+                                withoutIpvs.stream(),
+                                errors(text, new TargetHost(Lacks.FILES)).stream())
+                        .filter(error -> !withIpvs.contains(error))
                         .distinct()
                         .toList();
         List<String> toDo = new ArrayList<>();
-        toDo.addAll(tasks("correct %s, which \"ha check\" refuses: %s", always, text));
+        Map<Boolean, List<Finding>> always =
+                withIpvs.stream().collect(Collectors.partitioningBy(withoutIpvs::contains));
+        toDo.addAll(tasks("correct %s, which \"ha check\" refuses: %s", always.get(true), text));
+        toDo.addAll(
+                tasks(
+                        "correct %s, or \"ha check\" will say on nodes with IPVS: %s",
+                        always.get(false), text));
         toDo.addAll(
                 tasks("equip each node for %s, or \"ha check\" will say: %s", onSomeNodes, text));
         toDo.addAll(names("host names resolve", complete.hostNames()));
