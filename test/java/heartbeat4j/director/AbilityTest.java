@@ -115,11 +115,11 @@ class AbilityTest {
                     80; gate; scheduler = wlc | WARNING cannot count |
                     80; masq; scheduler = lc | NOTE up to a second old |
                     80; gate 1 u:9 | WARNING u: is not enforced | NOTE counts closed connections
-                    80; masq 1 l:9 | NOTE without u: | ERROR add or raise u:
+                    80; masq 1 l:9 | NOTE without u: | NOTE without u:
                     80; masq 9; real = 192.0.2.8 masq; scheduler = rr | WARNING by weight | NOTE wrr
                     80; masq; real = 192.0.2.8 masq 0; scheduler = rr | |
                     80; masq; persistent = 60 | NOTE after a takeover |
-                    80; masq; persistent = 2678401 | NOTE after a takeover | ERROR at most 2678400
+                    80; masq; persistent = 2678401 | NOTE after a takeover | WARNING 31 days
                     80; masq; netmask = 255.0.0.0 | NOTE no effect | NOTE no effect
                     80; masq; passive = yes | | WARNING no effect on IPVS
                     80; gate; passive = yes | WARNING gate servers | WARNING no effect on IPVS
@@ -129,7 +129,7 @@ class AbilityTest {
                     80; masq; scheduler = mh | | NOTE add mh-fallback
                     80; masq; scheduler = mh; quiescent = yes | | WARNING add mh-fallback
                     80; masq; scheduler = mh; schedflags = mh-fallback | |
-                    80; masq; scheduler = mh; schedflags = flag-1,x | WARNING x | ERROR rejects x
+                    80; masq; scheduler = mh; schedflags = flag-1,x | WARNING x | WARNING x
                     80; masq; fallback = 127.0.0.1 masq | | WARNING loopback address with masq
                     80; masq; fallback = 127.0.0.1:8080 | | WARNING keeps the port
                     21; masq | WARNING data connection |

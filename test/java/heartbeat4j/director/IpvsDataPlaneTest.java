@@ -152,6 +152,14 @@ class IpvsDataPlaneTest {
     }
 
     @Test
+    void valuesThatIpvsWouldRejectAreLeftOutOrCapped() {
+        use(WEB.replace("l:5", "l:11").replace("600", "9999999\n    schedflags = sh-port"));
+
+        assertEquals("-A -t 198.51.100.100:80 -s wrr -p 2678400", kernel.changes.getFirst());
+        assertTrue(kernel.changes.get(2).endsWith(" -x 10 -y 0"), kernel.changes::toString);
+    }
+
+    @Test
     void fallbackIsAddedBeforeTheLastServerGoes() {
         String text = MAIL + "    fallback = 127.0.0.1:2525\n";
         use(text);

@@ -119,7 +119,8 @@ class IpvsIT {
         run(
                 ALICE,
                 """
-                nft 'add table ip lab; add chain ip lab mark7 { type filter hook prerouting priority 0; }'
+                nft add table ip lab
+                nft 'add chain ip lab mark7 { type filter hook prerouting priority 0; }'
                 nft 'add rule ip lab mark7 tcp dport 7001 meta mark set 7'
                 """);
 
@@ -214,9 +215,9 @@ class IpvsIT {
         use(4, nat(21), direct(21, "persistent=600"));
         await("the helper is loaded", () -> succeeds(ALICE, "test -e /sys/module/ip_vs_ftp"));
 
-        Set<String> nat = Set.of(Traffic.run("ftp " + NAT), Traffic.run("ftp " + NAT));
+        List<String> nat = List.of(Traffic.run("ftp " + NAT), Traffic.run("ftp " + NAT));
 
-        assertEquals(Set.of("w1", "w2"), nat);
+        assertEquals(Map.of("w1", 1L, "w2", 1L), tally(nat));
         assertTrue(nat.contains(Traffic.run("ftp " + DIRECT)));
     }
 
@@ -262,7 +263,8 @@ class IpvsIT {
     void clearedAndAlteredStateIsRestored() {
         use(2, nat(7000));
         String state =
-                "ipvsadm -Sn; ipvsadm -L --daemon; sysctl net.ipv4.ip_forward net.ipv4.vs.expire_nodest_conn";
+                "ipvsadm -Sn; ipvsadm -L --daemon; sysctl net.ipv4.ip_forward"
+                        + " net.ipv4.vs.expire_nodest_conn";
         String before = run(ALICE, state);
 
         for (String damage :

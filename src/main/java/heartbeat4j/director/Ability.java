@@ -54,7 +54,9 @@ final class Ability {
                         it ->
                                 findings.note(
                                         it.line(),
-                                        "readdquiescent = no has no effect: a new server has weight 0 until its first successful health check"));
+                                        "readdquiescent = no has no effect: a new"
+                                                + " server has weight 0 until its first"
+                                                + " successful health check"));
         globals.get("callback").ifPresent(it -> command(it.line(), "callback", it.text()));
         return findings.sorted();
     }

@@ -24,9 +24,6 @@ final class DataPlaneLimits {
 
     private static final List<String> COUNTING = List.of("lc", "wlc", "sed", "nq", "twos");
 
-    /** ipvsadm accepts 31 days. */
-    private static final int PERSISTENT_SECONDS_MAX = 2_678_400;
-
     /** Further services with the same finding are only counted. */
     private static final int LINES_MAX = 5;
 
@@ -133,6 +130,15 @@ final class DataPlaneLimits {
         note(
                 service.schedulerFlags().isPresent() && !isSourceHash(service),
                 "schedflags has no effect: only the schedulers sh and mh have flags");
+        unknownFlag(service)
+                .ifPresent(
+                        flag ->
+                                warn(
+                                        isSourceHash(service),
+                                        "schedflags: ignoring unknown flag " + flag));
+        note(
+                service.servers().stream().anyMatch(it -> least(it) > 0 && most(it) == 0),
+                "l: has no effect without u:");
     }
 
     // --- nftables ------------------------------------------------------------------------------
@@ -174,11 +180,6 @@ final class DataPlaneLimits {
         warn(
                 !service.cleanStop(),
                 "cleanstop = no: on nftables forwarding ends when heartbeat stops" + USE_IPVS);
-        unknownFlag(service)
-                .ifPresent(flag -> warn(isSourceHash(service), "schedflags: unknown flag " + flag));
-        note(
-                service.servers().stream().anyMatch(it -> least(it) > 0 && most(it) == 0),
-                "l: has no effect without u:");
     }
 
     private void countsOnNftables(VirtualService service) {
@@ -209,27 +210,30 @@ final class DataPlaneLimits {
         ftpOnIpvs(service);
         warn(
                 service.passive(),
-                "passive has no effect on IPVS, which does not report failed connections; remove it,"
+                "passive has no effect on IPVS, which does not report failed"
+                        + " connections; remove it,"
                         + " or write dataplane = nftables");
-        error(
-                service.persistentSeconds().orElse(0) > PERSISTENT_SECONDS_MAX,
-                "persistent: IPVS accepts at most " + PERSISTENT_SECONDS_MAX + " seconds");
+        warn(
+                service.persistentSeconds().orElse(0) > IpvsService.PERSISTENT_SECONDS_MAX,
+                "persistent: IPVS uses its maximum of 31 days");
         note(
                 service.persistentSeconds().isPresent() && sync.off(),
                 "persistent: with ipvs_sync = no a client may get another server after a takeover");
-        error(
-                service.servers().stream().anyMatch(it -> least(it) > most(it)),
-                "IPVS rejects l: without a u: that is at least as high; add or raise u:");
+        warn(
+                service.servers().stream().anyMatch(it -> most(it) > 0 && least(it) > most(it)),
+                "l: is above u:, so IPVS uses three quarters of u: instead; lower it");
         note(
                 service.servers().stream().anyMatch(it -> most(it) > 0),
-                "u: on IPVS also counts closed connections until they expire, by default for 2 minutes");
+                "u: on IPVS also counts closed connections until they expire, by"
+                        + " default for 2 minutes");
         warn(
                 service.servers().stream()
                                 .anyMatch(it -> isLoopbackMasq(it.endpoint(), it.forward()))
                         || service.fallback()
                                 .filter(it -> isLoopbackMasq(it.endpoint(), it.forward()))
                                 .isPresent(),
-                "IPVS drops packets for a loopback address with masq; write gate, or another address"
+                "IPVS drops packets for a loopback address with masq; write gate, or"
+                        + " another address"
                         + " of the director");
         warn(
                 service.fallback()
@@ -254,13 +258,6 @@ final class DataPlaneLimits {
         note(
                 (name.equals("rr") || name.equals("lc")) && weightsDiffer(service),
                 scheduler + ": IPVS ignores weights other than 0; write w" + name + " to use them");
-        unknownFlag(service)
-                .ifPresent(
-                        flag ->
-                                error(
-                                        true,
-                                        "schedflags: ipvsadm rejects %s for %s"
-                                                .formatted(flag, scheduler)));
         if (isHash(service) && (name.equals("dh") || !flags(service).contains("flag-1"))) {
             boolean expected =
                     service.servers().stream().anyMatch(it -> it.quiescent() || it.weight() == 0);
@@ -268,7 +265,8 @@ final class DataPlaneLimits {
                     expected ? Weight.WARNING : Weight.NOTE,
                     true,
                     scheduler
-                            + ": IPVS refuses connections that hash to a drained, quiescent or full server"
+                            + ": IPVS refuses connections that hash to a drained,"
+                            + " quiescent or full server"
                             + (name.equals("dh")
                                     ? ""
                                     : "; add " + name + "-fallback to schedflags"));
@@ -276,7 +274,8 @@ final class DataPlaneLimits {
         note(
                 name.equals("sh") || name.equals("dh"),
                 scheduler
-                        + ": on IPVS the result depends on the order in which servers came up, which"
+                        + ": on IPVS the result depends on the order in which servers"
+                        + " came up, which"
                         + " can differ between the nodes; with mh few clients move");
     }
 
@@ -299,7 +298,8 @@ final class DataPlaneLimits {
                         + " persistent = 600");
         warn(
                 helper && lacksModule("ip_vs_ftp"),
-                "FTP: with masq a data connection needs the ip_vs_ftp module, which this kernel lacks");
+                "FTP: with masq a data connection needs the ip_vs_ftp module, which"
+                        + " this kernel lacks");
     }
 
     /** A kernel without any IPVS has been reported already. */
@@ -340,7 +340,7 @@ final class DataPlaneLimits {
     }
 
     private static Optional<String> unknownFlag(VirtualService service) {
-        return flags(service).stream().filter(flag -> !flag.matches("flag-[123]")).findFirst();
+        return flags(service).stream().filter(flag -> !IpvsService.isKnownFlag(flag)).findFirst();
     }
 
     /** The data planes share its connections differently. */

@@ -57,7 +57,8 @@ final class InWords {
         boolean masq = all.stream().anyMatch(server -> server.forward() == Forward.MASQ);
         if (masq && ipvs) {
             needs.add(
-                    "servers with masq need an address that moves with the virtual IP as their default route");
+                    "servers with masq need an address that moves with the virtual IP"
+                            + " as their default route");
         } else if (masq) {
             needs.add(
                     "servers with masq need an address that moves with the virtual one as their"
@@ -71,7 +72,8 @@ final class InWords {
         }
         if (all.stream().anyMatch(server -> server.forward() == Forward.IPIP)) {
             needs.add(
-                    "servers with ipip need the virtual IP on a tunnel interface (tunl0, or ip6tnl0 for IPv6), with rp_filter off for it");
+                    "servers with ipip need the virtual IP on a tunnel interface"
+                            + " (tunl0, or ip6tnl0 for IPv6), with rp_filter off for it");
         }
         List<Endpoint> lost = ipvs ? List.of() : new SharedServers(file).lost();
         if (!lost.isEmpty()) {

@@ -249,11 +249,8 @@ final class IpvsDataPlane implements DataPlane {
                 throw new IOException("\"ipvsadm " + commands.getFirst() + "\" failed: " + cause);
             }
             if (repair && batch == 0) {
-                host.log()
-                        .say(
-                                true,
-                                "IPVS services were changed by another program; restoring them (%d commands, first: ipvsadm %s)"
-                                        .formatted(commands.size(), commands.getFirst()));
+                String line = "IPVS services were changed by another program; restoring them,";
+                host.log().say(true, line + " first with: ipvsadm " + commands.getFirst());
             }
             try {
                 kernel.ipvsadm(commands, _ -> {});

@@ -119,20 +119,12 @@ final class IpvsHostSetup {
             kernel.ipvsadm(commands, _ -> {});
         }
         channels.retain(own.map(Set::of).orElse(Set.of()));
-        if (used) {
-            notes =
-                    List.of(
-                            foreign.map(
-                                            it ->
-                                                    "another program synchronises IPVS connections on "
-                                                            + it)
-                                    .or(
-                                            () ->
-                                                    own.map(
-                                                            it ->
-                                                                    "IPVS connections are synchronised on "
-                                                                            + it))
-                                    .orElse("IPVS connections are not synchronised"));
+        if (foreign.isPresent() && used) {
+            notes = List.of("another program synchronises IPVS connections on " + foreign.get());
+        } else if (own.isPresent()) {
+            notes = List.of("IPVS connections are synchronised on " + own.get());
+        } else if (used) {
+            notes = List.of("IPVS connections are not synchronised");
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * One IPVS virtual service as ipvsadm arguments, in a canonical form: two values are equal exactly
@@ -25,6 +26,9 @@ record IpvsService(String options, Map<Endpoint, Server> servers) {
      * end the persistence of its clients.
      */
     private static final int UNCHANGED = -1;
+
+    /** The most that ipvsadm accepts: 31 days. */
+    static final int PERSISTENT_SECONDS_MAX = 2_678_400;
 
     IpvsService {
         servers = Collections.unmodifiableMap(new LinkedHashMap<>(servers));
@@ -61,7 +65,10 @@ record IpvsService(String options, Map<Endpoint, Server> servers) {
         };
     }
 
-    /** The service that forwards according to a share. */
+    /**
+     * The service that forwards according to a share. Values that IPVS would reject are left out or
+     * capped, as {@link DataPlaneLimits} reports, so that {@code auto} accepts a file on any host.
+     */
     static IpvsService of(Share share) {
         VirtualService service = share.service();
         Map<Endpoint, RealServer> configured = new HashMap<>();
@@ -69,14 +76,20 @@ record IpvsService(String options, Map<Endpoint, Server> servers) {
         Map<Endpoint, Server> servers = new LinkedHashMap<>();
         for (Share.Member member : share.members()) {
             RealServer server = configured.get(member.endpoint());
+            int upper = server.most().orElse(0);
+            int lower = server.least().orElse(0);
             servers.put(
                     member.endpoint(),
                     server(member.forward(), member.undecided() ? UNCHANGED : member.weight())
-                            .withThresholds(server.most().orElse(0), server.least().orElse(0)));
+                            .withThresholds(upper, lower > upper ? 0 : lower));
         }
         share.fallback()
                 .ifPresent(it -> servers.put(destination(service, it), server(it.forward(), 1)));
-        String flags = flags(service.scheduler(), service.schedulerFlags().orElse(""));
+        String written = flags(service.scheduler(), service.schedulerFlags().orElse(""));
+        String flags =
+                Arrays.stream(written.split(","))
+                        .filter(IpvsService::isKnownFlag)
+                        .collect(Collectors.joining(","));
         return new IpvsService(options(service, service.scheduler(), flags), servers);
     }
 
@@ -134,7 +147,8 @@ record IpvsService(String options, Map<Endpoint, Server> servers) {
     private static String options(VirtualService service, String scheduler, String flags) {
         StringBuilder options = new StringBuilder("-s " + scheduler);
         if (service.persistentSeconds().isPresent()) {
-            options.append(" -p ").append(service.persistentSeconds().getAsInt());
+            int seconds = service.persistentSeconds().getAsInt();
+            options.append(" -p ").append(Math.min(seconds, PERSISTENT_SECONDS_MAX));
             service.clients().flatMap(IpvsService::mask).ifPresent(m -> options.append(" -M " + m));
         }
         if (service.onePacket() && isUdp(service.virtual())) {
@@ -175,6 +189,11 @@ record IpvsService(String options, Map<Endpoint, Server> servers) {
             flags.remove("flag-3");
         }
         return String.join(",", flags);
+    }
+
+    /** Applies to the result of {@link #flags}. */
+    static boolean isKnownFlag(String flag) {
+        return flag.matches("flag-[123]");
     }
 
     /** The ipvsadm commands that turn the kernel's version of this service into this one. */

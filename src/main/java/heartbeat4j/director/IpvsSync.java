@@ -56,16 +56,7 @@ record IpvsSync(Optional<Channel> channel, boolean ipv6, List<String> warnings) 
         List<Address> its =
                 addresses.stream().filter(it -> device.equals(Optional.of(it.device()))).toList();
         if (its.isEmpty()) {
-            warnings.add(
-                    "IPVS connections are not synchronised: "
-                            + device.map(
-                                            name ->
-                                                    "there is no interface "
-                                                            + name
-                                                            + " with an address")
-                                    .orElse(
-                                            "no interface is on the network of a real server or virtual IP")
-                            + "; set ipvs_sync to an interface that reaches the other node, or to no");
+            warnings.add(noInterface(device));
             return new IpvsSync(Optional.empty(), false, warnings);
         }
         int id = ids.isEmpty() ? defaultId(services) : ids.getFirst();
@@ -73,6 +64,15 @@ record IpvsSync(Optional<Channel> channel, boolean ipv6, List<String> warnings) 
                 device.map(name -> new Channel(name, id)),
                 its.stream().noneMatch(it -> it.address() instanceof Inet4Address),
                 warnings);
+    }
+
+    private static String noInterface(Optional<String> device) {
+        String cause =
+                device.map(name -> "there is no interface " + name + " with an address")
+                        .orElse("no interface is on the network of a real server or virtual IP");
+        return "IPVS connections are not synchronised: "
+                + cause
+                + "; set ipvs_sync to an interface that reaches the other node, or to no";
     }
 
     private static Optional<String> conflict(String directive, List<?> values) {
