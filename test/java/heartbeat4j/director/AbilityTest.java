@@ -58,7 +58,7 @@ class AbilityTest {
 
     private static DirectorFile read(String text, String missing, KnownServices known) {
         return ((DirectorFile.Read.Accepted)
-                        DirectorFile.read(text, new HostWithout(missing), known))
+                        DirectorFileParser.read(text, new HostWithout(missing), known))
                 .file();
     }
 

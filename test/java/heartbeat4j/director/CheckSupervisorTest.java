@@ -124,7 +124,7 @@ class CheckSupervisorTest {
         CompletableFuture<CheckSupervisor> started = new CompletableFuture<>();
         // A restart clears the problem, so it is read while the failure is logged.
         BlockingQueue<String> problems = new LinkedBlockingQueue<>();
-        Director.Reporter reporter =
+        DirectorLog reporter =
                 (_, line) -> {
                     problems.add(started.join().problem().orElse(""));
                     log.add(line);

@@ -13,8 +13,8 @@ final class DataPlaneFixture {
     private DataPlaneFixture() {}
 
     /** Any use of conntrack or of an operator's program fails the test. */
-    static Director.Host host(Path directory, Supplier<Moment> clock, List<String> log) {
-        return new Director.Host(
+    static DirectorContext host(Path directory, Supplier<Moment> clock, List<String> log) {
+        return new DirectorContext(
                 "alice",
                 clock,
                 unused(Programs.class),
@@ -37,7 +37,7 @@ final class DataPlaneFixture {
     }
 
     static DirectorFile file(String text) {
-        return switch (DirectorFile.read(text, new AnyHost())) {
+        return switch (DirectorFileParser.read(text, new AnyHost())) {
             case DirectorFile.Read.Accepted accepted -> accepted.file();
             case DirectorFile.Read.Refused refused -> throw new AssertionError(refused.findings());
         };

@@ -71,7 +71,7 @@ class DirectorFileTest {
                                     actual.append(
                                             f.line() + ": " + f.weight() + " " + f.text() + "\n"));
             if (read instanceof DirectorFile.Read.Accepted(DirectorFile file, _)) {
-                file.inWords().forEach(line -> actual.append(line + "\n"));
+                InWords.of(file).forEach(line -> actual.append(line + "\n"));
             }
             actual.append("\n");
         }
@@ -122,12 +122,14 @@ class DirectorFileTest {
         assertTrue(file.contains("virtual = "), file);
         for (String text : List.of(file, file.replaceFirst(" +real = .*", server))) {
             assertInstanceOf(
-                    DirectorFile.Read.Accepted.class, DirectorFile.read(text, new AnyHost()), text);
+                    DirectorFile.Read.Accepted.class,
+                    DirectorFileParser.read(text, new AnyHost()),
+                    text);
         }
     }
 
     private static DirectorFile.Read read(String name) throws IOException {
         String text = Files.readString(FOLDER.resolve(name + ".cf"), StandardCharsets.ISO_8859_1);
-        return DirectorFile.read(text, new AnyHost());
+        return DirectorFileParser.read(text, new AnyHost());
     }
 }

@@ -33,8 +33,8 @@ class DirectorTest {
 
     @TempDir private Path folder;
 
-    private Director.Host host() {
-        return new Director.Host(
+    private DirectorContext host() {
+        return new DirectorContext(
                 "alice",
                 () -> new Moment(System.nanoTime()),
                 (_, _, _) -> new Programs.Ended(true, ""),

@@ -32,7 +32,7 @@ class KnownServicesTest {
     private final KnownServices before = new KnownServices();
 
     private DirectorFile.Read read(String text) {
-        return DirectorFile.read(text, new AnyHost(), before);
+        return DirectorFileParser.read(text, new AnyHost(), before);
     }
 
     private List<VirtualService> services(String text) {
@@ -86,7 +86,10 @@ class KnownServicesTest {
             for (String other : texts) {
                 read(one);
 
-                assertEquals(file(DirectorFile.read(other, new AnyHost())), file(read(other)), one);
+                assertEquals(
+                        file(DirectorFileParser.read(other, new AnyHost())),
+                        file(read(other)),
+                        one);
             }
         }
     }

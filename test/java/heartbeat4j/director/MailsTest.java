@@ -93,7 +93,7 @@ class MailsTest {
         Verdicts verdicts = new Verdicts(file);
         Mails sender =
                 new Mails(
-                        new Mailer(server.getPortAllocated(), Mailer.PROGRAM),
+                        new Mailer(server.getPortAllocated(), Alerts.SENDMAIL),
                         _ -> true,
                         (_, l) -> log.add(l));
         ServerCheck first = file.services().getFirst().servers().getFirst().look();
@@ -127,7 +127,7 @@ class MailsTest {
                 ServerVerdictsTest.file(
                         SERVICES.replace("= running", "= stopping")
                                 .replace("ops@example.org, ", ""));
-        Mailer mailer = new Mailer(server.getPortAllocated(), Mailer.PROGRAM);
+        Mailer mailer = new Mailer(server.getPortAllocated(), Alerts.SENDMAIL);
         try (Mails sender = new Mails(mailer, _ -> true, (_, l) -> log.add(l))) {
             sender.stopped("alice", file.services());
         }
@@ -145,7 +145,7 @@ class MailsTest {
 
     @Test
     void refusalIsSaid() {
-        Mailer mailer = new Mailer(server.getPortAllocated(), Mailer.PROGRAM);
+        Mailer mailer = new Mailer(server.getPortAllocated(), Alerts.SENDMAIL);
 
         IOException refused =
                 assertThrows(

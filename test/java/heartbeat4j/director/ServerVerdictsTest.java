@@ -38,7 +38,7 @@ class ServerVerdictsTest {
     private final Verdicts verdicts = new Verdicts(file);
 
     static DirectorFile file(String text) {
-        DirectorFile.Read read = DirectorFile.read(text, new AnyHost());
+        DirectorFile.Read read = DirectorFileParser.read(text, new AnyHost());
         return assertInstanceOf(DirectorFile.Read.Accepted.class, read, read::toString).file();
     }
 

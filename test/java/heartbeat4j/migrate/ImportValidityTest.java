@@ -9,6 +9,7 @@ import heartbeat4j.config.PlainText;
 import heartbeat4j.config.Severity;
 import heartbeat4j.config.Texts;
 import heartbeat4j.director.DirectorFile;
+import heartbeat4j.director.DirectorFileParser;
 import heartbeat4j.director.Finding;
 import heartbeat4j.director.Surroundings;
 import heartbeat4j.migrate.KeepalivedImport.Input;
@@ -82,7 +83,7 @@ class ImportValidityTest {
     private static int assertErrorsAreAnnounced(Imported.Ready ready, Node node) {
         assertClusterFilesAreValid(ready);
         String text = ready.files().getOrDefault(LdirectordImport.LDIRECTORD_CF, "");
-        DirectorFile.Read read = DirectorFile.read(PlainText.of(text), node);
+        DirectorFile.Read read = DirectorFileParser.read(PlainText.of(text), node);
         List<Finding> errors = new ArrayList<>(read.findings());
         if (read instanceof DirectorFile.Read.Accepted accepted) {
             errors.addAll(accepted.file().limits());

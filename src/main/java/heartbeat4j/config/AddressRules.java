@@ -48,14 +48,14 @@ public record AddressRules(
                                 time ->
                                         "the neighbours are asked for %s, a stranger's is %s"
                                                 .formatted(
-                                                        CrossChecks.shown(time.toMillis()),
+                                                        Texts.duration(time.toMillis()),
                                                         conflict == Conflict.TAKE
                                                                 ? "taken all the same"
                                                                 : "not taken"))
                         .orElse("taken without asking the neighbours");
         String told =
                 announceRefresh
-                        .map(time -> "announced every " + CrossChecks.shown(time.toMillis()))
+                        .map(time -> "announced every " + Texts.duration(time.toMillis()))
                         .orElse("announced at the beginning only");
         String missing =
                 families == Families.ANY ? "; a group runs without those of one family too" : "";

@@ -8,7 +8,6 @@ import heartbeat4j.core.NodeName;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 
 /** Judges what several directives say together, and derives the times that were not given. */
 final class CrossChecks {
@@ -144,7 +143,7 @@ final class CrossChecks {
             draft.placeOf(draft.occurred("deadtime") ? "deadtime" : "keepalive")
                     .error(
                             "deadtime %s must be more than twice keepalive %s",
-                            shown(deadtime), shown(keepalive));
+                            Texts.duration(deadtime), Texts.duration(keepalive));
         }
         initdead(deadtime);
         boolean pingTimeGiven = draft.occurred("deadping");
@@ -154,14 +153,16 @@ final class CrossChecks {
             draft.placeOf("deadping")
                     .error(
                             "deadping %s must be more than twice keepalive %s",
-                            shown(deadping), shown(keepalive));
+                            Texts.duration(deadping), Texts.duration(keepalive));
         }
         long warntime = draft.millis.getOrDefault("warntime", deadtime / 2);
         if (draft.occurred("warntime") && (warntime >= deadtime || warntime <= keepalive)) {
             draft.placeOf("warntime")
                     .warn(
                             "warntime %s should lie between keepalive %s and deadtime %s",
-                            shown(warntime), shown(keepalive), shown(deadtime));
+                            Texts.duration(warntime),
+                            Texts.duration(keepalive),
+                            Texts.duration(deadtime));
         }
     }
 
@@ -173,7 +174,7 @@ final class CrossChecks {
                 draft.placeOf("address_lease")
                         .error(
                                 "address_lease %d is too short for keepalive %s; write %d or auto",
-                                seconds, shown(keepalive), least);
+                                seconds, Texts.duration(keepalive), least);
             }
         }
     }
@@ -191,20 +192,14 @@ final class CrossChecks {
         long initdead = draft.millis.getOrDefault("initdead", usual);
         Place place = draft.placeOf("initdead");
         if (initdead < deadtime) {
-            place.error("initdead %s is less than deadtime %s", shown(initdead), shown(deadtime));
+            place.error(
+                    "initdead %s is less than deadtime %s",
+                    Texts.duration(initdead), Texts.duration(deadtime));
         } else if (initdead < INITDEAD_SHORT_MILLIS) {
             place.warn(
                     "initdead %s is short: a node that boots slowly would be declared dead",
-                    shown(initdead));
+                    Texts.duration(initdead));
         }
-    }
-
-    static String shown(long millis) {
-        return millis % 1000 == 0
-                ? millis / 1000 + " s"
-                : millis < 1000
-                        ? millis + " ms"
-                        : String.format(Locale.ROOT, "%.3f s", millis / 1e3);
     }
 
     private void logging() {

@@ -116,4 +116,33 @@ final class Draft {
             media.add(medium);
         }
     }
+
+    Guarantee guarantee() {
+        if (withoutFenceDevice().isEmpty()) {
+            return Guarantee.FENCING;
+        }
+        if (nodes.size() <= 2) {
+            return tiebreakers.isEmpty() ? Guarantee.PLAIN_PAIR : Guarantee.QUORUM;
+        }
+        if ("off".equals(parameters.get("quorum"))) {
+            return Guarantee.PLAIN_PAIR;
+        }
+        return "watchdog".equals(parameters.get("self_fence"))
+                ? Guarantee.SELF_FENCING
+                : Guarantee.QUORUM;
+    }
+
+    /** The nodes that may take over groups but cannot fence. */
+    List<NodeName> withoutFenceDevice() {
+        if (occurred("stonith")
+                || occurred("fence_command")
+                || occurred(FenceAgentLines.DIRECTIVE)
+                || stonithHosts.contains("*")) {
+            return List.of();
+        }
+        return nodes.stream()
+                .filter(node -> !witnesses.contains(node))
+                .filter(node -> !stonithHosts.contains(node.text()))
+                .toList();
+    }
 }

@@ -82,10 +82,10 @@ final class ExclusionChecks {
     }
 
     private void unprotected(Place place, String shown) {
-        if (Guarantee.of(draft).protectsStorage()) {
+        if (draft.guarantee().protectsStorage()) {
             return;
         }
-        List<String> nodes = Guarantee.withoutDevice(draft).stream().map(NodeName::text).toList();
+        List<String> nodes = draft.withoutFenceDevice().stream().map(NodeName::text).toList();
         place.warn(
                 "storage resource %s may become active on two nodes, which corrupts its data; %s",
                 shown,

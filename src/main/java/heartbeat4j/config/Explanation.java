@@ -126,7 +126,7 @@ public final class Explanation {
     }
 
     private static String shown(Duration duration) {
-        return CrossChecks.shown(duration.toMillis());
+        return Texts.duration(duration.toMillis());
     }
 
     private String failback() {

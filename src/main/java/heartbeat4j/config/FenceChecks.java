@@ -49,7 +49,7 @@ final class FenceChecks {
         if (millis > FenceOrders.DELAY_MAX.toMillis()) {
             place.error(
                     "fence_delay %s is more than %s",
-                    CrossChecks.shown(millis), CrossChecks.shown(FenceOrders.DELAY_MAX.toMillis()));
+                    Texts.duration(millis), Texts.duration(FenceOrders.DELAY_MAX.toMillis()));
         } else if (!anyDevice()) {
             place.warn("fence_delay does nothing without stonith, fence_agent or fence_command");
         } else if (draft.nodes.size() > 2) {

@@ -85,7 +85,7 @@ final class Finish {
                 keys,
                 groups,
                 groupMoves(groups),
-                Guarantee.of(draft),
+                draft.guarantee(),
                 limits(timeouts),
                 addressRules(),
                 new Quorum(

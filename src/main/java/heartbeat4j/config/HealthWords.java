@@ -165,7 +165,7 @@ final class HealthWords {
     }
 
     private static String time(Duration time) {
-        return CrossChecks.shown(time.toMillis());
+        return Texts.duration(time.toMillis());
     }
 
     private static String shown(String text) {

@@ -57,13 +57,13 @@ final class LeaseWords {
         String text =
                 "%d s; when this daemon hangs or is killed, its addresses are gone %s after its"
                         + " last heartbeat";
-        String start = text.formatted(seconds, CrossChecks.shown(gone.toMillis()));
+        String start = text.formatted(seconds, Texts.duration(gone.toMillis()));
         Duration beyond = gone.minus(timing.deadtime());
         return beyond.isPositive()
                 ? start
                         + "; another heartbeat4j waits for that, a Heartbeat 3 takes them after"
                         + " deadtime, so that both have them for up to "
-                        + CrossChecks.shown(beyond.toMillis())
+                        + Texts.duration(beyond.toMillis())
                 : start + ", before the other node may take them";
     }
 
@@ -72,9 +72,9 @@ final class LeaseWords {
             return "off" + UNBOUNDED;
         }
         int least = AddressLease.least(timing.keepalive());
-        String needed = CrossChecks.shown(AddressLease.gone(least).toMillis());
+        String needed = Texts.duration(AddressLease.gone(least).toMillis());
         return "none, since the shortest one, %d s, is over after %s only and deadtime is %s"
-                        .formatted(least, needed, CrossChecks.shown(timing.deadtime().toMillis()))
+                        .formatted(least, needed, Texts.duration(timing.deadtime().toMillis()))
                 + UNBOUNDED
                 + "; a deadtime of "
                 + needed

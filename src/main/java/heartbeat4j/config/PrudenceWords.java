@@ -47,6 +47,6 @@ final class PrudenceWords {
     }
 
     private static String shown(long millis) {
-        return CrossChecks.shown(millis);
+        return Texts.duration(millis);
     }
 }

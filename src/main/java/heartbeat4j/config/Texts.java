@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Cuts and shows the texts of configuration files, whose characters stand for single bytes. */
@@ -196,5 +197,14 @@ public final class Texts {
                         && one.charAt(i - 1) == other.charAt(j - 2)
                         && one.charAt(i - 2) == other.charAt(j - 1);
         return swapped ? Math.min(least, d[i - 2][j - 2] + 1) : least;
+    }
+
+    /** A duration in seconds or, below one second, in milliseconds. */
+    static String duration(long millis) {
+        return millis % 1000 == 0
+                ? millis / 1000 + " s"
+                : millis < 1000
+                        ? millis + " ms"
+                        : String.format(Locale.ROOT, "%.3f s", millis / 1e3);
     }
 }

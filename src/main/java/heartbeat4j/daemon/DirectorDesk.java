@@ -18,6 +18,7 @@ import heartbeat4j.core.Resource;
 import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.Verb;
 import heartbeat4j.director.Director;
+import heartbeat4j.director.DirectorContext;
 import heartbeat4j.director.DirectorFile;
 import heartbeat4j.director.Finding;
 import heartbeat4j.director.KnownServices;
@@ -272,7 +273,7 @@ final class DirectorDesk implements AutoCloseable {
         return new Director(
                 all,
                 adopted.stream().map(Path::toString).toList(),
-                new Director.Host(
+                new DirectorContext(
                         site.configuration().self().text(),
                         site::now,
                         programs(commands.get()),

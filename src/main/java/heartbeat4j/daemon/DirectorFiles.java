@@ -9,8 +9,10 @@ import heartbeat4j.config.Texts;
 import heartbeat4j.core.Resource;
 import heartbeat4j.director.DataPlaneKind;
 import heartbeat4j.director.DirectorFile;
+import heartbeat4j.director.DirectorFileParser;
 import heartbeat4j.director.Finding;
 import heartbeat4j.director.Firewall;
+import heartbeat4j.director.InWords;
 import heartbeat4j.director.KnownServices;
 
 import java.io.IOException;
@@ -102,7 +104,7 @@ public final class DirectorFiles {
                 throw new IOException("it has more than " + BYTES_MAX + " bytes");
             }
             String text = ConfigFiles.text(bytes);
-            return DirectorFile.read(PlainText.of(text), new DirectorHost(), before);
+            return DirectorFileParser.read(PlainText.of(text), new DirectorHost(), before);
         }
     }
 
@@ -143,7 +145,7 @@ public final class DirectorFiles {
                                 "there is no nft here, without which nothing is shared: install"
                                         + " nftables"));
             }
-            words = valid ? visible(all.inWords()) : words;
+            words = valid ? visible(InWords.of(all)) : words;
         }
         List<Problem> problems =
                 Stream.concat(

@@ -1,11 +1,17 @@
 package heartbeat4j.daemon;
 
+import static java.util.stream.Collectors.joining;
+
 import heartbeat4j.config.Configuration;
 import heartbeat4j.config.HealthOrders;
 import heartbeat4j.config.Probe;
 import heartbeat4j.control.Notified;
 import heartbeat4j.core.Action;
+import heartbeat4j.core.Group;
+import heartbeat4j.core.GroupName;
+import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
+import heartbeat4j.core.Policy;
 import heartbeat4j.host.AddressPlaces;
 import heartbeat4j.host.AddressResource;
 import heartbeat4j.host.Bridge;
@@ -17,6 +23,7 @@ import heartbeat4j.host.OperatorCommands;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +38,9 @@ import java.util.stream.Stream;
  * operator's commands what this node is. It judges nothing. Used on the event loop's thread.
  */
 final class Health implements AutoCloseable {
+    /** Of the first node of a group, as in keepalived; each further one has a point less. */
+    private static final int PRIORITY_MAX = 100;
+
     private final Site site;
     private final OperatorCommands checks;
     private final Watches watches;
@@ -107,7 +117,7 @@ final class Health implements AutoCloseable {
             keep();
             hours.keep(configuration.health().failbackWindow());
         }
-        notifier.keep(Translation.notifies(configuration, environment()));
+        notifier.keep(notifies(configuration, environment()));
     }
 
     private Map<String, String> environment() {
@@ -285,5 +295,25 @@ final class Health implements AutoCloseable {
         leave();
         checks.close();
         notifier.close();
+    }
+
+    /**
+     * The notify commands with their environment and priorities.
+     *
+     * @param environment of all commands
+     */
+    private static Notifier.Orders notifies(
+            Configuration configuration, Map<String, String> environment) {
+        Policy policy = configuration.policy();
+        String peers = policy.peers().stream().map(NodeName::text).collect(joining(" "));
+        Map<GroupName, Integer> priorities = new LinkedHashMap<>();
+        for (Group group : policy.groups()) {
+            int place = policy.candidates(group).indexOf(policy.self());
+            priorities.put(group.name(), place < 0 ? 0 : Math.max(1, PRIORITY_MAX - place));
+        }
+        Map<String, String> all = new LinkedHashMap<>(environment);
+        all.put("HA_PEER", peers);
+        configuration.logging().debugfile().ifPresent(file -> all.put("HA_DEBUGLOG", file));
+        return new Notifier.Orders(configuration.health().notifies(), all, priorities);
     }
 }

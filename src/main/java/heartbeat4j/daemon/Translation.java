@@ -1,7 +1,5 @@
 package heartbeat4j.daemon;
 
-import static java.util.stream.Collectors.joining;
-
 import heartbeat4j.auth.Key;
 import heartbeat4j.auth.Keyring;
 import heartbeat4j.auth.Method;
@@ -9,8 +7,6 @@ import heartbeat4j.config.AddressRules;
 import heartbeat4j.config.AuthKeys;
 import heartbeat4j.config.Configuration;
 import heartbeat4j.config.Configuration.MessageFormat;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.Policy;
@@ -23,16 +19,11 @@ import heartbeat4j.wire.Sending;
 
 import java.net.StandardProtocolFamily;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Puts a configuration into the words of the layers that carry it out. */
 final class Translation {
-    /** Of the first node of a group, as in keepalived; each further one has a point less. */
-    private static final int PRIORITY_MAX = 100;
-
     private Translation() {}
 
     static Setup setup(Configuration configuration, NodeUuid uuid, boolean manageResources) {
@@ -54,25 +45,6 @@ final class Translation {
         return configuration.programs().stream()
                 .map(c -> new RespawnedPrograms.Line(c.user(), c.command(), c.failfast()))
                 .toList();
-    }
-
-    /**
-     * What the operator's commands are told with.
-     *
-     * @param environment of all commands
-     */
-    static Notifier.Orders notifies(Configuration configuration, Map<String, String> environment) {
-        Policy policy = configuration.policy();
-        String peers = policy.peers().stream().map(NodeName::text).collect(joining(" "));
-        Map<GroupName, Integer> priorities = new LinkedHashMap<>();
-        for (Group group : policy.groups()) {
-            int place = policy.candidates(group).indexOf(policy.self());
-            priorities.put(group.name(), place < 0 ? 0 : Math.max(1, PRIORITY_MAX - place));
-        }
-        Map<String, String> all = new LinkedHashMap<>(environment);
-        all.put("HA_PEER", peers);
-        configuration.logging().debugfile().ifPresent(file -> all.put("HA_DEBUGLOG", file));
-        return new Notifier.Orders(configuration.health().notifies(), all, priorities);
     }
 
     static Keyring keyring(AuthKeys keys) {

@@ -6,9 +6,6 @@ import java.util.SortedMap;
 
 /** Names what stands in a file and is not done here, or in another way than by IPVS. */
 final class Ability {
-    /** Runs the scripts of {@code external-perl}. */
-    static final String PERL = "/usr/bin/perl";
-
     /** What ldirectord's own process needs to know. */
     private static final Map<String, String> NOT_NEEDED =
             Map.of(
@@ -69,11 +66,11 @@ final class Ability {
     void service(int line, VirtualService service) {
         if (!service.alerts().to().isEmpty()
                 && service.alerts().smtp().isEmpty()
-                && !host.has(Mailer.PROGRAM.toString())) {
+                && !host.has(Alerts.SENDMAIL.toString())) {
             findings.warn(
                     line,
                     "emailalert: there is no %s here; install a mail server, or write smtp = HOST",
-                    Mailer.PROGRAM);
+                    Alerts.SENDMAIL);
         }
         if (service.monitorFile().isPresent()) {
             findings.warn(line, "monitorfile is not written; see ha director");
@@ -105,8 +102,9 @@ final class Ability {
             look(line, alternating.seldom());
         } else if (look instanceof ServerCheck.Program program) {
             command(line, "checkcommand", program.command());
-            if (program.perl() && !host.has(PERL)) {
-                findings.error(line, "external-perl needs %s: apt install perl", PERL);
+            if (program.perl() && !host.has(ServerCheck.Program.PERL)) {
+                findings.error(
+                        line, "external-perl needs %s: apt install perl", ServerCheck.Program.PERL);
             }
         } else if (look instanceof ServerCheck.Page page) {
             authorities(line, page.trust());

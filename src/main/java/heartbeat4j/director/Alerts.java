@@ -1,5 +1,6 @@
 package heartbeat4j.director;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,6 +14,8 @@ import java.util.Optional;
  */
 public record Alerts(
         List<String> to, int repeatSeconds, List<State> when, String from, Optional<String> smtp) {
+    static final Path SENDMAIL = Path.of("/usr/sbin/sendmail");
+
     public Alerts {
         to = List.copyOf(to);
         when = List.copyOf(when);

@@ -88,7 +88,7 @@ final class Assembly {
                 truth(globals, "readdquiescent", false),
                 globals.text("maintenancedir"),
                 dataPlane,
-                SyncSettings.of(globals),
+                globals.syncSettings(),
                 List.copyOf(services.values()),
                 ability.of(globals));
     }

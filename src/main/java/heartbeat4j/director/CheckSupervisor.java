@@ -50,7 +50,7 @@ final class CheckSupervisor implements AutoCloseable {
     private record Job(long id, ServerCheck check, Consumer<Answer> then, int failures) {}
 
     private final Supplier<List<String>> command;
-    private final Director.Reporter log;
+    private final DirectorLog log;
     private final Duration tick;
 
     /** Owns all state. */
@@ -62,11 +62,11 @@ final class CheckSupervisor implements AutoCloseable {
     private long lastId = CheckProtocol.ALIVE;
     private boolean closed;
 
-    CheckSupervisor(Director.Reporter log) {
+    CheckSupervisor(DirectorLog log) {
         this(CheckProcess::command, log, TICK);
     }
 
-    CheckSupervisor(Supplier<List<String>> command, Director.Reporter log, Duration tick) {
+    CheckSupervisor(Supplier<List<String>> command, DirectorLog log, Duration tick) {
         this.command = command;
         this.log = log;
         this.tick = tick;

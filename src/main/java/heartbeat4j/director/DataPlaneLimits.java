@@ -53,7 +53,7 @@ final class DataPlaneLimits {
             SortedMap<Integer, VirtualService> services,
             Surroundings host,
             Findings findings) {
-        DataPlaneLimits limits = new DataPlaneLimits(host, SyncSettings.of(globals));
+        DataPlaneLimits limits = new DataPlaneLimits(host, globals.syncSettings());
         services.forEach(
                 (line, service) -> {
                     limits.line = line;

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * uses it, so that a host that uses IPVS needs no nft.
  */
 final class DataPlanes implements DataPlane {
-    private final Director.Host host;
+    private final DirectorContext host;
     private final Supplier<DataPlane> nftables;
     private final Map<DataPlaneKind, DataPlane> planes = new EnumMap<>(DataPlaneKind.class);
 
@@ -34,11 +34,11 @@ final class DataPlanes implements DataPlane {
     /** No file uses nftables, and the next {@link #apply} removes its state. */
     private boolean nftablesObsolete;
 
-    DataPlanes(Director.Host host, Supplier<DataPlane> nftables) {
+    DataPlanes(DirectorContext host, Supplier<DataPlane> nftables) {
         this(host, nftables, new IpvsDataPlane(host));
     }
 
-    DataPlanes(Director.Host host, Supplier<DataPlane> nftables, DataPlane ipvs) {
+    DataPlanes(DirectorContext host, Supplier<DataPlane> nftables, DataPlane ipvs) {
         this.host = host;
         this.nftables = nftables;
         this.nftablesMarker = host.settings().resolveSibling("director.uses-nftables");

@@ -4,7 +4,6 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.director.Alerts.State;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,26 +31,6 @@ public final class Director implements AutoCloseable {
     private static final Duration ROUND = Duration.ofSeconds(1);
 
     /**
-     * What a director needs of its host.
-     *
-     * @param name its own
-     * @param settings where the kernel's former settings are kept
-     * @param orders where operators' orders are kept
-     * @param others tells other nodes what operators have said here
-     * @param reread has the file of that name read anew if it has changed
-     */
-    public record Host(
-            String name,
-            Supplier<Moment> clock,
-            Programs programs,
-            Reporter log,
-            Path settings,
-            Path orders,
-            Consumer<List<String>> others,
-            Consumer<String> reread,
-            Netfilter connections) {}
-
-    /**
      * All services in few words.
      *
      * @param idle those that no server of theirs serves
@@ -72,17 +51,6 @@ public final class Director implements AutoCloseable {
         }
     }
 
-    /** Takes lines for the log. */
-    @FunctionalInterface
-    public interface Reporter {
-        /**
-         * Writes one line.
-         *
-         * @param worse somebody should look at it
-         */
-        void say(boolean worse, String line);
-    }
-
     /**
      * So long the tables of a former daemon stay as they are while nobody has looked at all
      * servers: it knew them.
@@ -92,7 +60,7 @@ public final class Director implements AutoCloseable {
     /** So many services that are served at the same moment are named, more of them are counted. */
     private static final int NAMED_MAX = 20;
 
-    private final Host host;
+    private final DirectorContext host;
 
     /** By their names. */
     private Map<String, DirectorFile> files;
@@ -140,11 +108,11 @@ public final class Director implements AutoCloseable {
      * @param files by their names; they have no service in common
      * @param adopted the files whose virtual IPs were on this node before the daemon started
      */
-    public Director(Map<String, DirectorFile> files, List<String> adopted, Host host) {
+    public Director(Map<String, DirectorFile> files, List<String> adopted, DirectorContext host) {
         this(files, adopted, host, new Nft());
     }
 
-    Director(Map<String, DirectorFile> files, List<String> adopted, Host host, Nft nft) {
+    Director(Map<String, DirectorFile> files, List<String> adopted, DirectorContext host, Nft nft) {
         DirectorFile file = DirectorFile.together(files.values());
         this.files = files;
         this.host = host;

@@ -31,30 +31,6 @@ public record DirectorFile(
         services = List.copyOf(services);
     }
 
-    /** Reads a file and reports everything that is wrong in it at once. */
-    public static Read read(String text, Surroundings host) {
-        return read(text, host, new KnownServices());
-    }
-
-    /**
-     * The same for one that is read again and again.
-     *
-     * @param before of that file; warnings and notes on these services are not repeated
-     */
-    public static Read read(String text, Surroundings host, KnownServices before) {
-        Findings findings = new Findings();
-        AskedHost asked = new AskedHost(host);
-        KnownServices.Cut cut = before.cut(text);
-        FileSections sections = FileSections.of(cut.left, findings, asked);
-        Assembly assembly = new Assembly(sections, cut.known, findings, asked);
-        DirectorFile file = assembly.file();
-        if (findings.failed()) {
-            return new Read.Refused(findings.sorted());
-        }
-        before.remember(cut, assembly.steady());
-        return new Read.Accepted(file, findings.sorted());
-    }
-
     /** The services of several files, which have none in common. */
     static DirectorFile together(Collection<DirectorFile> files) {
         return files.size() == 1
@@ -87,11 +63,6 @@ public record DirectorFile(
     /** This program can be its load balancer. */
     public boolean possible() {
         return limits.stream().noneMatch(limit -> limit.weight() == Finding.Weight.ERROR);
-    }
-
-    /** Sentences in the order of the file. */
-    public List<String> inWords() {
-        return InWords.of(this);
     }
 
     /** The verdict on a file. */

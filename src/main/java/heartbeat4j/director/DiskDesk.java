@@ -22,11 +22,11 @@ final class DiskDesk implements AutoCloseable {
     /** So long the end waits for orders that are being written. */
     private static final Duration END_MAX = Duration.ofSeconds(3);
 
-    private final Director.Host host;
+    private final DirectorContext host;
     private final AtomicBoolean looks = new AtomicBoolean();
     private final Worker worker = new Worker("director-disk");
 
-    DiskDesk(Director.Host host) {
+    DiskDesk(DirectorContext host) {
         this.host = host;
     }
 

@@ -4,6 +4,7 @@ import static heartbeat4j.core.Invariants.check;
 
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -14,6 +15,7 @@ import java.util.regex.Pattern;
  */
 public record Endpoint(InetAddress address, int port) {
     public static final int PORT_MAX = 65_535;
+    private static final Pattern V4 = Pattern.compile("\\d+(\\.\\d+){3}");
 
     private static final Pattern ZEROS = Pattern.compile("\\b0(?::0)+\\b");
 
@@ -58,5 +60,17 @@ public record Endpoint(InetAddress address, int port) {
     @Override
     public String toString() {
         return shown(address) + (port == 0 ? "" : ":" + port);
+    }
+
+    /** An address, not a name; with brackets around IPv6 or without. */
+    static Optional<InetAddress> literal(String text, boolean v6) {
+        String host = text.startsWith("[") ? text.substring(1, text.length() - 1) : text;
+        try {
+            return Optional.of(InetAddress.ofLiteral(host))
+                    .filter(address -> address instanceof Inet6Address == v6)
+                    .filter(_ -> v6 || V4.matcher(host).matches());
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
     }
 }

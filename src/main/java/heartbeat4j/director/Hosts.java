@@ -1,6 +1,5 @@
 package heartbeat4j.director;
 
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
@@ -13,7 +12,6 @@ final class Hosts {
     static final String DOWNWARD = "the range goes down: write the smaller address first";
 
     private static final Pattern V4_LIKE = Pattern.compile("[\\d.]+");
-    private static final Pattern V4 = Pattern.compile("\\d+(\\.\\d+){3}");
     private static final Pattern NUMBER = Pattern.compile("\\d+");
 
     private final Surroundings surroundings;
@@ -39,19 +37,7 @@ final class Hosts {
 
     private Optional<InetAddress> find(String host, boolean v6) {
         boolean literal = v6 ? host.contains(":") : V4_LIKE.matcher(host).matches();
-        return literal ? literal(host, v6) : surroundings.resolve(host, v6);
-    }
-
-    /** An address, not a name; with brackets around IPv6 or without. */
-    static Optional<InetAddress> literal(String text, boolean v6) {
-        String host = text.startsWith("[") ? text.substring(1, text.length() - 1) : text;
-        try {
-            return Optional.of(InetAddress.ofLiteral(host))
-                    .filter(address -> address instanceof Inet6Address == v6)
-                    .filter(_ -> v6 || V4.matcher(host).matches());
-        } catch (IllegalArgumentException _) {
-            return Optional.empty();
-        }
+        return literal ? Endpoint.literal(host, v6) : surroundings.resolve(host, v6);
     }
 
     /**

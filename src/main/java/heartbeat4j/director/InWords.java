@@ -10,13 +10,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Says in words what a ldirectord.cf means. */
-final class InWords {
+public final class InWords {
     /** Of more servers only the first and the last are named. */
     private static final int SERVERS_SHOWN = 6;
 
     private InWords() {}
 
-    static List<String> of(DirectorFile file) {
+    public static List<String> of(DirectorFile file) {
         List<String> lines = new ArrayList<>();
         boolean ipvs = file.dataPlane() == DataPlaneKind.IPVS;
         if (ipvs) {

@@ -38,7 +38,7 @@ final class IpvsDataPlane implements DataPlane {
     /** Batches for one update; if differences remain after them, the update has failed. */
     private static final int BATCHES_MAX = 2;
 
-    private final Director.Host host;
+    private final DirectorContext host;
     private final IpvsKernel kernel;
     private final OwnedNames owned;
     private final IpvsHostSetup setup;
@@ -67,11 +67,11 @@ final class IpvsDataPlane implements DataPlane {
     private Optional<String> error = Optional.empty();
     private List<String> logged = List.of();
 
-    IpvsDataPlane(Director.Host host) {
+    IpvsDataPlane(DirectorContext host) {
         this(host, new LinuxIpvs(), HostSettings.KERNEL);
     }
 
-    IpvsDataPlane(Director.Host host, IpvsKernel kernel, Path sysctls) {
+    IpvsDataPlane(DirectorContext host, IpvsKernel kernel, Path sysctls) {
         Path state = host.settings().resolveSibling("director.ipvs");
         this.host = host;
         this.kernel = kernel;

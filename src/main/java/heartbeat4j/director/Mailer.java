@@ -18,8 +18,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Gives a mail to a mail server, or to the program that every mail server of a host brings. */
 final class Mailer {
-    static final Path PROGRAM = Path.of("/usr/sbin/sendmail");
-
     private static final int PORT = 25;
 
     /** For each answer of a server, and for the program. */
@@ -35,7 +33,7 @@ final class Mailer {
     private final Path program;
 
     Mailer() {
-        this(PORT, PROGRAM);
+        this(PORT, Alerts.SENDMAIL);
     }
 
     Mailer(int port, Path program) {

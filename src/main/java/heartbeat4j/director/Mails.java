@@ -29,7 +29,7 @@ final class Mails implements AutoCloseable {
 
     private final Mailer mailer;
     private final Predicate<Virtual> ours;
-    private final Director.Reporter log;
+    private final DirectorLog log;
     private final Map<Alerts, List<String>> waiting = new LinkedHashMap<>();
 
     /** Servers that are out, and when that was told last. */
@@ -42,7 +42,7 @@ final class Mails implements AutoCloseable {
      *
      * @param ours services of which it tells: the other one watches all of them too
      */
-    Mails(Mailer mailer, Predicate<Virtual> ours, Director.Reporter log) {
+    Mails(Mailer mailer, Predicate<Virtual> ours, DirectorLog log) {
         this.mailer = mailer;
         this.ours = ours;
         this.log = log;

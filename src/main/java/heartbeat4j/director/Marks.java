@@ -194,7 +194,7 @@ final class Marks {
             String[] fields = line.split(" ");
             int mark = Integer.parseInt(fields[1]);
             int port = Integer.parseInt(fields[3]);
-            var address = Hosts.literal(fields[2], fields[2].contains(":"));
+            var address = Endpoint.literal(fields[2], fields[2].contains(":"));
             if ((mark & MASK) == FIRST && port <= Endpoint.PORT_MAX && address.isPresent()) {
                 marks.put(new Endpoint(address.get(), port), mark);
                 return;

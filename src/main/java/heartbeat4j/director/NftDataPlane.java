@@ -39,7 +39,7 @@ final class NftDataPlane implements DataPlane {
      */
     private record Applied(KernelTable table, List<Share> shares, String ownership) {}
 
-    private final Director.Host host;
+    private final DirectorContext host;
     private final Netfilter netfilter;
     private final NftRuleset ruleset;
     private final BiConsumer<KernelTable.Place, String> passiveFailure;
@@ -92,7 +92,7 @@ final class NftDataPlane implements DataPlane {
      * @param passiveFailure receives, on another thread, a server that fails its clients and why
      */
     NftDataPlane(
-            Director.Host host, Nft nft, BiConsumer<KernelTable.Place, String> passiveFailure) {
+            DirectorContext host, Nft nft, BiConsumer<KernelTable.Place, String> passiveFailure) {
         this.host = host;
         this.netfilter = host.connections();
         this.ruleset = new NftRuleset(nft, netfilter);

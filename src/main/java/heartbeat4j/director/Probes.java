@@ -288,7 +288,8 @@ final class Probes implements AutoCloseable {
     }
 
     private Found program(ServerCheck.Program check) throws InterruptedException {
-        String line = check.perl() ? Ability.PERL + " " + check.command() : check.command();
+        String line =
+                check.perl() ? ServerCheck.Program.PERL + " " + check.command() : check.command();
         Programs.Ended ended = programs.run(line, check.arguments(), check.timeout());
         String words = ended.words().isEmpty() ? "exit code 0" : ended.words();
         return new Found(ended.succeeded(), words);

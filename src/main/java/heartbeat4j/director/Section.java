@@ -56,4 +56,11 @@ final class Section {
     Optional<String> text(String word) {
         return get(word).map(Setting::text);
     }
+
+    /** Of the global section. */
+    SyncSettings syncSettings() {
+        return new SyncSettings(
+                text("ipvs_sync").filter(value -> !value.equals("yes")),
+                get("ipvs_syncid").stream().mapToInt(Setting::number).findFirst());
+    }
 }

@@ -47,6 +47,9 @@ public sealed interface ServerCheck {
      */
     record Program(String command, List<String> arguments, boolean perl, Duration timeout)
             implements ServerCheck {
+        /** Runs the scripts of {@code external-perl}. */
+        static final String PERL = "/usr/bin/perl";
+
         public Program {
             arguments = List.copyOf(arguments);
         }

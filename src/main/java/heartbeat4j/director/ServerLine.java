@@ -63,10 +63,10 @@ record ServerLine(
             return Optional.empty();
         }
         Optional<String> last = Optional.ofNullable(address.group(2));
-        if (last.flatMap(end -> Hosts.literal(end, section.v6))
+        if (last.flatMap(end -> Endpoint.literal(end, section.v6))
                 .flatMap(
                         end ->
-                                Hosts.literal(address.group(1), section.v6)
+                                Endpoint.literal(address.group(1), section.v6)
                                         .map(begin -> Hosts.isRange(begin, end)))
                 .equals(Optional.of(false))) {
             findings.error(line, Hosts.DOWNWARD);

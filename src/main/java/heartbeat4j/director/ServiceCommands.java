@@ -21,7 +21,7 @@ final class ServiceCommands implements AutoCloseable {
     private static final Duration ORDER_MAX = Duration.ofSeconds(2);
 
     private final Programs programs;
-    private final Director.Reporter log;
+    private final DirectorLog log;
 
     /** Services whose command has heard "start", and no "stop" since. */
     private final Map<Virtual, VirtualService> told = new HashMap<>();
@@ -31,7 +31,7 @@ final class ServiceCommands implements AutoCloseable {
 
     private final List<Thread> running = new ArrayList<>();
 
-    ServiceCommands(Programs programs, Director.Reporter log) {
+    ServiceCommands(Programs programs, DirectorLog log) {
         this.programs = programs;
         this.log = log;
     }

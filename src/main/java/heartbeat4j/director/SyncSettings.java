@@ -14,12 +14,6 @@ public record SyncSettings(Optional<String> device, OptionalInt id) {
     static final int ID_MAX = 255;
     static final SyncSettings DEFAULT = new SyncSettings(Optional.empty(), OptionalInt.empty());
 
-    static SyncSettings of(Section globals) {
-        return new SyncSettings(
-                globals.text("ipvs_sync").filter(value -> !value.equals("yes")),
-                globals.get("ipvs_syncid").stream().mapToInt(Setting::number).findFirst());
-    }
-
     boolean off() {
         return device.equals(Optional.of(OFF));
     }

@@ -76,7 +76,7 @@ final class Account {
     }
 
     /** Names what is left. */
-    void close(List<HostFile> hosts, Notes notes) {
+    void close(List<Statement> statements, Notes notes) {
         definitions.forEach(
                 (name, place) -> {
                     if (!usedDefinitions.contains(name)) {
@@ -84,8 +84,8 @@ final class Account {
                     }
                 });
         Set<String> named = notes.lines();
-        hosts.forEach(host -> host.statements.forEach(statement -> enter(statement, named)));
-        hosts.forEach(host -> host.statements.forEach(statement -> name(statement, notes)));
+        statements.forEach(statement -> enter(statement, named));
+        statements.forEach(statement -> name(statement, notes));
     }
 
     /** One file may have been read for several hosts; a word has to be used for one of them. */

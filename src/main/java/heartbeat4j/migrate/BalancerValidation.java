@@ -3,6 +3,7 @@ package heartbeat4j.migrate;
 import heartbeat4j.config.PlainText;
 import heartbeat4j.config.Texts;
 import heartbeat4j.director.DirectorFile;
+import heartbeat4j.director.DirectorFileParser;
 import heartbeat4j.director.Finding;
 import heartbeat4j.migrate.TargetHost.Lacks;
 
@@ -50,7 +51,7 @@ final class BalancerValidation {
     }
 
     private static List<Finding> errors(String text, TargetHost host) {
-        DirectorFile.Read read = DirectorFile.read(PlainText.of(text), host);
+        DirectorFile.Read read = DirectorFileParser.read(PlainText.of(text), host);
         List<Finding> findings =
                 switch (read) {
                     case DirectorFile.Read.Accepted accepted -> accepted.file().limits();

@@ -127,7 +127,7 @@ public final class KeepalivedImport {
         if (files.isEmpty() && mistakes.none()) {
             nothing(hosts.getFirst());
         }
-        account.close(hosts, notes);
+        account.close(hosts.stream().flatMap(host -> host.statements.stream()).toList(), notes);
         return mistakes.none()
                 ? new Imported.Ready(files, notes.sorted(), toDo)
                 : new Imported.Refused(mistakes.sorted());
