@@ -1,5 +1,5 @@
-import heartbeat4j.cli.Commands;
-import heartbeat4j.config.Directive;
+import heartbeat4j.cli.CommandSpecs;
+import heartbeat4j.config.model.Directive;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +73,7 @@ public final class Pages {
     }
 
     private void write() throws IOException {
-        for (CommandLine command : Commands.all()) {
+        for (CommandLine command : CommandSpecs.all()) {
             String name = command.getCommandName();
             write(name, ADMINISTRATION.contains(name) ? 8 : 1, command(command.getCommandSpec(), name));
             if (name.equals("ha")) {

@@ -2,6 +2,7 @@ package heartbeat4j;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
@@ -19,11 +20,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import javax.tools.JavaCompiler;
@@ -44,47 +50,83 @@ class TidyTest {
     private static final int METHOD_LINES_MAX = 60;
     private static final int COLUMNS_MAX = 100;
 
-    /** Package to the packages of ours that it may import. */
-    private static final Map<String, List<String>> SIBLINGS =
-            Map.ofEntries(
-                    Map.entry("core", List.of()),
-                    Map.entry("auth", List.of()),
-                    Map.entry("link", List.of()),
-                    Map.entry("wire", List.of("core")),
-                    Map.entry("config", List.of("core", "auth")),
-                    Map.entry("host", List.of("core")),
-                    Map.entry("control", List.of("core", "wire")),
-                    Map.entry("observe", List.of("core")),
-                    Map.entry("director", List.of("core")),
-                    Map.entry("migrate", List.of("core", "config", "director")),
-                    Map.entry(
-                            "daemon",
-                            List.of(
-                                    "core",
-                                    "auth",
-                                    "link",
-                                    "wire",
-                                    "config",
-                                    "host",
-                                    "control",
-                                    "observe",
-                                    "director")),
-                    Map.entry("cli", List.of("config", "control", "daemon", "migrate")));
+    /**
+     * Each package, followed by the project's packages that it may import; {@code x.*} is x with
+     * its sub-packages. Only packages of earlier rows count, so dependencies cannot form a cycle.
+     */
+    private static final Map<String, List<String>> DEPENDENCIES =
+            dependencies(
+                    """
+            core
+            core.resource       core
+            core.policy         core.*
+            core.status         core.*
+            core.message        core.*
+            core.step           core.*
+            core.membership     core.*
+            core.address        core.*
+            core.groups         core.*
+            core.admin          core.*
+            core.ownership      core.*
+            core.heartbeat3     core.*
+            core.observer       core.*
+            core.node           core.*
+            auth
+            wire                core.*
+            link
+            log                 core.*
+            engine              core.* auth wire log
+            host                core.*
+            host.state          core.* host
+            host.process        core.* host
+            host.netlink        core.* host
+            host.packet         core.* host host.netlink
+            host.address        core.* host host.netlink host.packet
+            config.model        core.*
+            config.syntax       core.* config.*
+            config.host         core.* config.*
+            config.explain      core.* config.*
+            config.hacf         core.* config.*
+            config.haresources  core.* config.*
+            config              core.* config.*
+            control             core.*
+            control.status      core.*
+            control.clientapi   core.* wire control.*
+            director.model      core
+            director.runtime    core director.model
+            director.probe      core director.model director.runtime
+            director.health     core director.model director.runtime
+            director.dataplane  core director.model director.runtime
+            director.nft        core director.model director.runtime director.dataplane
+            director.ipvs       core director.model director.runtime director.dataplane
+            director.config     core director.model director.nft director.ipvs
+            director            core director.*
+            migrate.syntax      core.* config.*
+            migrate.keepalived  core.* config.* migrate.*
+            migrate             core.* config.* director.model director.config migrate.*
+            runtime             core.* config.model control.* engine host.* log
+            vip                 core.* config.model control.* engine host.* runtime
+            fencing             core.* config.model control.* host.* runtime
+            health              core.* config.model control.* engine host.* runtime vip
+            daemon.config       core.* auth config.* director.* engine host.* link log wire
+            daemon.resource     core.* config.* control.* director.* engine host.* runtime vip \
+                                daemon.config
+            daemon              core.* config.* control.* engine fencing health host.* link log \
+                                runtime vip wire daemon.*
+            daemon.observer     core.* config.* control.* engine host.* link log runtime daemon.*
+            cli.common          config.* control.* daemon.config
+            cli.admin           control.* cli.common
+            cli.status          control.* cli.common
+            cli.config          config.* control.* daemon.config migrate.* cli.common
+            cli.decode          core.message auth wire
+            cli.demo
+            cli                 control.* daemon.* runtime cli.*
+            """);
 
-    /** The packages of the core: each may import those before it. */
-    private static final List<String> ROOMS =
-            List.of(
-                    "core",
-                    "membership",
-                    "address",
-                    "groups",
-                    "admin",
-                    "ownership",
-                    "heartbeat3",
-                    "observer",
-                    "node");
+    /** The test packages that mirror no package of the product. */
+    private static final List<String> TEST_ONLY = List.of("", "sim", "live", "vm");
 
-    /** Package to what it may import from outside; java.util, java.time and java.lang go unsaid. */
+    /** Top-level package to the libraries that it may import, besides {@link #ALWAYS_ALLOWED}. */
     private static final Map<String, String> OUTSIDE =
             Map.ofEntries(
                     Map.entry("core", ""),
@@ -99,7 +141,7 @@ class TidyTest {
                             "control",
                             "java\\.(io|nio|net)\\..*|jdk\\.net\\..*|com\\.google\\.gson\\..*"),
                     Map.entry(
-                            "observe",
+                            "log",
                             "org\\.slf4j\\..*|ch\\.qos\\.logback\\..*|java\\.(io|nio|net)\\..*"),
                     Map.entry(
                             "director",
@@ -108,6 +150,11 @@ class TidyTest {
                                     + "|org\\.apache\\.(commons\\.net|hc\\.core5)\\..*"
                                     + "|org\\.aaa4j\\.radius\\..*"
                                     + "|redis\\.clients\\.jedis\\..*"),
+                    Map.entry("engine", "java\\.net\\..*"),
+                    Map.entry("runtime", "java\\.(nio|net)\\..*"),
+                    Map.entry("vip", "java\\.(io|nio|net)\\..*"),
+                    Map.entry("health", "java\\.(io|nio)\\..*"),
+                    Map.entry("fencing", "org\\.apache\\.commons\\.exec\\..*|java\\.(io|nio)\\..*"),
                     Map.entry("migrate", "java\\.nio\\.charset\\..*|java\\.net\\..*"),
                     Map.entry(
                             "daemon",
@@ -136,10 +183,27 @@ class TidyTest {
     private static final List<Source> SOURCES = new ArrayList<>();
 
     record Source(Path file, CompilationUnitTree tree, List<String> lines, boolean main) {
-        String layer() {
-            Path folder = MAIN.resolve("heartbeat4j").relativize(file).getParent();
-            return folder == null ? "" : folder.getName(0).toString();
+        /** Without the root package, such as "host.netlink". */
+        String packageName() {
+            return tree.getPackageName().toString().replaceFirst("heartbeat4j\\.?", "");
         }
+
+        String layer() {
+            return packageName().replaceFirst("\\..*", "");
+        }
+    }
+
+    private static Map<String, List<String>> dependencies(String table) {
+        Map<String, List<String>> allowed = new LinkedHashMap<>();
+        for (String row : table.lines().toList()) {
+            List<String> words = List.of(row.strip().split(" +"));
+            String patterns =
+                    String.join("|", words.subList(1, words.size())).replace(".*", "(\\.\\w+)*");
+            allowed.put(
+                    words.getFirst(),
+                    allowed.keySet().stream().filter(it -> it.matches(patterns)).toList());
+        }
+        return allowed;
     }
 
     @BeforeAll
@@ -194,10 +258,10 @@ class TidyTest {
     private static void checkImport(Source source, ImportTree imported, List<String> wrong) {
         String name = imported.getQualifiedIdentifier().toString();
         String layer = source.layer();
+        Matcher own = QUALIFIED.matcher(name);
         boolean allowed;
-        if (name.startsWith("heartbeat4j.")) {
-            String other = name.split("\\.")[1];
-            allowed = other.equals(layer) || SIBLINGS.get(layer).contains(other);
+        if (own.lookingAt()) {
+            allowed = mayUse(source, own.group(1));
         } else {
             allowed =
                     (ALWAYS_ALLOWED.matcher(name).matches()
@@ -210,42 +274,24 @@ class TidyTest {
         }
     }
 
-    @Test
-    void aRoomOfTheCoreImportsOnlyThoseBeforeIt() {
-        List<String> wrong = new ArrayList<>();
-        for (String room : ROOMS) {
-            wrong.addAll(
-                    found(
-                            Pattern.compile("heartbeat4j\\.core\\." + room + "\\."),
-                            source ->
-                                    source.layer().equals("core")
-                                            && ROOMS.indexOf(
-                                                            ""
-                                                                    + source.file()
-                                                                            .getParent()
-                                                                            .getFileName())
-                                                    < ROOMS.indexOf(room)));
-        }
-        assertEquals(List.of(), wrong);
+    private static boolean mayUse(Source source, String other) {
+        String own = source.packageName();
+        return other.equals(own) || DEPENDENCIES.getOrDefault(own, List.of()).contains(other);
     }
 
+    /** The qualified name of one of the project's classes; group 1 is its package. */
     private static final Pattern QUALIFIED =
-            Pattern.compile("(?<![\\w.\"])(java\\.(?:io|net|nio)|heartbeat4j)\\.(\\w+)\\.\\w+");
+            Pattern.compile("(?<![\\w.\"])heartbeat4j\\.([a-z][a-z0-9.]*)\\.[A-Z]\\w*");
 
     /** A name written out in the code counts like an import. */
     private static void checkQualifiedNames(Source source, List<String> wrong) {
         for (String line : source.lines()) {
-            if (line.startsWith("import ")
-                    || line.startsWith("package ")
-                    || line.strip().startsWith("*")) {
+            if (line.startsWith("import ") || line.strip().startsWith("*")) {
                 continue;
             }
-            var matcher = QUALIFIED.matcher(line);
-            while (matcher.find() && matcher.group(1).equals("heartbeat4j")) {
-                String other = matcher.group(2);
-                if (!other.equals(source.layer())
-                        && SIBLINGS.containsKey(other)
-                        && !SIBLINGS.get(source.layer()).contains(other)) {
+            Matcher matcher = QUALIFIED.matcher(line);
+            while (matcher.find()) {
+                if (!mayUse(source, matcher.group(1))) {
                     wrong.add(source.file() + " must not use " + matcher.group());
                 }
             }
@@ -254,17 +300,52 @@ class TidyTest {
 
     @Test
     void everyPackageIsInTheTableAndSaysItsJobInOneSentence() throws IOException {
-        try (Stream<Path> folders = Files.list(MAIN.resolve("heartbeat4j"))) {
-            for (Path folder : folders.filter(Files::isDirectory).sorted().toList()) {
-                assertEquals(
-                        true, SIBLINGS.containsKey(folder.getFileName().toString()), "" + folder);
-                String text = Files.readString(folder.resolve("package-info.java"));
-                assertEquals(
-                        true,
-                        text.matches("(?s)/\\*\\*\\s.*\\.\\s*\\*/\\s+package .*"),
-                        "" + folder);
+        assertEquals(new TreeSet<>(DEPENDENCIES.keySet()), packages(Source::main));
+        for (String name : DEPENDENCIES.keySet()) {
+            Path folder = MAIN.resolve("heartbeat4j").resolve(name.replace('.', '/'));
+            String text = Files.readString(folder.resolve("package-info.java"));
+            assertTrue(text.matches("(?s)/\\*\\*\\s.*\\.\\s*\\*/\\s+package .*"), name);
+        }
+    }
+
+    @Test
+    void theArchitecturePageListsEveryPackage() throws IOException {
+        String page = Files.readString(Path.of("src/site/markdown/developers.md"));
+
+        assertEquals(
+                List.of(),
+                DEPENDENCIES.keySet().stream()
+                        .filter(it -> !page.contains("| `" + it + "` |"))
+                        .toList());
+    }
+
+    @Test
+    void testPackagesMirrorThoseOfTheProduct() {
+        Set<String> unmatched = packages(source -> !source.main());
+        unmatched.removeAll(DEPENDENCIES.keySet());
+        unmatched.removeAll(TEST_ONLY);
+
+        assertEquals(Set.of(), unmatched);
+    }
+
+    private static Set<String> packages(Predicate<Source> where) {
+        return SOURCES.stream()
+                .filter(where)
+                .map(Source::packageName)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    @Test
+    void noClassNameExistsTwice() {
+        Set<String> seen = new TreeSet<>();
+        List<Path> repeated = new ArrayList<>();
+        for (Source source : SOURCES) {
+            String name = source.file().getFileName().toString();
+            if (!name.equals("package-info.java") && !seen.add(name)) {
+                repeated.add(source.file());
             }
         }
+        assertEquals(List.of(), repeated);
     }
 
     @Test

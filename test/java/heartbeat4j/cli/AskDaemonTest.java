@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.status.StatusQuery;
 import heartbeat4j.control.ControlAnswer;
 import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.ControlHandler;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ControlServer;
-import heartbeat4j.control.StatusFixture;
+import heartbeat4j.control.status.StatusFixture;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,7 +109,7 @@ class AskDaemonTest extends LauncherLayout {
         try (FakeDaemon _ = FakeDaemon.showing(daemonsSocket(), StatusFixture.healthy())) {
             PrintWriter out = new PrintWriter(expected);
             ExitCode code =
-                    StatusQuestion.show(ControlClient.at(daemonsSocket()), out, out, false, true);
+                    StatusQuery.show(ControlClient.at(daemonsSocket()), out, out, false, true);
 
             String inTerminal = folder.resolve("home/bin/ha") + " status";
             Outcome coloured = run(Path.of("/usr/bin/script"), "-qec", inTerminal, "/dev/null");

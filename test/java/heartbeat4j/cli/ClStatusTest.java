@@ -3,10 +3,10 @@ package heartbeat4j.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.control.ApiPermissions;
-import heartbeat4j.control.FakeClientDaemon;
-import heartbeat4j.control.StatusDocument;
-import heartbeat4j.control.StatusFixture;
+import heartbeat4j.control.clientapi.ApiPermissions;
+import heartbeat4j.control.clientapi.FakeClientDaemon;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusFixture;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -3,6 +3,8 @@ package heartbeat4j.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.cli.common.ExitCode;
+
 import org.junit.jupiter.api.Test;
 
 import picocli.CommandLine;
@@ -75,7 +77,7 @@ class CommandsPageTest {
 
     @Test
     void helpOfHeartbeatNamesEverySwitchThatItTakes() {
-        String names = Commands.heartbeat().getCommandSpec().optionsMap().keySet().toString();
+        String names = CommandSpecs.heartbeat().getCommandSpec().optionsMap().keySet().toString();
 
         Heartbeat.SWITCHES
                 .replace(":", "")
@@ -87,7 +89,7 @@ class CommandsPageTest {
     @Test
     void helpOfClStatusHasTheSwitchesOfItsSubCommands() {
         CommandLine command =
-                Commands.all().stream()
+                CommandSpecs.all().stream()
                         .filter(each -> each.getCommandName().equals("cl_status"))
                         .findFirst()
                         .orElseThrow();

@@ -1,18 +1,18 @@
 package heartbeat4j.cli;
 
-import heartbeat4j.control.Asked;
-import heartbeat4j.control.Call;
-import heartbeat4j.control.ClientConnection;
-import heartbeat4j.control.ClientCredentials;
-import heartbeat4j.control.Commands;
+import heartbeat4j.control.CommandInvocation;
 import heartbeat4j.control.ControlAnswer;
 import heartbeat4j.control.ControlHandler;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ControlResult;
 import heartbeat4j.control.ControlServer;
-import heartbeat4j.control.Opened;
-import heartbeat4j.control.StatusDocument;
-import heartbeat4j.control.StatusJson;
+import heartbeat4j.control.DaemonEndpoint;
+import heartbeat4j.control.OpenResult;
+import heartbeat4j.control.clientapi.ClientConnection;
+import heartbeat4j.control.clientapi.ClientCredentials;
+import heartbeat4j.control.clientapi.InProcessCommands;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusJson;
 
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
@@ -23,7 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /** A control socket that says what a test wants, and remembers what it was asked. */
-final class FakeDaemon implements AutoCloseable {
+public final class FakeDaemon implements AutoCloseable {
     final List<ControlRequest> asked = new CopyOnWriteArrayList<>();
     private final ControlServer server;
 
@@ -40,7 +40,7 @@ final class FakeDaemon implements AutoCloseable {
 
                     @Override
                     public Optional<List<String>> run(
-                            Call call, SocketChannel client, Asked daemon) {
+                            CommandInvocation call, SocketChannel client, DaemonEndpoint daemon) {
                         return commands.run(call, new Caller(daemon));
                     }
                 };
@@ -50,13 +50,14 @@ final class FakeDaemon implements AutoCloseable {
     /** One that cannot run commands, unless that handler can. */
     static ControlServer open(Path socket, ControlHandler handler) {
         return switch (ControlServer.open(socket, handler, _ -> 0)) {
-            case Opened.Ready<ControlServer>(ControlServer ready) -> ready;
-            case Opened.Failed<ControlServer>(String reason) -> throw new AssertionError(reason);
+            case OpenResult.Ready<ControlServer>(ControlServer ready) -> ready;
+            case OpenResult.Failed<ControlServer>(String reason) ->
+                    throw new AssertionError(reason);
         };
     }
 
     /** Root, to whom client programs are not let in. */
-    private record Caller(Asked asked) implements Commands.Daemon {
+    private record Caller(DaemonEndpoint asked) implements InProcessCommands.Daemon {
         @Override
         public ControlResult ask(ControlRequest request) {
             return asked.ask(request);
@@ -77,7 +78,7 @@ final class FakeDaemon implements AutoCloseable {
         return new FakeDaemon(socket, (_, reply) -> reply.accept(answer));
     }
 
-    static FakeDaemon showing(Path socket, StatusDocument document) {
+    public static FakeDaemon showing(Path socket, StatusDocument document) {
         return answering(socket, ControlAnswer.Ok.of(StatusJson.write(document)));
     }
 

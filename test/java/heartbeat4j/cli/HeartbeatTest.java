@@ -4,11 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.cli.common.ExitCode;
 import heartbeat4j.control.ControlAnswer;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.daemon.Daemon;
-import heartbeat4j.daemon.HostName;
+import heartbeat4j.daemon.config.HostName;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,7 +39,7 @@ class HeartbeatTest {
     private RuntimePaths paths;
     private final Lines out = new Lines();
     private final Lines err = new Lines();
-    private final List<DaemonSwitches> started = new ArrayList<>();
+    private final List<DaemonArguments> started = new ArrayList<>();
     private Process daemon;
 
     @BeforeEach
@@ -119,7 +120,7 @@ class HeartbeatTest {
     void startPassesTheSwitchesAndTheExitCode() {
         assertEquals(6, run("-fdd", "-M", "-l", "-d"));
 
-        assertEquals(List.of(new DaemonSwitches(3, false, false, false, paths)), started);
+        assertEquals(List.of(new DaemonArguments(3, false, false, false, paths)), started);
     }
 
     @Test

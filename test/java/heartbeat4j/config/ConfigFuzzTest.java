@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import heartbeat4j.config.model.Directive;
+import heartbeat4j.config.model.Severity;
+
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -50,7 +53,7 @@ class ConfigFuzzTest {
 
     @Property(tries = 1000, seed = "1", shrinking = ShrinkingMode.BOUNDED)
     void anyWordsBehindAnyDirectiveEndWithAVerdict(@ForAll("lines") List<String> lines) {
-        Checked checked = Judged.haCfWith(String.join("\n", lines));
+        ConfigResult checked = Judged.haCfWith(String.join("\n", lines));
 
         assertNotNull(checked.toString());
     }
@@ -105,11 +108,11 @@ class ConfigFuzzTest {
     }
 
     private static void assertVerdictWithoutKey(ConfigFiles files) {
-        Checked checked = files.check(new FakeSurroundings());
+        ConfigResult checked = files.check(new FakeSurroundings());
 
         String shown = checked + files.toString();
         boolean failed = checked.problems().stream().anyMatch(p -> p.severity() == Severity.ERROR);
-        assertEquals(failed, checked instanceof Checked.Rejected);
+        assertEquals(failed, checked instanceof ConfigResult.Rejected);
         for (int i = 0; i + 4 <= SECRET.length(); i++) {
             assertFalse(shown.contains(SECRET.substring(i, i + 4)), shown);
         }

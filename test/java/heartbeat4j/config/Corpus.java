@@ -3,6 +3,8 @@ package heartbeat4j.config;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
+import heartbeat4j.config.model.HostFacts;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -65,13 +67,13 @@ public final class Corpus {
                     String[] entry = line.split("'")[1].split(" ");
                     host.hosts.put(entry[1], FakeSurroundings.address(entry[0]));
                 } else if (line.startsWith("mount --bind") && line.endsWith("/dev/ttyS0")) {
-                    host.files.put("/dev/ttyS0", Surroundings.FileKind.TERMINAL);
+                    host.files.put("/dev/ttyS0", HostFacts.FileKind.TERMINAL);
                 }
             }
             return host;
         }
 
-        private static Optional<Surroundings.Entry> keys(int mode, String owner) {
+        private static Optional<HostFacts.Entry> keys(int mode, String owner) {
             return Optional.of(FakeSurroundings.entry(0100000 | mode, owner, "root"));
         }
 

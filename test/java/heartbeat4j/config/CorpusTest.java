@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.config.model.Problem;
+
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -24,9 +26,9 @@ class CorpusTest {
     }
 
     private static void judge(Corpus.Case c) {
-        Checked checked = c.files().check(c.host());
+        ConfigResult checked = c.files().check(c.host());
 
-        boolean accepted = checked instanceof Checked.Accepted;
+        boolean accepted = checked instanceof ConfigResult.Accepted;
         boolean wanted = DIFFERENCES.getOrDefault(c.name(), c.accepted());
         assertEquals(wanted, accepted, () -> c.name() + " " + checked.problems());
     }
@@ -61,8 +63,8 @@ class CorpusTest {
             }
         }
 
-        Checked.Accepted checked =
-                assertInstanceOf(Checked.Accepted.class, c.files().check(c.host()));
+        ConfigResult.Accepted checked =
+                assertInstanceOf(ConfigResult.Accepted.class, c.files().check(c.host()));
 
         assertEquals(printed, new TreeMap<>(checked.configuration().parameters()));
     }

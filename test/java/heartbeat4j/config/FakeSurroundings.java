@@ -1,5 +1,11 @@
 package heartbeat4j.config;
 
+import heartbeat4j.config.model.AgentInterface;
+import heartbeat4j.config.model.Capability;
+import heartbeat4j.config.model.HostAddress;
+import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.config.syntax.IpParser;
+
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -19,35 +25,36 @@ import java.util.TreeMap;
  * The host on which the corpus was judged: eth0 and eth1 with addresses, eth3 without, no name
  * server, no Pacemaker.
  */
-final class FakeSurroundings implements Surroundings {
+public final class FakeSurroundings implements HostFacts {
     String uname = "primary";
     Optional<String> nodeinfo = Optional.empty();
-    Optional<Entry> authkeys = Optional.of(entry(0100600, "root", "root"));
-    final List<HostAddress> addresses = new ArrayList<>();
+    public Optional<Entry> authkeys = Optional.of(entry(0100600, "root", "root"));
+    public final List<HostAddress> addresses = new ArrayList<>();
 
     /** Files of the system with their texts; their folders are those that there are. */
-    final Map<String, String> texts = new TreeMap<>();
+    public final Map<String, String> texts = new TreeMap<>();
 
-    final Map<String, NetworkInterface> interfaces = new TreeMap<>();
+    public final Map<String, NetworkInterface> interfaces = new TreeMap<>();
     final Map<String, Inet4Address> hosts = new HashMap<>();
-    final Map<String, FileKind> files = new HashMap<>();
+    public final Map<String, FileKind> files = new HashMap<>();
 
-    final Set<Capability> lacking = EnumSet.noneOf(Capability.class);
+    public final Set<Capability> lacking = EnumSet.noneOf(Capability.class);
 
     /** By the path of an agent. */
-    final Map<String, AgentInterface> metadata = new HashMap<>();
+    public final Map<String, AgentInterface> metadata = new HashMap<>();
 
     /** Where who may change what matters. */
-    final Map<String, Entry> entries = new HashMap<>();
+    public final Map<String, Entry> entries = new HashMap<>();
 
     private static final String SCRIPTS = "/etc/ha.d/resource.d/";
 
     private static final Map<String, Integer> NUMBERS =
             Map.of("root", 0, "staff", 50, "hacluster", 90, "joe", 1000, "nobody", 65534);
 
-    final Set<String> scripts = new HashSet<>(List.of("IPaddr", "IPaddr2", "httpd", "Delay"));
+    public final Set<String> scripts =
+            new HashSet<>(List.of("IPaddr", "IPaddr2", "httpd", "Delay"));
 
-    FakeSurroundings() {
+    public FakeSurroundings() {
         add("lo", true, v4("127.0.0.1", Optional.empty()));
         add("eth0", false, v4("198.51.100.5", Optional.of("198.51.100.255")));
         add("eth1", false, v4("192.0.2.5", Optional.of("192.0.2.255")));
@@ -75,7 +82,7 @@ final class FakeSurroundings implements Surroundings {
     }
 
     /** Also tells the addresses of all interfaces, in the order in which they came. */
-    static FakeSurroundings withAddresses() {
+    public static FakeSurroundings withAddresses() {
         FakeSurroundings host = new FakeSurroundings();
         host.has("lo", "127.0.0.1", 8);
         host.has("eth0", "198.51.100.5", 24);
@@ -85,7 +92,7 @@ final class FakeSurroundings implements Surroundings {
     }
 
     /** The first of its family on the interface is the host's own one. */
-    void has(String name, String text, int prefix) {
+    public void has(String name, String text, int prefix) {
         InetAddress address = InetAddress.ofLiteral(text);
         boolean first =
                 addresses.stream()
@@ -99,7 +106,7 @@ final class FakeSurroundings implements Surroundings {
     }
 
     private static List<Inet6Address> v6(String name) {
-        return name.equals("eth0") ? List.of(Addresses.v6("fd00:cf::5").orElseThrow()) : List.of();
+        return name.equals("eth0") ? List.of(IpParser.v6("fd00:cf::5").orElseThrow()) : List.of();
     }
 
     static NetworkInterface.V4 v4(String address, Optional<String> broadcast) {
@@ -116,7 +123,7 @@ final class FakeSurroundings implements Surroundings {
 
     @Override
     public String nodeName() {
-        return Surroundings.nodeName(uname, nodeinfo);
+        return HostFacts.nodeName(uname, nodeinfo);
     }
 
     @Override
@@ -165,11 +172,11 @@ final class FakeSurroundings implements Surroundings {
         };
     }
 
-    static Entry entry(int mode, String owner, String group) {
+    public static Entry entry(int mode, String owner, String group) {
         return new Entry(mode, NUMBERS.get(owner), owner, NUMBERS.get(group), group, "");
     }
 
-    static Entry link(String owner, String target) {
+    public static Entry link(String owner, String target) {
         return new Entry(0120777, NUMBERS.get(owner), owner, NUMBERS.get(owner), owner, target);
     }
 

@@ -6,7 +6,9 @@ import static heartbeat4j.config.Judged.errors;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.GroupMoves;
+import heartbeat4j.config.explain.Explanation;
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.core.policy.GroupMoves;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class GroupsMoveTest {
     private static final String TWO = "primary 192.0.2.10 httpd\nprimary 192.0.2.11 mysql\n";
 
-    private static Checked checked(String lines) {
+    private static ConfigResult checked(String lines) {
         return Judged.all(Judged.HA_CF + lines + "\n", Judged.AUTHKEYS, TWO);
     }
 

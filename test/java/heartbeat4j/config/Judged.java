@@ -2,13 +2,18 @@ package heartbeat4j.config;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.config.model.Problem;
+import heartbeat4j.config.model.Severity;
+
 import java.util.List;
 import java.util.Optional;
 
 /** Judges short texts on the host of the corpus; what is not said is as in the usual files. */
-final class Judged {
-    static final String SECRET = "correct-horse-battery-staple";
-    static final String HA_CF =
+public final class Judged {
+    public static final String SECRET = "correct-horse-battery-staple";
+    public static final String HA_CF =
             """
             logfile /var/log/ha-log
             keepalive 2
@@ -17,20 +22,20 @@ final class Judged {
             auto_failback on
             node primary secondary
             """;
-    static final String AUTHKEYS = "auth 1\n1 sha1 " + SECRET + "\n";
+    public static final String AUTHKEYS = "auth 1\n1 sha1 " + SECRET + "\n";
     static final String HARESOURCES = "primary 198.51.100.50 httpd\n";
 
     private Judged() {}
 
-    static Checked all(String haCf, String authkeys, String haresources) {
+    public static ConfigResult all(String haCf, String authkeys, String haresources) {
         return files(haCf, authkeys, haresources).check(new FakeSurroundings());
     }
 
-    static Checked all(String haCf, Surroundings host) {
+    public static ConfigResult all(String haCf, HostFacts host) {
         return all(haCf, host, HARESOURCES);
     }
 
-    static Checked all(String haCf, Surroundings host, String haresources) {
+    public static ConfigResult all(String haCf, HostFacts host, String haresources) {
         return files(haCf, AUTHKEYS, haresources).check(host);
     }
 
@@ -38,38 +43,38 @@ final class Judged {
         return new ConfigFiles(Optional.of(haCf), Optional.of(authkeys), Optional.of(haresources));
     }
 
-    static Checked haCfWith(String lines) {
+    public static ConfigResult haCfWith(String lines) {
         return all(HA_CF + lines, AUTHKEYS, HARESOURCES);
     }
 
-    static Checked authkeys(String text) {
+    public static ConfigResult authkeys(String text) {
         return all(HA_CF, text, HARESOURCES);
     }
 
-    static Checked haresources(String text) {
+    public static ConfigResult haresources(String text) {
         return all(HA_CF, AUTHKEYS, text);
     }
 
-    static Configuration accepted(Checked checked) {
+    public static Configuration accepted(ConfigResult checked) {
         return assertInstanceOf(
-                        Checked.Accepted.class, checked, () -> checked.problems().toString())
+                        ConfigResult.Accepted.class, checked, () -> checked.problems().toString())
                 .configuration();
     }
 
     /** The texts of the errors, with file and line. */
-    static List<String> errors(Checked checked) {
+    public static List<String> errors(ConfigResult checked) {
         return texts(checked, Severity.ERROR);
     }
 
-    static List<String> warnings(Checked checked) {
+    public static List<String> warnings(ConfigResult checked) {
         return texts(checked, Severity.WARNING);
     }
 
-    static List<String> notes(Checked checked) {
+    public static List<String> notes(ConfigResult checked) {
         return texts(checked, Severity.NOTE);
     }
 
-    private static List<String> texts(Checked checked, Severity severity) {
+    private static List<String> texts(ConfigResult checked, Severity severity) {
         return checked.problems().stream()
                 .filter(problem -> problem.severity() == severity)
                 .map(Problem::toString)

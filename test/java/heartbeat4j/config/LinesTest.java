@@ -3,6 +3,8 @@ package heartbeat4j.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.config.model.HostFacts;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -26,9 +28,9 @@ class LinesTest {
         for (String[] row : rows) {
             String line = row[2].replace("\\n", "\n");
             FakeSurroundings host = new FakeSurroundings();
-            host.files.put("/tmp", Surroundings.FileKind.DIRECTORY);
-            Checked checked = Judged.all(Judged.HA_CF + "initdead 60\n" + line + "\n", host);
-            boolean accepted = checked instanceof Checked.Accepted;
+            host.files.put("/tmp", HostFacts.FileKind.DIRECTORY);
+            ConfigResult checked = Judged.all(Judged.HA_CF + "initdead 60\n" + line + "\n", host);
+            boolean accepted = checked instanceof ConfigResult.Accepted;
             assertEquals(row[1].equals("accept"), accepted, () -> line + checked.problems());
         }
         assertTrue(rows.size() >= 90, "lines are missing: " + rows.size());

@@ -3,6 +3,9 @@ package heartbeat4j.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.config.model.Directive;
+import heartbeat4j.config.model.HostFacts;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -47,9 +50,9 @@ class ManualTest {
     void everyPieceOfAConfigurationIsValid() throws IOException {
         FakeSurroundings host = new FakeSurroundings();
         host.scripts.addAll(List.of("web", "mail"));
-        host.files.put("/etc/ha.d/ipmi", Surroundings.FileKind.PLAIN);
+        host.files.put("/etc/ha.d/ipmi", HostFacts.FileKind.PLAIN);
         for (String program : List.of("/usr/local/sbin/on-master", "/usr/local/sbin/disk-guard")) {
-            host.files.put(program, Surroundings.FileKind.EXECUTABLE);
+            host.files.put(program, HostFacts.FileKind.EXECUTABLE);
         }
         List<String> wrong = new ArrayList<>();
         int pieces = 0;
@@ -57,7 +60,7 @@ class ManualTest {
             Matcher piece = PIECE.matcher(Files.readString(page));
             while (piece.find()) {
                 pieces++;
-                Checked checked = judge(piece.group(1), piece.group(2), host);
+                ConfigResult checked = judge(piece.group(1), piece.group(2), host);
                 Judged.errors(checked).forEach(error -> wrong.add(page + ": " + error));
             }
         }
@@ -66,7 +69,7 @@ class ManualTest {
         assertTrue(pieces >= 10, pieces + " pieces");
     }
 
-    private static Checked judge(String file, String text, Surroundings host) {
+    private static ConfigResult judge(String file, String text, HostFacts host) {
         String nodes = Judged.HA_CF + "node alice bob\n";
         return switch (file) {
             case "authkeys" -> Judged.authkeys(text);

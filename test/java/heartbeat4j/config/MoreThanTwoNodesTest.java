@@ -7,9 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.config.explain.Explanation;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Voice;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.policy.Policy;
 
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 class MoreThanTwoNodesTest {
-    private static Checked checked(String lines, String haresources) {
+    private static ConfigResult checked(String lines, String haresources) {
         return Judged.all(Judged.HA_CF + lines, Judged.AUTHKEYS, haresources);
     }
 
@@ -107,7 +108,7 @@ class MoreThanTwoNodesTest {
     @Test
     void groupsForWhichNoHeartbeatHasRoomAreTold() {
         String lines =
-                IntStream.rangeClosed(0, Voice.WORDS_MAX)
+                IntStream.rangeClosed(0, OwnershipReport.WORDS_MAX)
                         .mapToObj("primary httpd::%d\n"::formatted)
                         .collect(Collectors.joining());
 

@@ -2,6 +2,8 @@ package heartbeat4j.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import heartbeat4j.config.model.HostFacts;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -34,10 +36,10 @@ class NightlyTroubleTest {
         host.texts.put("/etc/rc2.d/K01Delay", "");
         assertEquals(List.of(STARTS.formatted("/etc/rc2.d")), warnings(""));
 
-        host.files.put("/run/systemd/system", Surroundings.FileKind.DIRECTORY);
+        host.files.put("/run/systemd/system", HostFacts.FileKind.DIRECTORY);
         assertEquals(List.of(STARTS.formatted("/etc/rc2.d")), warnings(""));
 
-        host.files.put("/lib/systemd/system/httpd.service", Surroundings.FileKind.PLAIN);
+        host.files.put("/lib/systemd/system/httpd.service", HostFacts.FileKind.PLAIN);
         assertEquals(List.of(), warnings(""));
     }
 

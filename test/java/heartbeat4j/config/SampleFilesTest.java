@@ -2,6 +2,8 @@ package heartbeat4j.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import heartbeat4j.config.model.Problem;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -18,7 +20,7 @@ class SampleFilesTest {
         return ConfigFiles.text(Files.readAllBytes(FOLDER.resolve(file)));
     }
 
-    private static Checked judged(String authkeys, String haresources) throws IOException {
+    private static ConfigResult judged(String authkeys, String haresources) throws IOException {
         return new ConfigFiles(
                         Optional.of(text("ha.cf")), Optional.of(authkeys), Optional.of(haresources))
                 .check(new FakeSurroundings());
@@ -26,7 +28,7 @@ class SampleFilesTest {
 
     @Test
     void asShippedOnlyTheKeyIsMissing() throws IOException {
-        Checked checked = judged(text("authkeys"), text("haresources"));
+        ConfigResult checked = judged(text("authkeys"), text("haresources"));
 
         assertEquals(
                 List.of(
@@ -39,7 +41,7 @@ class SampleFilesTest {
     void withAKeyAndTheExampleGroupThereIsNothingToComplainAbout() throws IOException {
         String authkeys = text("authkeys") + "1 sha1 0123456789abcdef0123456789abcdef01234567\n";
 
-        Checked checked = judged(authkeys, "primary 198.51.100.100/24/eth0 httpd\n");
+        ConfigResult checked = judged(authkeys, "primary 198.51.100.100/24/eth0 httpd\n");
 
         assertEquals(List.of(), checked.problems());
         assertEquals(2, Judged.accepted(checked).media().size());
@@ -61,7 +63,7 @@ class SampleFilesTest {
     void commentedDirectivesAreValid() throws IOException {
         String all = text("ha.cf").replaceAll("(?m)^#([a-z])", "$1");
 
-        Checked checked = Judged.all(all, new FakeSurroundings());
+        ConfigResult checked = Judged.all(all, new FakeSurroundings());
 
         assertEquals(List.of(), Judged.errors(checked));
     }

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.config.explain.Explanation;
+import heartbeat4j.config.model.Configuration;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -48,7 +51,7 @@ class SavedFilesTest {
             return Optional.of(ConfigFiles.text(saved.getBytes(charset)));
         }
 
-        private Checked judged() {
+        private ConfigResult judged() {
             return new ConfigFiles(file(HA_CF), file(Judged.AUTHKEYS), file(HARESOURCES))
                     .check(new FakeSurroundings());
         }
@@ -59,7 +62,7 @@ class SavedFilesTest {
     void meaningIsTheSame(Saved saved) {
         Configuration plain = Judged.accepted(Saved.PLAIN.judged());
 
-        Checked checked = saved.judged();
+        ConfigResult checked = saved.judged();
 
         Configuration read = Judged.accepted(checked);
         assertEquals(Explanation.of(plain), Explanation.of(read));

@@ -73,12 +73,12 @@ class ControlServerTest {
                     handled.add(request);
                     handler.handle(request, reply);
                 };
-        Opened<ControlServer> opened =
+        OpenResult<ControlServer> opened =
                 ControlServer.open(socket(), recording, limits, access, _ -> user);
         ControlServer server =
                 switch (opened) {
-                    case Opened.Ready<ControlServer>(ControlServer ready) -> ready;
-                    case Opened.Failed<ControlServer>(String reason) ->
+                    case OpenResult.Ready<ControlServer>(ControlServer ready) -> ready;
+                    case OpenResult.Failed<ControlServer>(String reason) ->
                             throw new AssertionError(reason);
                 };
         open.add(server);
@@ -153,16 +153,17 @@ class ControlServerTest {
                     }
 
                     @Override
-                    public Optional<List<String>> run(Call call, SocketChannel client, Asked asked)
+                    public Optional<List<String>> run(
+                            CommandInvocation call, SocketChannel client, DaemonEndpoint asked)
                             throws IOException {
                         ControlResult result = asked.ask(new ControlRequest.Stop());
                         UnixListener.pause(Duration.ofMillis(100));
                         return Optional.of(List.of(result.toString()));
                     }
                 };
-        Opened<ControlServer> opened =
+        OpenResult<ControlServer> opened =
                 ControlServer.open(socket(), last, ControlLimits.DEFAULT, EVERYBODY, _ -> user);
-        server.add(((Opened.Ready<ControlServer>) opened).opened());
+        server.add(((OpenResult.Ready<ControlServer>) opened).opened());
         SocketChannel client = connect();
         send(client, "call\tha\tha\tDec 22\tplain\tplain\trestart\n");
 
@@ -401,9 +402,9 @@ class ControlServerTest {
     void secondDaemonIsRefusedAndTheFirstGoesOn() {
         start(ControlLimits.DEFAULT, EVERYBODY);
 
-        Opened<ControlServer> second = ControlServer.open(socket(), (_, _) -> {}, _ -> ROOT);
+        OpenResult<ControlServer> second = ControlServer.open(socket(), (_, _) -> {}, _ -> ROOT);
 
-        var failed = assertInstanceOf(Opened.Failed.class, second);
+        var failed = assertInstanceOf(OpenResult.Failed.class, second);
         assertTrue(failed.reason().contains("another heartbeat listens"), failed.reason());
         assertInstanceOf(
                 ControlResult.Answered.class,
@@ -416,7 +417,8 @@ class ControlServerTest {
 
         var failed =
                 assertInstanceOf(
-                        Opened.Failed.class, ControlServer.open(socket(), (_, _) -> {}, _ -> ROOT));
+                        OpenResult.Failed.class,
+                        ControlServer.open(socket(), (_, _) -> {}, _ -> ROOT));
 
         assertTrue(failed.reason().contains(folder.resolve("run").toString()), failed.reason());
     }

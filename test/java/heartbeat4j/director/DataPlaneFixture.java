@@ -1,6 +1,14 @@
 package heartbeat4j.director;
 
 import heartbeat4j.core.Moment;
+import heartbeat4j.director.config.AnyHost;
+import heartbeat4j.director.config.DirectorFileParser;
+import heartbeat4j.director.health.ServerHealthTracker;
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.TrafficDistribution;
+import heartbeat4j.director.runtime.DirectorContext;
+import heartbeat4j.director.runtime.Netfilter;
+import heartbeat4j.director.runtime.ProgramRunner;
 
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -9,15 +17,15 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /** The host and the shares that a data plane gets from its director. */
-final class DataPlaneFixture {
+public final class DataPlaneFixture {
     private DataPlaneFixture() {}
 
     /** Any use of conntrack or of an operator's program fails the test. */
-    static DirectorContext host(Path directory, Supplier<Moment> clock, List<String> log) {
+    public static DirectorContext host(Path directory, Supplier<Moment> clock, List<String> log) {
         return new DirectorContext(
                 "alice",
                 clock,
-                unused(Programs.class),
+                unused(ProgramRunner.class),
                 (_, line) -> log.add(line),
                 directory.resolve("director.settings"),
                 directory.resolve("director.orders"),
@@ -36,7 +44,7 @@ final class DataPlaneFixture {
                         }));
     }
 
-    static DirectorFile file(String text) {
+    public static DirectorFile file(String text) {
         return switch (DirectorFileParser.read(text, new AnyHost())) {
             case DirectorFile.Read.Accepted accepted -> accepted.file();
             case DirectorFile.Read.Refused refused -> throw new AssertionError(refused.findings());
@@ -44,7 +52,7 @@ final class DataPlaneFixture {
     }
 
     /** Before any health check: only {@code checktype = on} and {@code off} have a result. */
-    static List<Share> shares(Map<String, DirectorFile> files) {
-        return new Verdicts(DirectorFile.together(files.values())).shares();
+    public static List<TrafficDistribution> shares(Map<String, DirectorFile> files) {
+        return new ServerHealthTracker(DirectorFile.together(files.values())).shares();
     }
 }

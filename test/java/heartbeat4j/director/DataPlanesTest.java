@@ -3,6 +3,9 @@ package heartbeat4j.director;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.core.Moment;
+import heartbeat4j.director.dataplane.DataPlane;
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.TrafficDistribution;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,7 +118,7 @@ class DataPlanesTest {
         }
 
         @Override
-        public void apply(List<Share> shares) {
+        public void apply(List<TrafficDistribution> shares) {
             calls.add(
                     name + " apply " + shares.stream().map(it -> it.service().virtual()).toList());
         }

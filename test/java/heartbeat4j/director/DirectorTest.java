@@ -3,6 +3,13 @@ package heartbeat4j.director;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.core.Moment;
+import heartbeat4j.director.health.ServerHealthTrackerTest;
+import heartbeat4j.director.health.WeightOverride;
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.nft.NftProcess;
+import heartbeat4j.director.runtime.DirectorContext;
+import heartbeat4j.director.runtime.Netfilter;
+import heartbeat4j.director.runtime.ProgramRunner;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +44,7 @@ class DirectorTest {
         return new DirectorContext(
                 "alice",
                 () -> new Moment(System.nanoTime()),
-                (_, _, _) -> new Programs.Ended(true, ""),
+                (_, _, _) -> new ProgramRunner.Ended(true, ""),
                 (_, _) -> {},
                 folder.resolve("settings"),
                 folder.resolve("orders"),
@@ -88,14 +95,14 @@ class DirectorTest {
         String silent = "while [ ! -e '" + end + "' ]; do sleep 0.05; done";
         Director director =
                 new Director(
-                        Map.of(NAME, ServerVerdictsTest.file(SERVICE)),
+                        Map.of(NAME, ServerHealthTrackerTest.file(SERVICE)),
                         List.of(),
                         host(),
-                        new Nft(List.of("sh", "-c", silent)));
+                        new NftProcess(List.of("sh", "-c", silent)));
         try {
             var begins = director.begin(NAME);
             for (int weight : List.of(0, 7)) {
-                ServerOrder order = new ServerOrder(weight, Moment.NEVER);
+                WeightOverride order = new WeightOverride(weight, Moment.NEVER);
 
                 List<String> meant =
                         director.order("192.0.2.11", Optional.of(order))

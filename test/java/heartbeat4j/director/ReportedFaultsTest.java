@@ -9,7 +9,14 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 
 import heartbeat4j.core.Moment;
-import heartbeat4j.director.Share.Member;
+import heartbeat4j.director.health.ServerHealthTracker;
+import heartbeat4j.director.health.ServerHealthTrackerTest;
+import heartbeat4j.director.model.CheckResult;
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.ServerCheck;
+import heartbeat4j.director.model.TrafficDistribution.Member;
+import heartbeat4j.director.probe.ProbeRunner;
+import heartbeat4j.director.runtime.ProgramRunner;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,24 +46,26 @@ import javax.net.ssl.SSLContext;
  *   <li>A weight stays 0 after a reload, a failed server stays out, the sorry server is lost, or a
  *       failed server is put in: below.
  *   <li>Servers get connections before the first look, weight 0 becomes 1, a server is looked at
- *       once for each address, a weight set by hand is overwritten: {@link ServerVerdictsTest}.
+ *       once for each address, a weight set by hand is overwritten: {@link
+ *       ServerHealthTrackerTest}.
  *   <li>A server that leaves the file drops requests, or its connections are cut: {@code
  *       heartbeat4j.live.DirectorIT#noRequestFailsWhileTheAddressesMove}.
- *   <li>A timeout is no total, TLS hangs or wants a name, IPv6 breaks IPv4: below and {@link
- *       ProbesTest}.
+ *   <li>A timeout is no total, TLS hangs or wants a name, IPv6 breaks IPv4: below and {@code
+ *       ProbeRunnerTest}.
  *   <li>No route is no failure: here it is one, as all that a look throws.
  *   <li>Looks stop silently: each answers once, and one that hangs delays no other, {@link
- *       ServerVerdictsTest}.
+ *       ServerHealthTrackerTest}.
  *   <li>A look by TLS flaps: each makes a connection of its own, and failurecount forgives some.
  *   <li>A weight that a script adds to grows without end: an agent's word replaces the one before,
- *       {@link AgentTest}.
+ *       {@code AgentTest}.
  *   <li>Quorum and sorry server surprise: without the word quorum the sorry server comes when no
- *       server is left, never before, {@link ServerVerdictsTest}.
+ *       server is left, never before, {@link ServerHealthTrackerTest}.
  *   <li>A large file ends the program, or leaves something behind: it is refused where memory is
  *       short, and all tables are removed in the transaction that makes them anew.
  *   <li>After days a server is not added any more: below.
  *   <li>A reused port reaches a drained server, new connections wait a second: of IPVS alone.
- *   <li>Weight 0 stays after a restart: only what an operator said does, {@link OrdersTest}.
+ *   <li>Weight 0 stays after a restart: only what an operator said does, {@link
+ *       WeightOverridesTest}.
  *   <li>Forgetting connections blocks changes: it has a thread of its own.
  *   <li>The command for the fallback is not called at the end: {@link ServiceCommandsTest}.
  *   <li>Connections are reset when the director changes: {@code heartbeat4j.live.DirectorIT}.
@@ -64,8 +73,8 @@ import javax.net.ssl.SSLContext;
  */
 class ReportedFaultsTest {
     private static final Moment START = new Moment(0);
-    private static final Answer GOOD = new Answer(true, "good", Duration.ZERO);
-    private static final Answer BAD = new Answer(false, "bad", Duration.ZERO);
+    private static final CheckResult GOOD = new CheckResult(true, "good", Duration.ZERO);
+    private static final CheckResult BAD = new CheckResult(false, "bad", Duration.ZERO);
     private static final InetAddress LOCAL = InetAddress.ofLiteral("127.0.0.1");
 
     private static final String SERVICE =
@@ -75,9 +84,9 @@ class ReportedFaultsTest {
                 fallback = 198.51.100.99:80 masq
             """;
 
-    private final DirectorFile file = ServerVerdictsTest.file(SERVICE);
+    private final DirectorFile file = ServerHealthTrackerTest.file(SERVICE);
     private final ServerCheck look = file.services().getFirst().servers().getFirst().look();
-    private final Verdicts verdicts = new Verdicts(file);
+    private final ServerHealthTracker verdicts = new ServerHealthTracker(file);
 
     private List<Integer> weights() {
         return verdicts.shares().getFirst().members().stream().map(Member::weight).toList();
@@ -88,7 +97,7 @@ class ReportedFaultsTest {
         verdicts.answered(START, look, GOOD);
         verdicts.answered(START, look, BAD);
 
-        verdicts.reloaded(ServerVerdictsTest.file(SERVICE + "    scheduler = rr\n"));
+        verdicts.reloaded(ServerHealthTrackerTest.file(SERVICE + "    scheduler = rr\n"));
         assertEquals(List.of(), weights());
         assertTrue(verdicts.shares().getFirst().fallback().isPresent());
 
@@ -108,14 +117,15 @@ class ReportedFaultsTest {
         assertEquals(List.of(5), weights());
     }
 
-    private static Answer answer(String real, String lines) throws Exception {
+    private static CheckResult answer(String real, String lines) throws Exception {
         String text = "virtual = 192.0.2.100:80\n    real = " + real + " masq\n" + lines.indent(4);
-        return look(ServerVerdictsTest.file(text));
+        return look(ServerHealthTrackerTest.file(text));
     }
 
-    private static Answer look(DirectorFile file) throws Exception {
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
-        try (Probes probes = new Probes((_, _, _) -> new Programs.Ended(false, ""))) {
+    private static CheckResult look(DirectorFile file) throws Exception {
+        CompletableFuture<CheckResult> answer = new CompletableFuture<>();
+        try (ProbeRunner probes =
+                new ProbeRunner((_, _, _) -> new ProgramRunner.Ended(false, ""))) {
             probes.look(file.services().getFirst().servers().getFirst().look(), answer::complete);
             return answer.get(60, TimeUnit.SECONDS);
         }
@@ -126,7 +136,7 @@ class ReportedFaultsTest {
         try (ServerSocket server = new ServerSocket(0, 5, LOCAL)) {
             Thread.ofPlatform().daemon().start(() -> drip(server));
 
-            Answer answer =
+            CheckResult answer =
                     answer(
                             "127.0.0.1:" + server.getLocalPort(),
                             "checktimeout = 2\nreceive = \"x\"");
@@ -211,7 +221,7 @@ class ReportedFaultsTest {
                     """
                             .formatted(server.getAddress().getPort());
 
-            Answer answer = look(ServerVerdictsTest.file(text));
+            CheckResult answer = look(ServerHealthTrackerTest.file(text));
 
             assertTrue(answer.good(), answer::toString);
         } finally {

@@ -4,6 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.Moment;
+import heartbeat4j.director.health.ServerHealthTracker;
+import heartbeat4j.director.health.ServerHealthTrackerTest;
+import heartbeat4j.director.health.ServiceEvent;
+import heartbeat4j.director.model.CheckResult;
+import heartbeat4j.director.model.ServerCheck;
+import heartbeat4j.director.runtime.ProgramRunner;
 
 import org.junit.jupiter.api.Test;
 
@@ -15,12 +21,12 @@ import java.util.concurrent.TimeUnit;
 
 class ServiceCommandsTest {
     private static final Moment START = new Moment(0);
-    private static final Answer GOOD = new Answer(true, "good", Duration.ZERO);
-    private static final Answer BAD = new Answer(false, "bad", Duration.ZERO);
+    private static final CheckResult GOOD = new CheckResult(true, "good", Duration.ZERO);
+    private static final CheckResult BAD = new CheckResult(false, "bad", Duration.ZERO);
 
-    private final Verdicts verdicts =
-            new Verdicts(
-                    ServerVerdictsTest.file(
+    private final ServerHealthTracker verdicts =
+            new ServerHealthTracker(
+                    ServerHealthTrackerTest.file(
                             """
                             virtual = 192.0.2.100:80
                                 real = 198.51.100.11:80 masq
@@ -36,13 +42,13 @@ class ServiceCommandsTest {
             new ServiceCommands(
                     (line, further, _) -> {
                         run.add(line + " " + String.join(" ", further));
-                        return new Programs.Ended(true, "");
+                        return new ProgramRunner.Ended(true, "");
                     },
                     (_, _) -> {});
 
-    private void answers(Answer answer) {
+    private void answers(CheckResult answer) {
         verdicts.answered(START, look, answer).stream()
-                .filter(news -> news.kind() == News.Kind.SERVICE)
+                .filter(news -> news.kind() == ServiceEvent.Kind.SERVICE)
                 .forEach(commands::tell);
     }
 

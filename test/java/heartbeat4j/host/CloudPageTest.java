@@ -1,6 +1,6 @@
 package heartbeat4j.host;
 
-import static heartbeat4j.host.ScriptCall.needs;
+import static heartbeat4j.host.address.ScriptCall.needs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

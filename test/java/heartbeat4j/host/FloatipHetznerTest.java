@@ -5,15 +5,16 @@ import static heartbeat4j.host.HetznerMock.OTHER_ID;
 import static heartbeat4j.host.HetznerMock.OWN_ID;
 import static heartbeat4j.host.HetznerMock.TOKEN;
 import static heartbeat4j.host.HetznerMock.UNASSIGNED;
-import static heartbeat4j.host.ScriptCall.assertKeepsLsbContract;
-import static heartbeat4j.host.ScriptCall.hasCommand;
-import static heartbeat4j.host.ScriptCall.needs;
+import static heartbeat4j.host.address.ScriptCall.assertKeepsLsbContract;
+import static heartbeat4j.host.address.ScriptCall.hasCommand;
+import static heartbeat4j.host.address.ScriptCall.needs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.host.HetznerMock.Response;
+import heartbeat4j.host.address.ScriptCall;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,8 +1,8 @@
 package heartbeat4j.host;
 
-import static heartbeat4j.host.ScriptCall.assertKeepsLsbContract;
-import static heartbeat4j.host.ScriptCall.hasCommand;
-import static heartbeat4j.host.ScriptCall.needs;
+import static heartbeat4j.host.address.ScriptCall.assertKeepsLsbContract;
+import static heartbeat4j.host.address.ScriptCall.hasCommand;
+import static heartbeat4j.host.address.ScriptCall.needs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,8 +11,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
-import heartbeat4j.core.JobId;
-import heartbeat4j.core.ScriptResult;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.host.address.ScriptCall;
+import heartbeat4j.host.process.ScriptRunner;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.Moment;
+import heartbeat4j.host.address.ScriptCall;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,18 +126,18 @@ class MachineTest {
 
     @Test
     void facilitiesHaveTheNumbersOfSyslog() {
-        assertEquals(Optional.of(3), Syslog.facility("daemon"));
-        assertEquals(Optional.of(16), Syslog.facility("local0"));
-        assertEquals(Optional.of(23), Syslog.facility("LOCAL7"));
-        assertEquals(Optional.of(10), Syslog.facility("authpriv"));
-        assertEquals(Optional.empty(), Syslog.facility("none"));
-        assertEquals(Optional.empty(), Syslog.facility("local8"));
+        assertEquals(Optional.of(3), NativeSyslog.facility("daemon"));
+        assertEquals(Optional.of(16), NativeSyslog.facility("local0"));
+        assertEquals(Optional.of(23), NativeSyslog.facility("LOCAL7"));
+        assertEquals(Optional.of(10), NativeSyslog.facility("authpriv"));
+        assertEquals(Optional.empty(), NativeSyslog.facility("none"));
+        assertEquals(Optional.empty(), NativeSyslog.facility("local8"));
     }
 
     @Test
     void syslogWithoutADaemonLosesTheLineAndNothingElse() {
-        try (Syslog log = Syslog.open("heartbeat", 16)) {
-            log.log(Syslog.Severity.INFO, "100%s of %n is text, and \0 too");
+        try (NativeSyslog log = NativeSyslog.open("heartbeat", 16)) {
+            log.log(NativeSyslog.Severity.INFO, "100%s of %n is text, and \0 too");
         }
     }
 
@@ -161,7 +162,7 @@ class MachineTest {
                         new InputStreamReader(receiver.getInputStream(), StandardCharsets.UTF_8))) {
             assertEquals("bound", lines.readLine());
 
-            assertEquals(new Outcome.Done(), new ServiceManager(socket.toString()).tell("READY=1"));
+            assertEquals(new Outcome.Done(), new SdNotify(socket.toString()).tell("READY=1"));
 
             assertEquals("READY=1", lines.readLine());
         } finally {
@@ -171,11 +172,9 @@ class MachineTest {
 
     @Test
     void absentServiceManagerIsNoFailureAndADeadOneIs() {
-        assertEquals(new Outcome.Done(), new ServiceManager("").tell("READY=1"));
+        assertEquals(new Outcome.Done(), new SdNotify("").tell("READY=1"));
         for (String path : List.of(folder.resolve("none").toString(), "relative", "@none")) {
-            var failed =
-                    assertInstanceOf(
-                            Outcome.Failed.class, new ServiceManager(path).tell("READY=1"));
+            var failed = assertInstanceOf(Outcome.Failed.class, new SdNotify(path).tell("READY=1"));
             assertTrue(failed.reason().contains(path), failed.reason());
         }
     }

@@ -88,7 +88,7 @@ final class LinkProbe {
 
     private static final class Printer implements LinkListener {
         @Override
-        public void packet(Packet packet) {
+        public void packet(Datagram packet) {
             String text = new String(packet.bytes(), StandardCharsets.ISO_8859_1);
             Matcher type = TYPE.matcher(text);
             String shown =

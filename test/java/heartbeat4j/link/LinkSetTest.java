@@ -57,7 +57,7 @@ class LinkSetTest {
     }
 
     private static final class Recorder implements LinkListener {
-        private final BlockingQueue<Packet> packets = new LinkedBlockingQueue<>();
+        private final BlockingQueue<Datagram> packets = new LinkedBlockingQueue<>();
         private final BlockingQueue<String> states = new LinkedBlockingQueue<>();
         private final Set<String> carriers = new ConcurrentSkipListSet<>();
 
@@ -67,7 +67,7 @@ class LinkSetTest {
         }
 
         @Override
-        public void packet(Packet packet) {
+        public void packet(Datagram packet) {
             packets.add(packet);
         }
 
@@ -106,7 +106,7 @@ class LinkSetTest {
 
             assertTrue(links.send(new byte[] {1, 2, 3}));
 
-            Packet packet = await(recorder.packets);
+            Datagram packet = await(recorder.packets);
             assertArrayEquals(new byte[] {1, 2, 3}, packet.bytes());
             assertEquals("lo", packet.link());
             assertEquals(42, packet.arrivedNanos());
@@ -293,7 +293,7 @@ class LinkSetTest {
     @Test
     void emptyAndTooLongPacketsAreRefused() throws Exception {
         try (LinkSet links = links(UNTIED, new Medium.Ucast("lo", PEER, freePort()))) {
-            assertFalse(links.send(new byte[Packet.BYTES_MAX + 1]));
+            assertFalse(links.send(new byte[Datagram.BYTES_MAX + 1]));
             assertFalse(links.send(new byte[0]));
         }
     }

@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.host.AddressChange;
-import heartbeat4j.host.AddressPlace;
-import heartbeat4j.host.InterfaceAddress;
-import heartbeat4j.host.InterfaceState;
 import heartbeat4j.host.Ip;
-import heartbeat4j.host.Lifetime;
 import heartbeat4j.host.Outcome;
+import heartbeat4j.host.address.InterfaceSelector;
+import heartbeat4j.host.netlink.AddressChange;
+import heartbeat4j.host.netlink.InterfaceAddress;
+import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.host.netlink.Lifetime;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -243,14 +243,14 @@ class AddressLeaseIT {
         var routes = network.ask(n -> LabNetwork.told(n.routes(asked)));
 
         assertEquals(
-                new AddressPlace.Found(eth0, 24),
-                AddressPlace.find(Ip.of("198.51.100.99"), unsaid, unsaid, routes));
+                new InterfaceSelector.Found(eth0, 24),
+                InterfaceSelector.find(Ip.of("198.51.100.99"), unsaid, unsaid, routes));
         assertEquals(
-                new AddressPlace.Found(eth0, 32),
-                AddressPlace.find(Ip.of("192.0.2.1"), unsaid, unsaid, routes));
+                new InterfaceSelector.Found(eth0, 32),
+                InterfaceSelector.find(Ip.of("192.0.2.1"), unsaid, unsaid, routes));
         assertEquals(
-                new AddressPlace.Found(eth0, 64),
-                AddressPlace.find(Ip.of("2001:db8::99"), unsaid, unsaid, routes));
+                new InterfaceSelector.Found(eth0, 64),
+                InterfaceSelector.find(Ip.of("2001:db8::99"), unsaid, unsaid, routes));
     }
 
     @Test

@@ -1,10 +1,10 @@
 package heartbeat4j.live;
 
-import heartbeat4j.host.AddressQuestions;
-import heartbeat4j.host.InterfaceState;
 import heartbeat4j.host.Ip;
-import heartbeat4j.host.MacAddress;
-import heartbeat4j.host.Netlink;
+import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.host.netlink.MacAddress;
+import heartbeat4j.host.netlink.Netlink;
+import heartbeat4j.host.packet.AddressQuestions;
 
 import java.io.IOException;
 import java.net.InetAddress;

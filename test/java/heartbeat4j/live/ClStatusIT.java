@@ -156,7 +156,7 @@ class ClStatusIT {
                                     NO_PERF_DATA,
                                     "-cp",
                                     classPath(),
-                                    "heartbeat4j.control.SignOnMain",
+                                    "heartbeat4j.control.clientapi.SignOnMain",
                                     "mon");
                     assertTrue(named.text().contains("|info=no default client auth|"), named::text);
                     Interop.record(42, pair, "ok");

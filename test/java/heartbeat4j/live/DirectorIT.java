@@ -9,7 +9,7 @@ import static heartbeat4j.live.BalancerLab.start;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.host.TrackedConnections;
+import heartbeat4j.host.netlink.TrackedConnections;
 
 import org.junit.jupiter.api.Test;
 

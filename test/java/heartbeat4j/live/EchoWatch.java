@@ -1,7 +1,7 @@
 package heartbeat4j.live;
 
-import heartbeat4j.host.EchoQuestions;
 import heartbeat4j.host.Ip;
+import heartbeat4j.host.packet.EchoQuestions;
 
 import java.io.IOException;
 import java.net.InetAddress;

@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Resource;
-import heartbeat4j.host.AddressProbe;
-import heartbeat4j.host.AddressResource;
-import heartbeat4j.host.InterfaceState;
+import heartbeat4j.core.resource.Resource;
 import heartbeat4j.host.Ip;
-import heartbeat4j.host.MacAddress;
-import heartbeat4j.host.NeighbourCheck;
 import heartbeat4j.host.Outcome;
-import heartbeat4j.host.RivalSearch;
+import heartbeat4j.host.address.AddressProbe;
+import heartbeat4j.host.address.AddressResource;
+import heartbeat4j.host.address.ConflictSearch;
+import heartbeat4j.host.address.NeighbourCheck;
+import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.host.netlink.MacAddress;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -162,8 +162,8 @@ class NeighbourIT {
             taken.add(all.get(i));
         }
 
-        Map<AddressResource, RivalSearch.Finding> found =
-                alice.inNetwork(() -> RivalSearch.find(all, WAIT, List.of()));
+        Map<AddressResource, ConflictSearch.Finding> found =
+                alice.inNetwork(() -> ConflictSearch.find(all, WAIT, List.of()));
 
         MacAddress mac = new LabNetwork(bob).mac();
         all.forEach(

@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.host.AddressChange;
-import heartbeat4j.host.InterfaceAddress;
 import heartbeat4j.host.Ip;
-import heartbeat4j.host.Lifetime;
-import heartbeat4j.host.Netlink;
-import heartbeat4j.host.NetlinkMonitor;
-import heartbeat4j.host.NetworkEvent;
+import heartbeat4j.host.netlink.AddressChange;
+import heartbeat4j.host.netlink.InterfaceAddress;
+import heartbeat4j.host.netlink.Lifetime;
+import heartbeat4j.host.netlink.Netlink;
+import heartbeat4j.host.netlink.NetlinkMonitor;
+import heartbeat4j.host.netlink.NetworkEvent;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -3,10 +3,10 @@ package heartbeat4j.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import heartbeat4j.core.Resource;
-import heartbeat4j.host.AddressProbe;
-import heartbeat4j.host.AddressResource;
-import heartbeat4j.host.RivalSearch;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.host.address.AddressProbe;
+import heartbeat4j.host.address.AddressResource;
+import heartbeat4j.host.address.ConflictSearch;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,13 +58,13 @@ class ProxyArpIT {
     void proxyIsRecognizedAndDoesNotHideAnOwner(String kind) {
         try (Lab lab = Lab.up(Pair.JJ, 1, "alice", "bob")) {
             startProxy(lab, kind, FABRIC_MAC);
-            assertEquals(RivalSearch.Origin.PROXY, probe(lab.host("alice")).origin());
+            assertEquals(ConflictSearch.Origin.PROXY, probe(lab.host("alice")).origin());
 
             LabHost bob = lab.host("bob");
             bob.run("ip", "addr", "add", Cluster.FLOATING + "/24", "dev", "eth0").mustSucceed();
 
-            RivalSearch.Finding found = probe(lab.host("alice"));
-            assertEquals(RivalSearch.Origin.HOST, found.origin());
+            ConflictSearch.Finding found = probe(lab.host("alice"));
+            assertEquals(ConflictSearch.Origin.HOST, found.origin());
             assertEquals(new AddressProbe.Answer.Taken(new LabNetwork(bob).mac()), found.answer());
         }
     }
@@ -76,7 +76,8 @@ class ProxyArpIT {
             startProxy(lab, "fabric", new LabNetwork(bob).mac().toString());
             bob.run("ip", "addr", "add", Cluster.FLOATING + "/24", "dev", "eth0").mustSucceed();
 
-            assertEquals(RivalSearch.Origin.PROXY_FOR_LIVE_HOST, probe(lab.host("alice")).origin());
+            assertEquals(
+                    ConflictSearch.Origin.PROXY_FOR_LIVE_HOST, probe(lab.host("alice")).origin());
         }
     }
 
@@ -99,10 +100,10 @@ class ProxyArpIT {
         lab.await("the proxy listens", () -> lab.client().log("proxy").contains("ready"));
     }
 
-    private static RivalSearch.Finding probe(LabHost from) {
+    private static ConflictSearch.Finding probe(LabHost from) {
         AddressResource vip = AddressResource.of(Resource.parse(Cluster.FLOATING)).orElseThrow();
         return from.inNetwork(
-                        () -> RivalSearch.find(List.of(vip), Duration.ofMillis(1200), List.of()))
+                        () -> ConflictSearch.find(List.of(vip), Duration.ofMillis(1200), List.of()))
                 .get(vip);
     }
 }

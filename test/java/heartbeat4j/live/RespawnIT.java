@@ -2,8 +2,8 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Message;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

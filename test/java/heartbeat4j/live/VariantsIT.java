@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Message;
+import heartbeat4j.core.message.Message;
 import heartbeat4j.wire.Compression;
 
 import org.junit.jupiter.params.ParameterizedTest;

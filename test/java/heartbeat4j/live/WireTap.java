@@ -2,11 +2,11 @@ package heartbeat4j.live;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
-import heartbeat4j.core.Body;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.Message;
-import heartbeat4j.core.Message.Header;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.message.Message.Header;
 import heartbeat4j.wire.Compression;
 import heartbeat4j.wire.Decoded;
 import heartbeat4j.wire.Envelope;

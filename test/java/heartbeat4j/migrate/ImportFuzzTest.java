@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import heartbeat4j.migrate.KeepalivedImport.Input;
+import heartbeat4j.migrate.syntax.IncludeResolver;
 
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -45,18 +46,20 @@ class ImportFuzzTest {
         Input bob = new Input("bob", "bob.conf", mutated(random));
         List<Input> inputs = random.nextBoolean() ? List.of(alice) : List.of(alice, bob);
 
-        Imported imported = KeepalivedImport.run(inputs, List.of(), Sources.NONE, "00".repeat(32));
+        ImportResult imported =
+                KeepalivedImport.run(inputs, List.of(), IncludeResolver.NONE, "00".repeat(32));
 
         assertEquals(imported, imported);
     }
 
     @Property(tries = 2000, seed = "1", shrinking = ShrinkingMode.BOUNDED)
     void oneFormOfALdirectordFileIsReadAsTheSameForm(@ForAll Random random) {
-        if (LdirectordImport.run("a", mutated(random)) instanceof Imported.Ready once) {
+        if (LdirectordImport.run("a", mutated(random)) instanceof ImportResult.Ready once) {
             String text = once.files().get(LdirectordImport.LDIRECTORD_CF);
 
-            Imported.Ready again =
-                    assertInstanceOf(Imported.Ready.class, LdirectordImport.run("a", text), text);
+            ImportResult.Ready again =
+                    assertInstanceOf(
+                            ImportResult.Ready.class, LdirectordImport.run("a", text), text);
 
             assertEquals(text, again.files().get(LdirectordImport.LDIRECTORD_CF));
         }

@@ -5,14 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.ConfigFiles;
-import heartbeat4j.config.PlainText;
-import heartbeat4j.config.Severity;
-import heartbeat4j.config.Texts;
-import heartbeat4j.director.DirectorFile;
-import heartbeat4j.director.DirectorFileParser;
-import heartbeat4j.director.Finding;
-import heartbeat4j.director.Surroundings;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Severity;
+import heartbeat4j.config.syntax.PlainText;
+import heartbeat4j.director.config.DirectorFileParser;
+import heartbeat4j.director.config.HostResolver;
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.Finding;
 import heartbeat4j.migrate.KeepalivedImport.Input;
+import heartbeat4j.migrate.syntax.ImportCoverage;
+import heartbeat4j.migrate.syntax.IncludeResolver;
 
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -44,7 +46,9 @@ class ImportValidityTest {
     @Test
     void everyErrorInTheImportedCorpusIsAnnounced() {
         for (SourceFiles source : SourceFiles.all()) {
-            var ready = assertInstanceOf(Imported.Ready.class, source.imported(new Account()));
+            var ready =
+                    assertInstanceOf(
+                            ImportResult.Ready.class, source.imported(new ImportCoverage()));
 
             for (int features = 0; features < 4; features++) {
                 assertErrorsAreAnnounced(ready, new Node(features % 2 == 1, features >= 2));
@@ -59,7 +63,7 @@ class ImportValidityTest {
         Node node = new Node(random.nextBoolean(), random.nextBoolean());
 
         String outcome = "not written";
-        if (imported(text) instanceof Imported.Ready ready) {
+        if (imported(text) instanceof ImportResult.Ready ready) {
             outcome = assertErrorsAreAnnounced(ready, node) == 0 ? "valid" : "announced";
         }
 
@@ -71,16 +75,16 @@ class ImportValidityTest {
                 });
     }
 
-    private static Imported imported(String text) {
+    private static ImportResult imported(String text) {
         if (LdirectordImport.concerns("input", text)) {
             return LdirectordImport.run("input", text);
         }
         List<Input> inputs = List.of(new Input("alice", "input", text));
-        return KeepalivedImport.run(inputs, List.of("bob"), Sources.NONE, "00".repeat(32));
+        return KeepalivedImport.run(inputs, List.of("bob"), IncludeResolver.NONE, "00".repeat(32));
     }
 
     /** Returns the number of errors. */
-    private static int assertErrorsAreAnnounced(Imported.Ready ready, Node node) {
+    private static int assertErrorsAreAnnounced(ImportResult.Ready ready, Node node) {
         assertClusterFilesAreValid(ready);
         String text = ready.files().getOrDefault(LdirectordImport.LDIRECTORD_CF, "");
         DirectorFile.Read read = DirectorFileParser.read(PlainText.of(text), node);
@@ -93,7 +97,7 @@ class ImportValidityTest {
         for (Finding error : errors) {
             boolean byLine =
                     toDo.matches("(?s).*ldirectord.cf:(\\d+,)*" + error.line() + "[, ].*")
-                            && toDo.contains(Texts.visible(error.text()));
+                            && toDo.contains(ConfigText.visible(error.text()));
             boolean byName =
                     node.unknownNames().stream()
                             .filter(error.text()::contains)
@@ -109,7 +113,7 @@ class ImportValidityTest {
         return errors.size();
     }
 
-    private static void assertClusterFilesAreValid(Imported.Ready ready) {
+    private static void assertClusterFilesAreValid(ImportResult.Ready ready) {
         String haCf = ready.files().get(ConfigFiles.HA_CF);
         if (haCf == null) {
             return;
@@ -121,14 +125,14 @@ class ImportValidityTest {
                         Optional.of(ready.files().get(ConfigFiles.HARESOURCES)));
         assertEquals(
                 List.of(),
-                files.check(new MeantHost("bob")).problems().stream()
+                files.check(new AssumedHostFacts("bob")).problems().stream()
                         .filter(problem -> problem.severity() == Severity.ERROR)
                         .toList());
     }
 
     /** A node on which no name resolves. */
     private record Node(boolean ipvs, boolean files, Set<String> unknownNames)
-            implements Surroundings {
+            implements HostResolver {
         Node(boolean ipvs, boolean files) {
             this(ipvs, files, new TreeSet<>());
         }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.migrate.KeepalivedImport.Input;
+import heartbeat4j.migrate.syntax.IncludeResolver;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -77,23 +78,25 @@ class ImportsTest {
         return lines(KeepalivedImport.run(inputs, peers, ImportsTest::included, KEY));
     }
 
-    private static List<Sources.Source> included(String pattern, String from) {
+    private static List<IncludeResolver.Source> included(String pattern, String from) {
         return pattern.equals("more.conf")
                 ? List.of(
-                        new Sources.Source(pattern, "vrrp_script more {\n  script /bin/true\n}\n"))
+                        new IncludeResolver.Source(
+                                pattern, "vrrp_script more {\n  script /bin/true\n}\n"))
                 : List.of();
     }
 
-    private static List<String> lines(Imported imported) {
+    private static List<String> lines(ImportResult imported) {
         return switch (imported) {
-            case Imported.Refused(var mistakes) -> mistakes.stream().map(Object::toString).toList();
-            case Imported.Unusable(var problems) ->
+            case ImportResult.Refused(var mistakes) ->
+                    mistakes.stream().map(Object::toString).toList();
+            case ImportResult.Unusable(var problems) ->
                     problems.stream().map(Object::toString).toList();
-            case Imported.Ready ready -> lines(ready);
+            case ImportResult.Ready ready -> lines(ready);
         };
     }
 
-    private static List<String> lines(Imported.Ready ready) {
+    private static List<String> lines(ImportResult.Ready ready) {
         List<String> lines = new ArrayList<>();
         ready.remarks().forEach(remark -> lines.add(remark.toString()));
         ready.toDo().stream()

@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import heartbeat4j.config.ConfigFiles;
-import heartbeat4j.config.Severity;
-import heartbeat4j.director.DirectorWord;
+import heartbeat4j.config.model.Severity;
+import heartbeat4j.director.config.DirectorDirective;
 import heartbeat4j.migrate.SourceFiles.Word;
+import heartbeat4j.migrate.syntax.ImportCoverage;
+import heartbeat4j.migrate.syntax.KnownKeywords;
+import heartbeat4j.migrate.syntax.Remark;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,13 +46,14 @@ class NothingIsLostTest {
     @ParameterizedTest
     @MethodSource("ofKeepalived")
     void eachWordIsUsedOrNamedWithItsLine(SourceFiles source) {
-        Account account = new Account();
+        ImportCoverage coverage = new ImportCoverage();
 
-        Imported.Ready ready = assertInstanceOf(Imported.Ready.class, source.imported(account));
+        ImportResult.Ready ready =
+                assertInstanceOf(ImportResult.Ready.class, source.imported(coverage));
 
         List<String> lost = new ArrayList<>();
         for (Word word : source.words()) {
-            if (account.fate(word.place()) == Account.Fate.OVERLOOKED) {
+            if (coverage.fate(word.place()) == ImportCoverage.Fate.OVERLOOKED) {
                 lost.add(word.place() + " " + word.text());
             }
         }
@@ -64,8 +68,9 @@ class NothingIsLostTest {
     @ParameterizedTest
     @MethodSource("sources")
     void eachValueMakesADifferenceOrIsNamed(SourceFiles source) {
-        Account account = new Account();
-        Imported.Ready ready = assertInstanceOf(Imported.Ready.class, source.imported(account));
+        ImportCoverage coverage = new ImportCoverage();
+        ImportResult.Ready ready =
+                assertInstanceOf(ImportResult.Ready.class, source.imported(coverage));
         String before = shown(ready);
         List<String> named =
                 ready.remarks().stream()
@@ -76,7 +81,7 @@ class NothingIsLostTest {
         for (Word word : source.words()) {
             String line = word.place().file() + ":" + word.place().line();
             if (!named.contains(line)
-                    && account.fate(word.place()) != Account.Fate.NAMED
+                    && coverage.fate(word.place()) != ImportCoverage.Fate.NAMED
                     && !word.line().matches(ONLY_A_NAME)
                     && word.others().stream()
                             .allMatch(o -> shown(source, word, o, before).equals(before))) {
@@ -88,15 +93,15 @@ class NothingIsLostTest {
 
     private static String shown(SourceFiles source, Word word, String other, String before) {
         boolean number = word.text().matches("-?[\\d.]+");
-        return switch (source.with(word, other).imported(new Account())) {
-            case Imported.Ready ready -> shown(ready);
+        return switch (source.with(word, other).imported(new ImportCoverage())) {
+            case ImportResult.Ready ready -> shown(ready);
             // A number that is out of its range would be noticed without being used.
-            case Imported.Refused(var mistakes) -> number ? before : mistakes.toString();
-            case Imported.Unusable(var problems) -> problems.toString();
+            case ImportResult.Refused(var mistakes) -> number ? before : mistakes.toString();
+            case ImportResult.Unusable(var problems) -> problems.toString();
         };
     }
 
-    private static String shown(Imported.Ready ready) {
+    private static String shown(ImportResult.Ready ready) {
         return ready.remarks().stream().map(Remark::toString).collect(Collectors.joining("\n"))
                 + ready.files();
     }
@@ -104,8 +109,8 @@ class NothingIsLostTest {
     @ParameterizedTest
     @MethodSource("sources")
     void newFilesPassTheCheck(SourceFiles source) {
-        Imported.Ready ready =
-                assertInstanceOf(Imported.Ready.class, source.imported(new Account()));
+        ImportResult.Ready ready =
+                assertInstanceOf(ImportResult.Ready.class, source.imported(new ImportCoverage()));
 
         if (ready.files().containsKey(ConfigFiles.HA_CF)) {
             ConfigFiles files =
@@ -114,16 +119,16 @@ class NothingIsLostTest {
                             Optional.of(ready.files().get(ConfigFiles.AUTHKEYS)),
                             Optional.of(ready.files().get(ConfigFiles.HARESOURCES)));
             List<String> errors =
-                    files.check(new MeantHost("alice")).problems().stream()
+                    files.check(new AssumedHostFacts("alice")).problems().stream()
                             .filter(problem -> problem.severity() == Severity.ERROR)
                             .map(Object::toString)
                             .toList();
             assertEquals(List.of(), errors);
         }
         String balancer = ready.files().getOrDefault(LdirectordImport.LDIRECTORD_CF, "");
-        Imported.Ready again =
+        ImportResult.Ready again =
                 assertInstanceOf(
-                        Imported.Ready.class, LdirectordImport.run("ldirectord.cf", balancer));
+                        ImportResult.Ready.class, LdirectordImport.run("ldirectord.cf", balancer));
         assertEquals(balancer, again.files().get(LdirectordImport.LDIRECTORD_CF));
     }
 
@@ -136,7 +141,7 @@ class NothingIsLostTest {
                         .toList();
 
         List<String> missing =
-                Stream.concat(KnownWords.all().stream(), DirectorWord.ALL.keySet().stream())
+                Stream.concat(KnownKeywords.all().stream(), DirectorDirective.ALL.keySet().stream())
                         .filter(word -> !written.contains(word))
                         .distinct()
                         .toList();

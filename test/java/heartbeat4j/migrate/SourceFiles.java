@@ -1,6 +1,9 @@
 package heartbeat4j.migrate;
 
 import heartbeat4j.migrate.KeepalivedImport.Input;
+import heartbeat4j.migrate.syntax.ImportCoverage;
+import heartbeat4j.migrate.syntax.IncludeResolver;
+import heartbeat4j.migrate.syntax.SourcePosition;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,7 +39,7 @@ record SourceFiles(String name, List<String> hosts, Map<String, String> files) {
      * @param start where in the text of the file
      * @param line all of its line, without what is in front
      */
-    record Word(Place place, int start, String text, String line) {
+    record Word(SourcePosition place, int start, String text, String line) {
         /** What could stand there as well. */
         List<String> others() {
             List<String> others = new ArrayList<>();
@@ -108,7 +111,7 @@ record SourceFiles(String name, List<String> hosts, Map<String, String> files) {
         return name.endsWith(".cf");
     }
 
-    Imported imported(Account account) {
+    ImportResult imported(ImportCoverage coverage) {
         if (ofLdirectord()) {
             return LdirectordImport.run(name, files.get(name));
         }
@@ -119,16 +122,16 @@ record SourceFiles(String name, List<String> hosts, Map<String, String> files) {
         }
         List<String> peers = hosts.size() == 1 ? List.of("bob", "carol") : List.of();
         return KeepalivedImport.run(
-                inputs, peers, Map.of(), this::included, "00".repeat(32), account);
+                inputs, peers, Map.of(), this::included, "00".repeat(32), coverage);
     }
 
-    private List<Sources.Source> included(String pattern, String from) {
+    private List<IncludeResolver.Source> included(String pattern, String from) {
         int slash = from.lastIndexOf('/');
         String full = (slash < 0 ? "" : from.substring(0, slash + 1)) + pattern;
         Pattern glob = Pattern.compile(full.replace(".", "\\.").replace("*", "[^/]*"));
         return files.entrySet().stream()
                 .filter(file -> glob.matcher(file.getKey()).matches())
-                .map(file -> new Sources.Source(file.getKey(), file.getValue()))
+                .map(file -> new IncludeResolver.Source(file.getKey(), file.getValue()))
                 .toList();
     }
 
@@ -147,7 +150,8 @@ record SourceFiles(String name, List<String> hosts, Map<String, String> files) {
                                 continue;
                             }
                             int mark = line.startsWith("\u00ef\u00bb\u00bf") ? 3 : 0;
-                            Place place = new Place(file, number, word.start() + 1 - mark);
+                            SourcePosition place =
+                                    new SourcePosition(file, number, word.start() + 1 - mark);
                             int at = start + word.start();
                             words.add(new Word(place, at, word.group(), plain.strip()));
                         }

@@ -3,6 +3,7 @@ package heartbeat4j.migrate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.migrate.KeepalivedImport.Input;
+import heartbeat4j.migrate.syntax.IncludeResolver;
 
 import org.junit.jupiter.api.Test;
 
@@ -74,7 +75,7 @@ class VerdictsTest {
     }
 
     /** The lines on which the other program's verdict is not ours. */
-    private static List<String> compared(String file, Function<String, Imported> imported)
+    private static List<String> compared(String file, Function<String, ImportResult> imported)
             throws IOException {
         List<String> different = new ArrayList<>();
         for (String row : Files.readAllLines(Path.of("test/config", file))) {
@@ -82,8 +83,8 @@ class VerdictsTest {
                 continue;
             }
             String[] parts = row.split(" ", 3);
-            Imported result = imported.apply(parts[2]);
-            boolean accepted = result instanceof Imported.Ready;
+            ImportResult result = imported.apply(parts[2]);
+            boolean accepted = result instanceof ImportResult.Ready;
             assertEquals(parts[1].equals("accept"), accepted, () -> row + " " + result);
             if (!parts[0].equals(parts[1])) {
                 different.add(parts[2]);
@@ -92,13 +93,14 @@ class VerdictsTest {
         return different;
     }
 
-    private static Imported keepalived(String line) {
+    private static ImportResult keepalived(String line) {
         String lines = line.replace(" { ", " {\n").replace(" }", "\n}");
         Input input = new Input("alice", "a.conf", INSTANCE.formatted(lines));
-        return KeepalivedImport.run(List.of(input), List.of("bob"), Sources.NONE, "00".repeat(32));
+        return KeepalivedImport.run(
+                List.of(input), List.of("bob"), IncludeResolver.NONE, "00".repeat(32));
     }
 
-    private static Imported ldirectord(String line) {
+    private static ImportResult ldirectord(String line) {
         String text = line.replaceFirst("^>", "\t").replaceFirst("_$", " ");
         boolean inside = line.startsWith(">") || line.startsWith("  ");
         return LdirectordImport.run(

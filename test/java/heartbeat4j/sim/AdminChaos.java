@@ -4,10 +4,10 @@ import static heartbeat4j.sim.Verifier.require;
 
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.AdminSetting.Kind;
-import heartbeat4j.core.AdminStatus;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.Resource;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.status.AdminStatus;
+import heartbeat4j.core.step.Event;
 
 import java.time.Duration;
 import java.util.List;

@@ -4,10 +4,10 @@ import static heartbeat4j.sim.Verifier.require;
 
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.AdminSetting.Kind;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.Verb;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.Verb;
 
 import java.util.ArrayList;
 import java.util.Collections;

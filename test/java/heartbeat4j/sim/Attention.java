@@ -1,8 +1,8 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.Verb;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Verb;
 
 import java.util.Map;
 import java.util.Set;

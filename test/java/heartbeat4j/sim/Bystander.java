@@ -1,7 +1,7 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Fitness;
-import heartbeat4j.core.Group;
+import heartbeat4j.core.message.HealthReport;
+import heartbeat4j.core.resource.Group;
 
 import java.util.List;
 import java.util.Map;
@@ -49,7 +49,7 @@ final class Bystander {
     /** What did not start at home goes there when that is forgotten, whatever else happens then. */
     void awaitFailedStartsForgotten() {
         if (world.machines().stream().anyMatch(it -> failedStarts(it) > 0)) {
-            world.agenda().runUntil(world.now() + Fitness.UNFIT_FOR.toNanos());
+            world.agenda().runUntil(world.now() + HealthReport.UNFIT_FOR.toNanos());
             pass(3);
         }
     }

@@ -1,14 +1,14 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Body.AskResources.Step;
-import heartbeat4j.core.Failback;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.Group;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
-import heartbeat4j.core.Policy;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Body.AskResources.Step;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
 
 import java.util.List;
 import java.util.Optional;

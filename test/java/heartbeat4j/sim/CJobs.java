@@ -1,13 +1,13 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.JobId;
 import heartbeat4j.core.Notice;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.ScriptResult;
-import heartbeat4j.core.Verb;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.step.Action;
 
 import java.time.Duration;
 import java.util.ArrayDeque;

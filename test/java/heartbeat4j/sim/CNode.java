@@ -1,20 +1,20 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Failback;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.JobId;
 import heartbeat4j.core.LinkName;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.RequestId;
-import heartbeat4j.core.ScriptResult;
-import heartbeat4j.core.Status;
-import heartbeat4j.daemon.Setup;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.RequestId;
+import heartbeat4j.engine.EngineConfig;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -28,7 +28,7 @@ import java.util.Random;
  * its slow reading of what arrives, its own messages heard before they leave, and its way of
  * starting itself again. What it does with resources is in {@link CResources}.
  */
-final class CNode implements Program {
+final class CNode implements NodeProgram {
     private static final long NEVER = Long.MAX_VALUE;
     private static final long POLL = 250 * Time.MILLISECOND;
     private static final int LATENCY_MAX = 490;
@@ -57,7 +57,7 @@ final class CNode implements Program {
     private boolean startsAgain;
     private boolean ended;
 
-    CNode(CHost host, Setup setup, Generation generation, long seed) {
+    CNode(CHost host, EngineConfig setup, Generation generation, long seed) {
         this.host = host;
         this.policy = setup.policy();
         this.random = new Random(seed);

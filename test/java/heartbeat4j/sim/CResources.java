@@ -1,15 +1,15 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Body.AskResources.Step;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Notice;
-import heartbeat4j.core.Policy;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Body.AskResources.Step;
 import heartbeat4j.core.ownership.Phase;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Event;
 
 import java.util.List;
 import java.util.Optional;
@@ -395,12 +395,13 @@ final class CResources extends CAccount {
 
     // ---- for the verifier ----
 
-    Program.View view(String peerState) {
+    NodeProgram.View view(String peerState) {
         String words =
                 "C: %s mine %s theirs %s peerStable %s standby %s jobs %s, sees %s"
                         .formatted(
                                 phase, mine, theirs, peerStable, standby, jobs.idle(), peerState);
-        return new Program.View(settled(), legacy ? Optional.empty() : Optional.of(mine), words);
+        return new NodeProgram.View(
+                settled(), legacy ? Optional.empty() : Optional.of(mine), words);
     }
 
     /** It waits for words of a life of the other node that is over; so would two of its kind. */

@@ -2,13 +2,13 @@ package heartbeat4j.sim;
 
 import heartbeat4j.auth.Form;
 import heartbeat4j.auth.Verdict;
-import heartbeat4j.core.Body;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.Notice;
-import heartbeat4j.daemon.Setup;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.engine.EngineConfig;
 import heartbeat4j.wire.Decoded;
 import heartbeat4j.wire.Encoded;
 import heartbeat4j.wire.Encoding;
@@ -26,7 +26,7 @@ final class CVoice {
     private static final long REPEAT_PAUSE = 240 * Time.MILLISECOND;
 
     private final CHost host;
-    private final Setup setup;
+    private final EngineConfig setup;
     private final Generation generation;
     private final TreeMap<Long, byte[]> history = new TreeMap<>();
     private final TreeMap<Long, Long> repeated = new TreeMap<>();
@@ -34,7 +34,7 @@ final class CVoice {
     private long acknowledged;
     private long last;
 
-    CVoice(CHost host, Setup setup, Generation generation) {
+    CVoice(CHost host, EngineConfig setup, Generation generation) {
         this.host = host;
         this.setup = setup;
         this.generation = generation;
@@ -44,7 +44,7 @@ final class CVoice {
         return open(setup, packet);
     }
 
-    static Optional<Message> open(Setup setup, byte[] packet) {
+    static Optional<Message> open(EngineConfig setup, byte[] packet) {
         if (!(Envelope.open(packet) instanceof Envelope.Opened opened)) {
             return Optional.empty();
         }

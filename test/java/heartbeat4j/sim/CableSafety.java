@@ -2,9 +2,9 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Verifier.require;
 
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
 
 import java.util.function.ToLongBiFunction;
 
@@ -30,7 +30,7 @@ final class CableSafety {
 
     /** Called once in every keepalive. */
     void audit(Machine machine) {
-        boolean ours = world.kind(machine.index()) == Program.Kind.OURS;
+        boolean ours = world.kind(machine.index()) == NodeProgram.Kind.OURS;
         boolean untold = world.bySides() && world.cast().failbacks().contains(Failback.LEGACY);
         if (!ours || untold || !machine.attentive()) {
             return;

@@ -1,9 +1,9 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.GroupMoves;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.sim.Program.Kind;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.sim.NodeProgram.Kind;
 
 import java.util.Collections;
 import java.util.List;

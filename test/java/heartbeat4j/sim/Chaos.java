@@ -1,9 +1,9 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Event;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Event;
 
 import java.time.Duration;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.auth.Method;
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.Timing;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.Timing;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,9 +1,9 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Fitness;
-import heartbeat4j.core.Message;
-import heartbeat4j.core.Points;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.HealthPenalty;
+import heartbeat4j.core.message.HealthReport;
+import heartbeat4j.core.message.Message;
 
 /** Heartbeats whose sender calls itself well, whatever it knows of itself. */
 final class ForgedHealth {
@@ -27,14 +27,14 @@ final class ForgedHealth {
         if (!(message.body() instanceof Body.Status status)) {
             return message;
         }
-        Fitness said = status.fitness();
+        HealthReport said = status.fitness();
         boolean checks = world.sabotage() == Sabotage.POINTS_ARE_NOT_TOLD;
-        Fitness well =
-                new Fitness(
+        HealthReport well =
+                new HealthReport(
                         checks ? said.health() : 0,
                         said.unfit(),
                         said.patience(),
-                        checks ? Points.NONE : said.points(),
+                        checks ? HealthPenalty.NONE : said.points(),
                         !checks && said.undecided());
         return new Message(message.header(), status.withFitness(well), message.extra());
     }

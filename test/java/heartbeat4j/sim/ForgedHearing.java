@@ -1,8 +1,8 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Message;
-import heartbeat4j.core.Voice;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.message.OwnershipReport;
 
 import java.util.List;
 import java.util.Map;
@@ -64,9 +64,10 @@ final class ForgedHearing {
                 message.extra());
     }
 
-    private static Voice hearing(Message.Header beat, Voice said) {
-        Voice.Echo echo = new Voice.Echo(beat.source(), beat.generation(), beat.sequence());
-        return new Voice(
+    private static OwnershipReport hearing(Message.Header beat, OwnershipReport said) {
+        OwnershipReport.Echo echo =
+                new OwnershipReport.Echo(beat.source(), beat.generation(), beat.sequence());
+        return new OwnershipReport(
                 said.ready(), said.quorate(), said.patience(), List.of(echo), said.words());
     }
 }

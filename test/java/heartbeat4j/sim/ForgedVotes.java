@@ -1,10 +1,10 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Voice;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.resource.GroupName;
 
 import java.time.Duration;
 import java.util.List;
@@ -44,7 +44,7 @@ final class ForgedVotes {
         };
     }
 
-    private static Message with(Message message, UnaryOperator<Voice> change) {
+    private static Message with(Message message, UnaryOperator<OwnershipReport> change) {
         return message.body() instanceof Body.Status status && status.voice().isPresent()
                 ? new Message(
                         message.header(),
@@ -64,24 +64,26 @@ final class ForgedVotes {
                 : message;
     }
 
-    private static Voice impatient(Voice voice) {
-        return new Voice(
+    private static OwnershipReport impatient(OwnershipReport voice) {
+        return new OwnershipReport(
                 voice.ready(), voice.quorate(), Duration.ofMillis(1), voice.heard(), voice.words());
     }
 
-    private Voice votingFor(NodeName receiver, Voice voice) {
-        List<Voice.Word> words =
+    private OwnershipReport votingFor(NodeName receiver, OwnershipReport voice) {
+        List<OwnershipReport.Word> words =
                 world.groups().stream().map(g -> word(voice, g.name(), receiver)).toList();
-        return new Voice(voice.ready(), voice.quorate(), voice.patience(), voice.heard(), words);
+        return new OwnershipReport(
+                voice.ready(), voice.quorate(), voice.patience(), voice.heard(), words);
     }
 
-    private static Voice.Word word(Voice voice, GroupName group, NodeName receiver) {
-        Optional<Voice.Word> said =
+    private static OwnershipReport.Word word(
+            OwnershipReport voice, GroupName group, NodeName receiver) {
+        Optional<OwnershipReport.Word> said =
                 voice.words().stream().filter(word -> word.group().equals(group)).findFirst();
-        return new Voice.Word(
+        return new OwnershipReport.Word(
                 group,
-                said.map(Voice.Word::stance).orElse(Voice.Stance.IDLE),
+                said.map(OwnershipReport.Word::stance).orElse(OwnershipReport.Stance.IDLE),
                 Optional.of(receiver),
-                said.flatMap(Voice.Word::handing));
+                said.flatMap(OwnershipReport.Word::handing));
     }
 }

@@ -2,7 +2,7 @@ package heartbeat4j.sim;
 
 import heartbeat4j.auth.Keyring;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.Message;
+import heartbeat4j.core.message.Message;
 import heartbeat4j.wire.Decoded;
 import heartbeat4j.wire.Encoded;
 import heartbeat4j.wire.Envelope;

@@ -2,7 +2,7 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Verifier.require;
 
-import heartbeat4j.core.WatchdogTerm;
+import heartbeat4j.core.policy.WatchdogTiming;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -108,7 +108,7 @@ final class GuaranteeCheck {
 
     private boolean watchdogPaused(Machine machine) {
         return attention.wasSuspended(
-                machine, world.now() - WatchdogTerm.of(world.timing()).takeoverWait().toNanos());
+                machine, world.now() - WatchdogTiming.of(world.timing()).takeoverWait().toNanos());
     }
 
     private boolean mayBegin(Machine taker, Machine owner, Place place) {

@@ -1,12 +1,12 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Check;
 import heartbeat4j.core.CheckName;
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.HealthRules;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.policy.Check;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.HealthRules;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -191,7 +191,7 @@ final class HealthChaos {
 
     /** What went to a Heartbeat comes home only when our own file says so. */
     private boolean failsBack() {
-        int ours = world.kind(0) == Program.Kind.C ? 1 : 0;
+        int ours = world.kind(0) == NodeProgram.Kind.C ? 1 : 0;
         return world.cast().failbacks().get(ours) != Failback.OFF;
     }
 

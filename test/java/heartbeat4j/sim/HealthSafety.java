@@ -34,7 +34,7 @@ final class HealthSafety {
 
     void said(Machine by, Notice notice) {
         Matcher death = DEATH.matcher(notice.line());
-        boolean ours = world.kind(by.index()) == Program.Kind.OURS;
+        boolean ours = world.kind(by.index()) == NodeProgram.Kind.OURS;
         if (!ours || !death.matches() || !doubts(by)) {
             return;
         }

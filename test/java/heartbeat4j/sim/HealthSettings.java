@@ -1,10 +1,10 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Check;
 import heartbeat4j.core.CheckName;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.HealthRules;
-import heartbeat4j.core.Monitor;
+import heartbeat4j.core.policy.Check;
+import heartbeat4j.core.policy.HealthRules;
+import heartbeat4j.core.policy.Monitor;
+import heartbeat4j.core.resource.GroupName;
 
 import java.time.Duration;
 import java.util.ArrayList;

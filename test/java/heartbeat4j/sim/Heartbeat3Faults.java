@@ -2,8 +2,8 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Acquisitions.key;
 
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.GroupName;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.resource.GroupName;
 
 /**
  * The faults by which a Heartbeat 3 in a mixed pair breaks the guarantee; simulator.md lists them.
@@ -30,7 +30,7 @@ final class Heartbeat3Faults {
         if (!world.cast().mixed()) {
             return false;
         }
-        Machine heartbeat = world.kind(taker.index()) == Program.Kind.C ? taker : owner;
+        Machine heartbeat = world.kind(taker.index()) == NodeProgram.Kind.C ? taker : owner;
         Machine ours = world.other(heartbeat);
         String key = key(heartbeat, group);
         long weBegan = acquisitions.began(key(ours, group));

@@ -2,7 +2,7 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Verifier.require;
 
-import heartbeat4j.core.GroupName;
+import heartbeat4j.core.resource.GroupName;
 
 import java.util.function.ToLongBiFunction;
 
@@ -31,7 +31,8 @@ final class LeaseSafety {
     /** An address was added, and that other machine has it too. */
     void overlaps(Machine taker, Machine owner, Place place) {
         GroupName group = place.group();
-        boolean leased = world.kind(owner.index()) == Program.Kind.OURS && owner.leases().inForce();
+        boolean leased =
+                world.kind(owner.index()) == NodeProgram.Kind.OURS && owner.leases().inForce();
         boolean address = place.address();
         if (!address || !leased || owner.attentive() || world.lies(group)) {
             return;
@@ -46,7 +47,8 @@ final class LeaseSafety {
         long deadtime = world.timing().deadtime().toNanos();
         long silent = silence.applyAsLong(taker, owner);
         // A Heartbeat that has itself stood still takes over before it listens.
-        boolean hasty = world.kind(taker.index()) == Program.Kind.C && silent < deadtime * 0.998;
+        boolean hasty =
+                world.kind(taker.index()) == NodeProgram.Kind.C && silent < deadtime * 0.998;
         long spare = Math.max(0, deadtime - owner.leases().gone());
         long lost = owner.leases().lastBeat() - (world.now() - silent);
         // A VM pause prolongs the lease by its length, and neither node can know.

@@ -1,11 +1,11 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Status;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.Status;
 
 import java.util.Comparator;
 import java.util.List;
@@ -69,8 +69,8 @@ final class Liveness {
     // ---- a pair ----
 
     private Optional<String> disagreementOfPair() {
-        Optional<Program.View> alice = world.machines().get(0).view();
-        Optional<Program.View> bob = world.machines().get(1).view();
+        Optional<NodeProgram.View> alice = world.machines().get(0).view();
+        Optional<NodeProgram.View> bob = world.machines().get(1).view();
         if (alice.isEmpty() || bob.isEmpty()) {
             return Optional.of("a daemon does not run");
         }

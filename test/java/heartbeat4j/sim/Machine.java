@@ -1,17 +1,17 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Event;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.RequestId;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.Status;
-import heartbeat4j.daemon.Engine;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.RequestId;
+import heartbeat4j.engine.Engine;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -171,11 +171,11 @@ final class Machine {
         return daemon.flatMap(SimulatedProcess::status);
     }
 
-    Optional<Program.View> view() {
+    Optional<NodeProgram.View> view() {
         return daemon.map(d -> d.program().view(moment()));
     }
 
-    Optional<Program> program() {
+    Optional<NodeProgram> program() {
         return daemon.map(SimulatedProcess::program);
     }
 
@@ -187,7 +187,7 @@ final class Machine {
             startedAt = world.now();
             world.install(this);
             scripts.killLeftovers();
-            if (world.kind(index) == Program.Kind.C) {
+            if (world.kind(index) == NodeProgram.Kind.C) {
                 tidy();
             }
             daemon = Optional.of(new SimulatedProcess(world, this, beginLife()));

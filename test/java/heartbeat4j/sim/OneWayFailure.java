@@ -1,7 +1,7 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Group;
-import heartbeat4j.core.WatchdogTerm;
+import heartbeat4j.core.policy.WatchdogTiming;
+import heartbeat4j.core.resource.Group;
 
 import java.util.List;
 import java.util.Random;
@@ -56,7 +56,7 @@ final class OneWayFailure {
         long fencing =
                 switch (Row.of(world)) {
                     case FENCING -> world.fences().orElseThrow().longest();
-                    case WATCHDOG -> WatchdogTerm.of(world.timing()).takeoverWait().toNanos();
+                    case WATCHDOG -> WatchdogTiming.of(world.timing()).takeoverWait().toNanos();
                     case QUORUM, PLAIN -> 0;
                 };
         return 3 * MajoritySafety.voteTimeout(world.timing())

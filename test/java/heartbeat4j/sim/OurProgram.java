@@ -1,18 +1,18 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Event;
-import heartbeat4j.core.JobId;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.RequestId;
-import heartbeat4j.core.ScriptResult;
-import heartbeat4j.core.Status;
-import heartbeat4j.daemon.Engine;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.RequestId;
+import heartbeat4j.engine.Engine;
 
 import java.util.Optional;
 
 /** The real engine as the program of a simulated machine. */
-record OurProgram(Engine engine) implements Program {
+record OurProgram(Engine engine) implements NodeProgram {
     @Override
     public void packetArrived(Moment now, byte[] packet, LinkName link, String sender) {
         engine.packetArrived(now, packet, link, sender);

@@ -1,8 +1,8 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.Group;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.resource.Group;
 
 import java.util.List;
 import java.util.Random;

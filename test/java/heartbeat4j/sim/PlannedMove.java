@@ -1,8 +1,8 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.Group;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.step.Event;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,17 +1,17 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Event;
-import heartbeat4j.core.JobId;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.RequestId;
-import heartbeat4j.core.ScriptResult;
-import heartbeat4j.core.Status;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.RequestId;
 
 import java.util.Optional;
 
 /** A daemon that does nothing by itself, for tests of the simulator: the test does it. */
-record Puppet() implements Program {
+record Puppet() implements NodeProgram {
     @Override
     public void packetArrived(Moment now, byte[] packet, LinkName link, String sender) {}
 

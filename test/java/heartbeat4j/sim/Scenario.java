@@ -1,25 +1,25 @@
 package heartbeat4j.sim;
 
 import heartbeat4j.auth.Method;
-import heartbeat4j.core.AddressLease;
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.CheckName;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.FlapLimit;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupMoves;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.HostSign;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.Status;
-import heartbeat4j.core.StopFailure;
-import heartbeat4j.core.Tiebreaker;
-import heartbeat4j.core.Timing;
-import heartbeat4j.core.Verb;
+import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.FlapLimit;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.policy.StopFailure;
+import heartbeat4j.core.policy.Tiebreaker;
+import heartbeat4j.core.policy.Timing;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.HostEvidence;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -342,7 +342,7 @@ final class Scenario {
     /** Of a host whose heartbeats do not arrive. */
     private void seen(String... words) {
         Machine by = machine(words[3]);
-        HostSign sign = HostSign.valueOf(words[4].toUpperCase(Locale.ROOT));
+        HostEvidence sign = HostEvidence.valueOf(words[4].toUpperCase(Locale.ROOT));
         String detail = words.length > 5 ? words[5] : "";
         by.input(engine -> engine.hostSeen(by.moment(), machine(words[1]).name(), sign, detail));
     }

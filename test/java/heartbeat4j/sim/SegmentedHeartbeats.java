@@ -1,7 +1,7 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Message;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
 import heartbeat4j.wire.Decoded;
 import heartbeat4j.wire.Envelope;
 import heartbeat4j.wire.Reassembler;

@@ -1,7 +1,7 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Group;
-import heartbeat4j.core.Monitor;
+import heartbeat4j.core.policy.Monitor;
+import heartbeat4j.core.resource.Group;
 
 import java.time.Duration;
 import java.util.ArrayList;

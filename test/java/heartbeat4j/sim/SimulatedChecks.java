@@ -1,12 +1,12 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Check;
 import heartbeat4j.core.CheckName;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupMoves;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.HealthRules;
-import heartbeat4j.core.Monitor;
+import heartbeat4j.core.policy.Check;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.policy.HealthRules;
+import heartbeat4j.core.policy.Monitor;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
 
 import java.util.List;
 import java.util.OptionalInt;
@@ -158,7 +158,7 @@ final class SimulatedChecks {
      * as fit.
      */
     int points(Machine machine, Group group) {
-        if (world.kind(machine.index()) == Program.Kind.C) {
+        if (world.kind(machine.index()) == NodeProgram.Kind.C) {
             return 0;
         }
         if (world.groups().stream()

@@ -1,12 +1,12 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.FenceDevice;
-import heartbeat4j.core.FenceId;
-import heartbeat4j.core.FenceResult;
-import heartbeat4j.core.FenceResult.Verdict;
-import heartbeat4j.core.FenceRules;
-import heartbeat4j.core.StopFailure;
+import heartbeat4j.core.policy.FenceDevice;
+import heartbeat4j.core.policy.FenceRules;
+import heartbeat4j.core.policy.StopFailure;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.FenceId;
+import heartbeat4j.core.step.FenceResult;
+import heartbeat4j.core.step.FenceResult.Verdict;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.AddressLease;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.address.AddressEvent;
+import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
 
 import java.util.List;
 import java.util.Map;
@@ -228,7 +228,7 @@ final class SimulatedLeases {
     }
 
     private void remove(Place address) {
-        boolean ours = world.kind(machine.index()) == Program.Kind.OURS;
+        boolean ours = world.kind(machine.index()) == NodeProgram.Kind.OURS;
         if (ours && runs(address)) {
             world.trace(machine.name(), "SOMEBODY REMOVES " + text(address));
             endsAt.remove(address);

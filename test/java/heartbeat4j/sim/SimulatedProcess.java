@@ -1,29 +1,29 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.AdminState;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.BuiltIn;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.FenceId;
-import heartbeat4j.core.FenceResult;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.JobId;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
-import heartbeat4j.core.RequestId;
-import heartbeat4j.core.ScriptResult;
-import heartbeat4j.core.Status;
-import heartbeat4j.core.Timing;
-import heartbeat4j.core.Voice;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.PeerEndpoints;
-import heartbeat4j.daemon.AddressEffects;
-import heartbeat4j.daemon.Engine;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.policy.Timing;
+import heartbeat4j.core.resource.BuiltInAddresses;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.AdminState;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.FenceId;
+import heartbeat4j.core.step.FenceResult;
+import heartbeat4j.core.step.RequestId;
+import heartbeat4j.engine.AddressEffects;
+import heartbeat4j.engine.Engine;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -57,7 +57,8 @@ final class SimulatedProcess extends Told implements CHost {
 
     private static final long WARM_UP_DEADTIME = 250 * Time.MILLISECOND;
 
-    private static final BuiltIn BUILT_IN = new BuiltIn(List.of("IPaddr"), List.of());
+    private static final BuiltInAddresses BUILT_IN =
+            new BuiltInAddresses(List.of("IPaddr"), List.of());
 
     private final World world;
     private final Machine machine;
@@ -66,7 +67,7 @@ final class SimulatedProcess extends Told implements CHost {
     private final Map<Integer, Long> heartbeats = new HashMap<>();
     private final SegmentedHeartbeats segments = new SegmentedHeartbeats();
     private final SimulatedAddresses addresses;
-    private final Program program;
+    private final NodeProgram program;
     private boolean paused;
     private long pausedAt;
     private boolean gone;
@@ -108,7 +109,7 @@ final class SimulatedProcess extends Told implements CHost {
         return segments;
     }
 
-    Program program() {
+    NodeProgram program() {
         return program;
     }
 
@@ -269,17 +270,20 @@ final class SimulatedProcess extends Told implements CHost {
                 || body instanceof Body.FenceReport);
     }
 
-    private static boolean claims(Voice voice) {
+    private static boolean claims(OwnershipReport voice) {
         return Stream.concat(
-                        voice.words().stream().map(Voice.Word::stance),
+                        voice.words().stream().map(OwnershipReport.Word::stance),
                         voice.runs().stream()
                                 .flatMap(it -> it.all().stream())
-                                .map(Voice.Run::stance))
-                .anyMatch(it -> it == Voice.Stance.OWNING || it == Voice.Stance.ASKING);
+                                .map(OwnershipReport.Run::stance))
+                .anyMatch(
+                        it ->
+                                it == OwnershipReport.Stance.OWNING
+                                        || it == OwnershipReport.Stance.ASKING);
     }
 
     private boolean ours() {
-        return world.kind(machine.index()) == Program.Kind.OURS;
+        return world.kind(machine.index()) == NodeProgram.Kind.OURS;
     }
 
     /** One that is repeated on request keeps its number: it may come before the original. */

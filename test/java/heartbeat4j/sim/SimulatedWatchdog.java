@@ -1,9 +1,9 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.Action;
 import heartbeat4j.core.Durations;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Timing;
+import heartbeat4j.core.policy.Timing;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -2,10 +2,10 @@ package heartbeat4j.sim;
 
 import heartbeat4j.auth.Method;
 import heartbeat4j.config.DefaultPolicy;
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupMoves;
-import heartbeat4j.core.Timing;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.policy.Timing;
+import heartbeat4j.core.resource.Group;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package heartbeat4j.sim;
 
-import heartbeat4j.core.FlapLimit;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Tiebreaker;
+import heartbeat4j.core.policy.FlapLimit;
+import heartbeat4j.core.policy.Tiebreaker;
 
 import java.time.Duration;
 import java.util.List;

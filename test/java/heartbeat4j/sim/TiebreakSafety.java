@@ -2,9 +2,9 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Verifier.require;
 
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.Verb;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Verb;
 
 import java.util.function.ToLongBiFunction;
 

@@ -1,11 +1,11 @@
 package heartbeat4j.sim;
 
 import heartbeat4j.core.LinkName;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
-import heartbeat4j.daemon.DropReason;
-import heartbeat4j.daemon.Effects;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.engine.DropReason;
+import heartbeat4j.engine.Effects;
 
 import java.util.List;
 

@@ -2,12 +2,12 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Verifier.require;
 
-import heartbeat4j.core.Body;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Message;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
 
 /** What we tell a Heartbeat must be true: it starts groups on our word. */
 final class ToldHeartbeat {
@@ -66,7 +66,7 @@ final class ToldHeartbeat {
             world.trace(
                     machine.name(), "says " + message.header().sequence() + " " + message.body());
         }
-        if (world.kind(machine.index()) != Program.Kind.OURS) {
+        if (world.kind(machine.index()) != NodeProgram.Kind.OURS) {
             return;
         }
         long number = message.header().sequence();

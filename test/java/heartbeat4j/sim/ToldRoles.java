@@ -2,10 +2,10 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Verifier.require;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.Role;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Role;
 
 import java.util.Map;
 import java.util.Optional;
@@ -68,7 +68,8 @@ final class ToldRoles {
             for (Group group : world.groups()) {
                 boolean master = of(machine, group.name()).equals(Optional.of(Role.MASTER));
                 boolean speaks =
-                        world.kind(machine.index()) == Program.Kind.OURS && machine.daemonRuns();
+                        world.kind(machine.index()) == NodeProgram.Kind.OURS
+                                && machine.daemonRuns();
                 if (speaks && master != machine.scripts().runsAll(group.name())) {
                     return Optional.of(
                             "%s told that it is %s for %s"

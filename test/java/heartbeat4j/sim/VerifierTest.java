@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.auth.Method;
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupMoves;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.Timing;
-import heartbeat4j.core.Verb;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.policy.Timing;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Verb;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,7 @@ class VerifierTest {
     private static World world(int witnesses) {
         Cast cast =
                 new Cast(
-                        Collections.nCopies(3, Program.Kind.PUPPET),
+                        Collections.nCopies(3, NodeProgram.Kind.PUPPET),
                         Collections.nCopies(3, Failback.ON),
                         witnesses,
                         true,

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.auth.Method;
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.Timing;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.Timing;
+import heartbeat4j.core.resource.GroupName;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

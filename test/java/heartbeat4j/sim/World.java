@@ -3,25 +3,25 @@ package heartbeat4j.sim;
 import heartbeat4j.auth.Key;
 import heartbeat4j.auth.Keyring;
 import heartbeat4j.auth.Method;
-import heartbeat4j.core.AddressLease;
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.FenceRules;
-import heartbeat4j.core.FlapLimit;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupMoves;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.HealthRules;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Quorum;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.ScriptLimits;
-import heartbeat4j.core.Tiebreaker;
-import heartbeat4j.core.Timing;
 import heartbeat4j.core.address.AddressPolicy;
-import heartbeat4j.daemon.Setup;
+import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.FenceRules;
+import heartbeat4j.core.policy.FlapLimit;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.policy.HealthRules;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.Quorum;
+import heartbeat4j.core.policy.ScriptLimits;
+import heartbeat4j.core.policy.Tiebreaker;
+import heartbeat4j.core.policy.Timing;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.engine.EngineConfig;
 import heartbeat4j.wire.Sending;
 
 import java.nio.charset.StandardCharsets;
@@ -122,7 +122,7 @@ final class World {
         return new Group(new GroupName(resources[0]), order, parsed);
     }
 
-    Setup setup(int index) {
+    EngineConfig setup(int index) {
         Timing own = machines.get(index).watchdog().timing();
         if (sabotage == Sabotage.DEADTIME_IS_HALVED) {
             own =
@@ -158,7 +158,8 @@ final class World {
                         sabotage == Sabotage.POINTS_ARE_IGNORED ? HealthRules.NONE : checks.rules(),
                         asks,
                         moves[index]);
-        return new Setup(policy, addressPolicy(), keyring, SENDING, new NodeUuid(index + 1, 7));
+        return new EngineConfig(
+                policy, addressPolicy(), keyring, SENDING, new NodeUuid(index + 1, 7));
     }
 
     private Quorum quorum(int index) {
@@ -219,7 +220,7 @@ final class World {
 
     /** Its daemon adds, finds and removes that resource without a script. */
     boolean builtIn(Machine machine, Resource resource) {
-        return kind(machine.index()) == Program.Kind.OURS && resource.script().equals("IPaddr");
+        return kind(machine.index()) == NodeProgram.Kind.OURS && resource.script().equals("IPaddr");
     }
 
     /** Before any daemon starts: from now on each may be another version of our program. */
@@ -415,7 +416,7 @@ final class World {
         return cast;
     }
 
-    Program.Kind kind(int index) {
+    NodeProgram.Kind kind(int index) {
         return cast.kinds().get(index);
     }
 

@@ -3,9 +3,9 @@ package heartbeat4j.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import heartbeat4j.core.AdminReport;
 import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.Status.GroupState;
+import heartbeat4j.core.message.AdminReport;
+import heartbeat4j.core.status.Status.GroupState;
 
 import org.junit.jupiter.api.Test;
 

@@ -2,11 +2,11 @@ package heartbeat4j.wire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Connectivity;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Voice;
+import heartbeat4j.core.message.Connectivity;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.resource.GroupName;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,9 +23,9 @@ class ConnectivityFieldsTest {
     @Test
     void everyPartIsReadAsItWasWritten() {
         var disk =
-                new Voice.Word(
+                new OwnershipReport.Word(
                         new GroupName("disk"),
-                        Voice.Stance.RELEASING,
+                        OwnershipReport.Stance.RELEASING,
                         Optional.empty(),
                         Optional.empty());
         var written =

@@ -3,10 +3,10 @@ package heartbeat4j.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.FenceWords;
-import heartbeat4j.core.FenceWords.Silent;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.FencingState;
+import heartbeat4j.core.message.FencingState.Silent;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,8 +23,8 @@ class FenceFieldsTest {
 
     @Test
     void whatIsWrittenIsReadAgain() {
-        FenceWords words =
-                new FenceWords(
+        FencingState words =
+                new FencingState(
                         true,
                         true,
                         List.of(
@@ -42,10 +42,10 @@ class FenceFieldsTest {
     void whoHasNothingToSayOfResetsSaysNothing() {
         List<Field> fields = new ArrayList<>();
 
-        FenceFields.write(FenceWords.NONE, fields);
+        FenceFields.write(FencingState.NONE, fields);
 
         assertEquals(List.of(), fields);
-        assertEquals(FenceWords.NONE, FenceFields.read(new FieldMap(fields)));
+        assertEquals(FencingState.NONE, FenceFields.read(new FieldMap(fields)));
     }
 
     @ParameterizedTest
@@ -63,7 +63,7 @@ class FenceFieldsTest {
     void whatCannotBeUnderstoodIsNamed(String text) {
         FieldMap map = field(text);
 
-        assertEquals(FenceWords.NONE, FenceFields.read(map));
+        assertEquals(FencingState.NONE, FenceFields.read(map));
         assertTrue(map.problem().orElse("").contains("h4j_fence"), map.problem().toString());
     }
 
@@ -71,7 +71,7 @@ class FenceFieldsTest {
     void aNodeThatKnowsNothingOfOthersCanStillSayThatItWantsToBeReset() {
         FieldMap map = field("0 1");
 
-        assertEquals(new FenceWords(false, true, List.of()), FenceFields.read(map));
+        assertEquals(new FencingState(false, true, List.of()), FenceFields.read(map));
         assertEquals(Optional.empty(), map.problem());
     }
 }

@@ -2,7 +2,7 @@ package heartbeat4j.wire;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Message;
+import heartbeat4j.core.message.Message;
 
 import org.junit.jupiter.api.Test;
 

@@ -4,17 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import heartbeat4j.core.AddressWords;
-import heartbeat4j.core.Body;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Message;
-import heartbeat4j.core.Message.Header;
-import heartbeat4j.core.Message.Text;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.Voice;
+import heartbeat4j.core.message.AddressReport;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.message.Message.Header;
+import heartbeat4j.core.message.Message.Text;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.resource.GroupName;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,25 +37,25 @@ class MessageCodecTest {
     private static final NodeUuid ALICE_UUID = new NodeUuid(0x0102030405060708L, -1);
     private static final Optional<Body.Claim> CLAIM =
             Optional.of(new Body.Claim(Holdings.ALL, true, new Generation(0x6b024a02), 26));
-    private static final Optional<Voice> VOICE =
+    private static final Optional<OwnershipReport> VOICE =
             Optional.of(
-                    new Voice(
+                    new OwnershipReport(
                             true,
                             false,
                             Duration.ofMillis(3000),
-                            List.of(new Voice.Echo(BOB, new Generation(0x6b024a02), 26)),
+                            List.of(new OwnershipReport.Echo(BOB, new Generation(0x6b024a02), 26)),
                             List.of(
-                                    new Voice.Word(
+                                    new OwnershipReport.Word(
                                             new GroupName("IPaddr::10.0.0.1/24"),
-                                            Voice.Stance.OWNING,
+                                            OwnershipReport.Stance.OWNING,
                                             Optional.of(ALICE),
                                             Optional.empty()),
-                                    new Voice.Word(
+                                    new OwnershipReport.Word(
                                             new GroupName("web"),
-                                            Voice.Stance.RELEASING,
+                                            OwnershipReport.Stance.RELEASING,
                                             Optional.empty(),
                                             Optional.of(
-                                                    new Voice.Handing(
+                                                    new OwnershipReport.Handing(
                                                             BOB, true, Duration.ofMillis(7)))))));
 
     static Stream<Body> bodies() {
@@ -67,7 +67,7 @@ class MessageCodecTest {
                         false,
                         CLAIM,
                         VOICE,
-                        new AddressWords(OptionalInt.of(3), true)),
+                        new AddressReport(OptionalInt.of(3), true)),
                 new Body.Status("active", OptionalLong.of(6000), true, Optional.empty(), VOICE),
                 new Body.MoveRequest(
                         new GroupName("10.0.0.1"), BOB, Duration.ofSeconds(90), "a new kernel"),

@@ -61,7 +61,7 @@ final class Samples {
                 Arbitraries.bytes()
                         .array(byte[].class)
                         .ofMaxSize(20)
-                        .map(bytes -> Texts.decode(bytes, 0, bytes.length));
+                        .map(bytes -> LosslessUtf8.decode(bytes, 0, bytes.length));
         return Arbitraries.oneOf(plain, raw).map(text -> without(text, depth));
     }
 
@@ -75,13 +75,13 @@ final class Samples {
                 .filter(c -> c != 0 && c != Levels.TEXT_NEWLINE)
                 .filter(c -> depth == 0 || !Levels.isReserved(c))
                 .forEach(kept::appendCodePoint);
-        return Texts.isEncodable(kept.toString()) ? canonical(kept.toString()) : "replaced";
+        return LosslessUtf8.isEncodable(kept.toString()) ? canonical(kept.toString()) : "replaced";
     }
 
     /** As the text would arrive: characters for raw bytes can happen to form UTF-8 together. */
     private static String canonical(String text) {
-        byte[] bytes = Texts.encode(text);
-        return Texts.decode(bytes, 0, bytes.length);
+        byte[] bytes = LosslessUtf8.encode(text);
+        return LosslessUtf8.decode(bytes, 0, bytes.length);
     }
 
     /** A message that shrinks well and is larger than a threshold. */

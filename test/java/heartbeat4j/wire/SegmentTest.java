@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Body;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.Reception;
-import heartbeat4j.core.Voice;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.message.ReceptionReport;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,7 +100,7 @@ class SegmentTest {
         byte[] noise = new byte[randomBytes];
         random.nextBytes(noise);
         Generation generation = new Generation(7);
-        var absent = new Voice.Echo(NodeName.of("bob"), generation, Long.MAX_VALUE);
+        var absent = new OwnershipReport.Echo(NodeName.of("bob"), generation, Long.MAX_VALUE);
         return new Message(
                 new Message.Header(
                         SENDER,
@@ -113,7 +113,7 @@ class SegmentTest {
                         Optional.empty(),
                         NodeUuid.UNKNOWN),
                 new Body.Status("active", OptionalLong.empty(), true, Optional.empty())
-                        .with(new Reception(List.of(absent)), Optional.empty()),
+                        .with(new ReceptionReport(List.of(absent)), Optional.empty()),
                 List.of(new Message.Text("noise", Base64.getEncoder().encodeToString(noise))));
     }
 

@@ -9,7 +9,7 @@ import heartbeat4j.auth.Key;
 import heartbeat4j.auth.Keyring;
 import heartbeat4j.auth.Method;
 import heartbeat4j.auth.Verdict;
-import heartbeat4j.core.Message;
+import heartbeat4j.core.message.Message;
 import heartbeat4j.wire.Vectors.Vector;
 
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,2 @@
-/**
- * Decides who may speak: the key ring of authkeys, signatures and their constant-time comparison.
- */
+/** The keys of authkeys and packet signatures. */
 package heartbeat4j.auth;

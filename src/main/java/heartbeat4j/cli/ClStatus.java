@@ -1,8 +1,11 @@
 package heartbeat4j.cli;
 
-import heartbeat4j.control.ClientConnection;
-import heartbeat4j.control.ClientMessage;
+import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.common.Getopt;
+import heartbeat4j.cli.common.HaLog;
 import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.control.clientapi.ClientConnection;
+import heartbeat4j.control.clientapi.ClientMessage;
 
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -1,7 +1,10 @@
 package heartbeat4j.cli;
 
-import heartbeat4j.control.ClientConnection;
-import heartbeat4j.control.ClientMessage;
+import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.common.Getopt;
+import heartbeat4j.cli.common.HaLog;
+import heartbeat4j.control.clientapi.ClientConnection;
+import heartbeat4j.control.clientapi.ClientMessage;
 
 import java.io.PrintStream;
 import java.util.List;

@@ -1,9 +1,15 @@
 package heartbeat4j.cli;
 
-import heartbeat4j.control.Call;
-import heartbeat4j.control.Commands;
+import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.common.HaLog;
+import heartbeat4j.cli.common.OperatorRequest;
+import heartbeat4j.cli.common.RequestSender;
+import heartbeat4j.cli.common.SimpleArguments;
+import heartbeat4j.cli.status.StatusQuery;
+import heartbeat4j.control.CommandInvocation;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ControlResult;
+import heartbeat4j.control.clientapi.InProcessCommands;
 
 import java.io.PrintWriter;
 import java.util.List;
@@ -14,7 +20,7 @@ import java.util.concurrent.Semaphore;
  * Runs commands within the daemon: the same code as in a process of their own, without the start of
  * a Java. What only the command line library can read stays with the caller.
  */
-final class DaemonCommands implements Commands {
+final class DaemonCommands implements InProcessCommands {
     /** For one more, its caller has to start a Java: the daemon has other things to do. */
     static final int AT_ONCE_MAX = 3;
 
@@ -26,24 +32,25 @@ final class DaemonCommands implements Commands {
     private final Semaphore places = new Semaphore(AT_ONCE_MAX);
 
     @Override
-    public Optional<List<String>> run(Call call, Daemon daemon) {
+    public Optional<List<String>> run(CommandInvocation call, Daemon daemon) {
         if (!places.tryAcquire()) {
             return Optional.empty();
         }
         try {
-            Transcript said = new Transcript();
+            CapturedOutput said = new CapturedOutput();
             return run(call, daemon, said).map(said::ended);
         } finally {
             places.release();
         }
     }
 
-    private static Optional<ExitCode> run(Call call, Daemon daemon, Transcript said) {
-        if (call.arguments().contains(HandOver.WAIT)) {
+    private static Optional<ExitCode> run(
+            CommandInvocation call, Daemon daemon, CapturedOutput said) {
+        if (call.arguments().contains(HandOverCommand.WAIT)) {
             // Its output must appear step by step.
             return Optional.empty();
         }
-        HandOver handOver = new HandOver(call.program(), daemon, said.out, said.err);
+        HandOverCommand handOver = new HandOverCommand(call.program(), daemon, said.out, said.err);
         return switch (call.name()) {
             case "cl_status" -> {
                 HaLog log = new HaLog("cl_status", daemon.caller().pid(), call::date, said.err);
@@ -56,8 +63,8 @@ final class DaemonCommands implements Commands {
             }
             case "hb_takeover" -> Optional.of(HbTakeover.run(handOver, call.arguments()));
             case "ha" -> {
-                PrintWriter out = Transcript.writer(said.out);
-                PrintWriter err = Transcript.writer(said.err);
+                PrintWriter out = CapturedOutput.writer(said.out);
+                PrintWriter err = CapturedOutput.writer(said.err);
                 yield ha(call, daemon, out, err);
             }
             default -> Optional.empty();
@@ -65,20 +72,20 @@ final class DaemonCommands implements Commands {
     }
 
     private static Optional<ExitCode> ha(
-            Call call, Daemon daemon, PrintWriter out, PrintWriter err) {
+            CommandInvocation call, Daemon daemon, PrintWriter out, PrintWriter err) {
         if (call.arguments().isEmpty()) {
             return Optional.empty();
         }
         String name = call.arguments().getFirst();
         List<String> words = call.arguments().subList(1, call.arguments().size());
         if (!name.equals("status")) {
-            return order(name, words).map(order -> DaemonOrder.give(order, daemon, out, err));
+            return order(name, words).map(order -> RequestSender.give(order, daemon, out, err));
         }
-        Optional<PlainWords> given = PlainWords.read(words, 0, "--json");
+        Optional<SimpleArguments> given = SimpleArguments.read(words, 0, "--json");
         Optional<ControlResult> status = given.flatMap(_ -> status(daemon));
         return status.map(
                 it ->
-                        StatusQuestion.show(
+                        StatusQuery.show(
                                 _ -> it, out, err, given.get().has("--json"), call.coloured()));
     }
 
@@ -92,24 +99,30 @@ final class DaemonCommands implements Commands {
     }
 
     /** Empty for what is no order, or not in plain words. */
-    private static Optional<Order> order(String name, List<String> words) {
+    private static Optional<OperatorRequest> order(String name, List<String> words) {
         return switch (name) {
             case "move" ->
-                    PlainWords.read(words, 2, "--until=", "--reason=")
+                    SimpleArguments.read(words, 2, "--until=", "--reason=")
                             .map(
                                     given ->
-                                            Order.move(
+                                            OperatorRequest.move(
                                                     given.operand(0),
                                                     given.operand(1),
                                                     given.value("--until"),
                                                     given.value("--reason")));
-            case "clear" -> PlainWords.read(words, 1).map(given -> Order.clear(given.operand(0)));
+            case "clear" ->
+                    SimpleArguments.read(words, 1)
+                            .map(given -> OperatorRequest.clear(given.operand(0)));
             // Not --dry-run: the device may take longer than the launcher waits for this answer.
             case "fence" ->
-                    PlainWords.read(words, 1, "--yes")
-                            .map(given -> Order.fence(given.operand(0), false, given.has("--yes")));
+                    SimpleArguments.read(words, 1, "--yes")
+                            .map(
+                                    given ->
+                                            OperatorRequest.fence(
+                                                    given.operand(0), false, given.has("--yes")));
             case "fence-confirm" ->
-                    PlainWords.read(words, 1).map(given -> Order.confirmFence(given.operand(0)));
+                    SimpleArguments.read(words, 1)
+                            .map(given -> OperatorRequest.confirmFence(given.operand(0)));
             default -> Optional.empty();
         };
     }

@@ -1,5 +1,7 @@
 package heartbeat4j.cli;
 
+import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.common.HaLog;
 import heartbeat4j.daemon.Daemon;
 
 import java.time.Duration;

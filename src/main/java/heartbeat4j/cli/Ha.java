@@ -1,5 +1,19 @@
 package heartbeat4j.cli;
 
+import heartbeat4j.cli.admin.ClearCommand;
+import heartbeat4j.cli.admin.DirectorCommand;
+import heartbeat4j.cli.admin.FenceCommand;
+import heartbeat4j.cli.admin.FenceConfirmCommand;
+import heartbeat4j.cli.admin.MoveCommand;
+import heartbeat4j.cli.admin.ReloadCommand;
+import heartbeat4j.cli.admin.SettingCommands;
+import heartbeat4j.cli.common.Terminal;
+import heartbeat4j.cli.config.CheckCommand;
+import heartbeat4j.cli.config.ImportCommand;
+import heartbeat4j.cli.decode.DecodeCommand;
+import heartbeat4j.cli.demo.DemoCommand;
+import heartbeat4j.cli.status.ExplainCommand;
+import heartbeat4j.cli.status.StatusCommand;
 import heartbeat4j.control.Version;
 
 import picocli.CommandLine;
@@ -40,14 +54,14 @@ import picocli.CommandLine.Spec;
             "Files: HA_DIR (/etc/ha.d), HA_RUN_DIR (/run/heartbeat), HA_LIB_DIR"
                     + " (/var/lib/heartbeat)."
         })
-final class Ha implements Runnable {
+public final class Ha implements Runnable {
     @Spec private CommandSpec spec;
 
     public static void main(String[] arguments) {
         System.exit(commandLine().execute(arguments));
     }
 
-    static CommandLine commandLine() {
+    public static CommandLine commandLine() {
         CommandLine command = new CommandLine(new Ha());
         boolean coloured = Terminal.coloured();
         command.setColorScheme(

@@ -1,5 +1,7 @@
 package heartbeat4j.cli;
 
+import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.common.HaLog;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ResourceScope;
 
@@ -12,7 +14,7 @@ final class HbStandby {
     private HbStandby() {}
 
     public static void main(String[] arguments) {
-        HandOver command = HandOver.called("hb_standby");
+        HandOverCommand command = HandOverCommand.called("hb_standby");
         String date = Boolean.getBoolean("heartbeat.terminal.err") ? "" : HaLog.date();
         System.exit(run(command, Arrays.asList(arguments), date).number());
     }
@@ -22,7 +24,7 @@ final class HbStandby {
      *
      * @param date what its log line begins with; empty for a person
      */
-    static ExitCode run(HandOver command, List<String> arguments, String date) {
+    static ExitCode run(HandOverCommand command, List<String> arguments, String date) {
         if (command.helped(arguments)) {
             return ExitCode.OK;
         }
@@ -33,7 +35,7 @@ final class HbStandby {
         return command.run(arguments, scope.get(), false, () -> ask(command, scope.get(), date));
     }
 
-    private static ExitCode ask(HandOver command, ResourceScope scope, String date) {
+    private static ExitCode ask(HandOverCommand command, ResourceScope scope, String date) {
         ExitCode code = command.ask(new ControlRequest.Standby(scope));
         if (code == ExitCode.OK) {
             String groups = scope == ResourceScope.FAILBACK ? "foreign" : scope.word();

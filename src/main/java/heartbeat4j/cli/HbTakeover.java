@@ -1,5 +1,6 @@
 package heartbeat4j.cli;
 
+import heartbeat4j.cli.common.ExitCode;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ResourceScope;
 
@@ -12,11 +13,11 @@ final class HbTakeover {
     private HbTakeover() {}
 
     public static void main(String[] arguments) {
-        HandOver command = HandOver.called("hb_takeover");
+        HandOverCommand command = HandOverCommand.called("hb_takeover");
         System.exit(run(command, Arrays.asList(arguments)).number());
     }
 
-    static ExitCode run(HandOver command, List<String> arguments) {
+    static ExitCode run(HandOverCommand command, List<String> arguments) {
         if (command.helped(arguments)) {
             return ExitCode.OK;
         }

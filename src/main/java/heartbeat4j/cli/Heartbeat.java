@@ -1,14 +1,18 @@
 package heartbeat4j.cli;
 
+import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.common.Getopt;
+import heartbeat4j.cli.common.HaLog;
+import heartbeat4j.cli.common.NoAnswer;
 import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ControlResult;
 import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.control.Version;
 import heartbeat4j.daemon.Daemon;
-import heartbeat4j.daemon.DaemonOptions;
-import heartbeat4j.daemon.HostName;
-import heartbeat4j.daemon.ObserverDaemon;
+import heartbeat4j.daemon.config.HostName;
+import heartbeat4j.daemon.observer.ObserverDaemon;
+import heartbeat4j.runtime.DaemonOptions;
 
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -62,15 +66,15 @@ final class Heartbeat {
     }
 
     /** The one place where the daemon is bound to its command. */
-    private static int startDaemon(DaemonSwitches switches) {
+    private static int startDaemon(DaemonArguments switches) {
         return Daemon.run(options(switches));
     }
 
-    private static int startObserver(DaemonSwitches switches) {
+    private static int startObserver(DaemonArguments switches) {
         return ObserverDaemon.run(options(switches));
     }
 
-    private static DaemonOptions options(DaemonSwitches switches) {
+    private static DaemonOptions options(DaemonArguments switches) {
         return new DaemonOptions(
                 Heartbeat.class.getName(),
                 switches.debug(),
@@ -83,7 +87,7 @@ final class Heartbeat {
 
     int run(List<String> arguments) {
         if (Getopt.asksForHelp(arguments)) {
-            out.print(Commands.help(Commands.heartbeat()));
+            out.print(CommandSpecs.help(CommandSpecs.heartbeat()));
             return ExitCode.OK.number();
         }
         String program = System.getProperty("heartbeat.command", "heartbeat");
@@ -226,7 +230,7 @@ final class Heartbeat {
         }
         int code =
                 starter.run(
-                        new DaemonSwitches(
+                        new DaemonArguments(
                                 options.count('d'),
                                 options.has('v'),
                                 !options.has('M'),

@@ -1,7 +1,10 @@
 package heartbeat4j.cli;
 
+import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.common.Getopt;
+import heartbeat4j.cli.common.HaLog;
 import heartbeat4j.control.RuntimePaths;
-import heartbeat4j.daemon.ObserverDaemon;
+import heartbeat4j.daemon.observer.ObserverDaemon;
 
 import java.io.PrintStream;
 import java.util.List;
@@ -51,7 +54,7 @@ final class ObserveCommand {
             log.info("an observer runs already [pid " + pid.getAsLong() + "].");
             return ExitCode.OK.number();
         }
-        return starter.run(new DaemonSwitches(options.count('d'), false, false, false, paths));
+        return starter.run(new DaemonArguments(options.count('d'), false, false, false, paths));
     }
 
     private ExitCode status(OptionalLong pid) {

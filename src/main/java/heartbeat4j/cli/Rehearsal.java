@@ -1,5 +1,7 @@
 package heartbeat4j.cli;
 
+import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.common.HaLog;
 import heartbeat4j.control.RuntimePaths;
 
 import java.util.List;
@@ -22,8 +24,8 @@ final class Rehearsal {
             status.run(List.of(question));
         }
         List<String> all = List.of("all");
-        HbTakeover.run(HandOver.called("hb_takeover"), all);
-        HbStandby.run(HandOver.called("hb_standby"), all, HaLog.date());
+        HbTakeover.run(HandOverCommand.called("hb_takeover"), all);
+        HbStandby.run(HandOverCommand.called("hb_standby"), all, HaLog.date());
         DaemonStarter none = switches -> ExitCode.FAILURE.number();
         Heartbeat heartbeat = new Heartbeat(paths, none, System.out, System.err);
         heartbeat.run(List.of("-s"));

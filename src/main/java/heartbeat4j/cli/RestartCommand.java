@@ -1,5 +1,9 @@
 package heartbeat4j.cli;
 
+import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.common.HaLog;
+import heartbeat4j.cli.common.OperatorRequest;
+import heartbeat4j.cli.common.RequestSender;
 import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.RuntimePaths;
@@ -72,7 +76,7 @@ final class RestartCommand implements Callable<Integer> {
         err = spec.commandLine().getErr();
         int least = ControlRequest.Restart.SECONDS_MIN;
         int most = ControlRequest.Restart.SECONDS_MAX;
-        within = (int) Order.seconds(withinText).orElse(0);
+        within = (int) OperatorRequest.seconds(withinText).orElse(0);
         if (within < least || most < within) {
             say("--within %s: say %d to %d seconds".formatted(withinText, least, most));
             return ExitCode.USAGE.number();
@@ -133,7 +137,7 @@ final class RestartCommand implements Callable<Integer> {
             String requested = Files.readString(withinFile());
             Files.delete(withinFile());
             return Math.clamp(
-                    Order.seconds(requested).orElse(within),
+                    OperatorRequest.seconds(requested).orElse(within),
                     ControlRequest.Restart.SECONDS_MIN,
                     ControlRequest.Restart.SECONDS_MAX);
         } catch (IOException e) {
@@ -161,7 +165,7 @@ final class RestartCommand implements Callable<Integer> {
     /** Returns when the daemon has gone. */
     private ExitCode leave(long pid) {
         ControlRequest request = new ControlRequest.Restart(within);
-        return DaemonOrder.judge(
+        return RequestSender.judge(
                 ControlClient.ask(paths().controlSocket(), request, ANSWER),
                 _ -> DaemonStopper.await(pid),
                 this::say);

@@ -1,5 +1,6 @@
 package heartbeat4j.cli;
 
+import heartbeat4j.cli.common.ExitCode;
 import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ControlResult;

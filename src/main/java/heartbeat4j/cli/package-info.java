@@ -1,2 +1,5 @@
-/** Offers the commands that people and scripts call. */
+/**
+ * The entry points: {@code heartbeat}, {@code ha}, {@code cl_status}, {@code hb_standby} and {@code
+ * hb_takeover}.
+ */
 package heartbeat4j.cli;

@@ -1,9 +1,13 @@
 package heartbeat4j.config;
 
-import heartbeat4j.config.AuthKeys.Method;
-import heartbeat4j.config.Problems.Place;
-import heartbeat4j.config.Texts.Piece;
-import heartbeat4j.config.Values.Int;
+import heartbeat4j.config.model.AuthKeys;
+import heartbeat4j.config.model.AuthKeys.Method;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.ConfigText.Piece;
+import heartbeat4j.config.model.Problems;
+import heartbeat4j.config.model.Problems.Place;
+import heartbeat4j.config.syntax.ValueParser;
+import heartbeat4j.config.syntax.ValueParser.Int;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,18 +45,18 @@ final class AuthKeysParser {
 
     static Optional<AuthKeys> parse(String file, String text, Problems problems) {
         AuthKeysParser parser = new AuthKeysParser(file, problems);
-        Texts.pieces(text).forEach(parser::line);
+        ConfigText.pieces(text).forEach(parser::line);
         return parser.finish();
     }
 
     private void line(Piece piece) {
         Place place = problems.at(file, piece.line());
-        String line = Texts.withoutLeadingWhite(piece.text());
+        String line = ConfigText.withoutLeadingWhite(piece.text());
         if (line.isEmpty() || line.startsWith("#")) {
             return;
         }
         if (piece.torn()) {
-            place.error("longer than %d bytes; shorten the line", Texts.PIECE_BYTES_MAX);
+            place.error("longer than %d bytes; shorten the line", ConfigText.PIECE_BYTES_MAX);
             keyLineFailed = true;
         } else if (line.startsWith("a")) {
             authLine(place, line);
@@ -63,7 +67,7 @@ final class AuthKeysParser {
 
     private void authLine(Place place, String line) {
         String tail = line.startsWith("auth") ? line.substring("auth".length()) : "";
-        Int number = Values.integer(Texts.withoutLeading(SCANF_WHITE, tail));
+        Int number = ValueParser.integer(ConfigText.withoutLeading(SCANF_WHITE, tail));
         if (!number.present()) {
             place.error(
                     "this line starts with \"a\" but is not \"auth NUMBER\"; write for example"
@@ -82,7 +86,7 @@ final class AuthKeysParser {
     }
 
     private void keyLine(Place place, String line) {
-        Int number = Values.integer(line);
+        Int number = ValueParser.integer(line);
         if (line.contains("\u00c2\u00a0")) {
             place.warn("a blank of this line is a non-breaking one, as on web pages; type it anew");
         }
@@ -117,7 +121,8 @@ final class AuthKeysParser {
     }
 
     private static String suggestion(String word) {
-        return Texts.didYouMean(word, Arrays.stream(Method.values()).map(Method::word).toList())
+        return ConfigText.didYouMean(
+                        word, Arrays.stream(Method.values()).map(Method::word).toList())
                 .replace("?", "");
     }
 

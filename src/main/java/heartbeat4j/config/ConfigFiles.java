@@ -1,11 +1,23 @@
 package heartbeat4j.config;
 
-import heartbeat4j.config.Problems.Place;
-import heartbeat4j.config.Surroundings.Entry;
-import heartbeat4j.core.Group;
+import heartbeat4j.config.hacf.ConfigDraft;
+import heartbeat4j.config.hacf.CrossChecks;
+import heartbeat4j.config.hacf.HaCfParser;
+import heartbeat4j.config.hacf.HealthTargets;
+import heartbeat4j.config.haresources.HaResourcesParser;
+import heartbeat4j.config.host.SafeFiles;
+import heartbeat4j.config.model.AuthKeys;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.HealthConfig;
+import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.config.model.HostFacts.Entry;
+import heartbeat4j.config.model.Problems;
+import heartbeat4j.config.model.Problems.Place;
+import heartbeat4j.config.syntax.PlainText;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.ResourceTimeout;
-import heartbeat4j.core.Voice;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.policy.ResourceTimeout;
+import heartbeat4j.core.resource.Group;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -34,9 +46,10 @@ public record ConfigFiles(
     }
 
     /** Judges all files in one run and reports every problem of all of them. */
-    public Checked check(Surroundings surroundings) {
+    public ConfigResult check(HostFacts surroundings) {
         Problems problems = new Problems();
-        Draft draft = new Draft(HA_CF, surroundings, problems, selfOf(surroundings, problems));
+        ConfigDraft draft =
+                new ConfigDraft(HA_CF, surroundings, problems, selfOf(surroundings, problems));
         present(problems, HA_CF, haCf).ifPresent(text -> HaCfParser.parse(draft, text));
         if (haCf.isPresent()) {
             CrossChecks.run(draft);
@@ -49,7 +62,7 @@ public record ConfigFiles(
                         .map(text -> HaResourcesParser.parse(HARESOURCES, text, draft))
                         .orElse(List.of());
         count(draft, groups.size(), problems.at(HARESOURCES, 0));
-        HealthOrders health = HealthOrders.NONE;
+        HealthConfig health = HealthConfig.NONE;
         List<ResourceTimeout> timeouts = List.of();
         // Names cannot be judged by a haresources that is itself wrong.
         if (!problems.failed(HARESOURCES)) {
@@ -58,37 +71,38 @@ public record ConfigFiles(
             timeouts = draft.timeouts.resolve(targets);
         }
         if (problems.failed() || keys.isEmpty()) {
-            return new Checked.Rejected(problems.sorted());
+            return new ConfigResult.Rejected(problems.sorted());
         }
-        return new Checked.Accepted(
-                Finish.of(draft, keys.get(), groups, health, timeouts), problems.sorted());
+        return new ConfigResult.Accepted(
+                ConfigurationFactory.of(draft, keys.get(), groups, health, timeouts),
+                problems.sorted());
     }
 
     /** A heartbeat has room for so many groups; beyond that a group gets no votes. */
-    private static void count(Draft draft, int groups, Problems.Place file) {
-        if (groups <= Voice.WORDS_MAX) {
+    private static void count(ConfigDraft draft, int groups, Problems.Place file) {
+        if (groups <= OwnershipReport.WORDS_MAX) {
             return;
         }
         if (draft.nodes.size() > 2) {
             file.warn(
                     "%d groups, but nodes vote on %d at most, and start no others; put"
                             + " several resources into one line",
-                    groups, Voice.WORDS_MAX);
+                    groups, OwnershipReport.WORDS_MAX);
         } else if ("alone".equals(draft.parameters.get("groups_move"))) {
             file.error(
                     "%d groups, but at most %d can move alone; put several resources into one"
                             + " line, or say groups_move together in ha.cf",
-                    groups, Voice.WORDS_MAX);
+                    groups, OwnershipReport.WORDS_MAX);
         }
     }
 
-    private static NodeName selfOf(Surroundings surroundings, Problems problems) {
-        String name = Texts.lowerCase(surroundings.nodeName());
+    private static NodeName selfOf(HostFacts surroundings, Problems problems) {
+        String name = ConfigText.lowerCase(surroundings.nodeName());
         if (NodeName.isValid(name)) {
             return new NodeName(name);
         }
         problems.at(HA_CF, 0)
-                .error("this host's name %s cannot be a node's name", Texts.quoted(name));
+                .error("this host's name %s cannot be a node's name", ConfigText.quoted(name));
         return new NodeName("localhost");
     }
 
@@ -108,7 +122,7 @@ public record ConfigFiles(
     }
 
     /** Both files name programs that root runs. */
-    private static void rights(Problems problems, Surroundings host, String file) {
+    private static void rights(Problems problems, HostFacts host, String file) {
         SafeFiles.warn(host, problems.at(file, 0), host.folder() + "/" + file, false);
     }
 
@@ -120,7 +134,7 @@ public record ConfigFiles(
         };
     }
 
-    private Optional<AuthKeys> keys(Problems problems, Surroundings surroundings) {
+    private Optional<AuthKeys> keys(Problems problems, HostFacts surroundings) {
         Optional<String> text = present(problems, AUTHKEYS, authkeys);
         if (text.isPresent()) {
             surroundings
@@ -131,7 +145,7 @@ public record ConfigFiles(
     }
 
     /** Whoever knows the keys, or can put his own there, commands the cluster. */
-    private static void rights(Place place, Surroundings host, Entry file) {
+    private static void rights(Place place, HostFacts host, Entry file) {
         int mode = file.mode() & PERMISSIONS;
         boolean readable = (mode & READABLE_BY_OTHERS) != 0;
         if (readable || (mode & WRITABLE_BY_OTHERS) != 0) {
@@ -144,7 +158,7 @@ public record ConfigFiles(
             place.error(
                     "it belongs to user %s, who can read and change it; run \"chown root"
                             + " authkeys\" there",
-                    Texts.visible(file.owner()));
+                    ConfigText.visible(file.owner()));
         }
     }
 

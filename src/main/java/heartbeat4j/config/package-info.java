@@ -1,5 +1,2 @@
-/**
- * Turns ha.cf, authkeys and haresources into one checked configuration, reporting all problems at
- * once.
- */
+/** Turns ha.cf, authkeys and haresources into one configuration, reporting all problems at once. */
 package heartbeat4j.config;

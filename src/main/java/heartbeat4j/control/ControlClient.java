@@ -37,7 +37,7 @@ public final class ControlClient {
     private ControlClient() {}
 
     /** Whoever listens there. */
-    public static Asked at(Path socket) {
+    public static DaemonEndpoint at(Path socket) {
         return request -> ask(socket, request);
     }
 
@@ -108,7 +108,7 @@ public final class ControlClient {
         } catch (SocketException e) {
             return ofSocketException(socket, e);
         } catch (IOException | IllegalArgumentException e) {
-            return new ControlResult.Failed("cannot talk to " + socket + ": " + Reasons.of(e));
+            return new ControlResult.Failed("cannot talk to " + socket + ": " + IoErrorText.of(e));
         }
     }
 

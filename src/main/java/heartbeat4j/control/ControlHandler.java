@@ -22,8 +22,8 @@ public interface ControlHandler {
      *
      * @param asked answers with the rights of that client
      */
-    default Optional<List<String>> run(Call call, SocketChannel client, Asked asked)
-            throws IOException {
+    default Optional<List<String>> run(
+            CommandInvocation call, SocketChannel client, DaemonEndpoint asked) throws IOException {
         return Optional.empty();
     }
 }

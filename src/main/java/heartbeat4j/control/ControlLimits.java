@@ -7,7 +7,7 @@ import java.time.Duration;
 /**
  * The bounds of the control socket.
  *
- * @param clients for one more, another one has to leave: see {@link Guest}
+ * @param clients for one more, another one has to leave: see {@link ConnectionSlot}
  * @param lineBytes a longer line is answered with an error and the client disconnected
  * @param firstWord a client that has asked nothing by then is disconnected
  * @param idle a client that neither asks nor reads for this long is disconnected

@@ -2,9 +2,9 @@ package heartbeat4j.control;
 
 import static heartbeat4j.core.Invariants.check;
 
-import heartbeat4j.core.AddressLease;
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.policy.AddressLease;
 
 import java.time.Duration;
 import java.util.List;

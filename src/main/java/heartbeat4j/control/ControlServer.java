@@ -40,11 +40,12 @@ public final class ControlServer implements AutoCloseable {
     }
 
     /** Opens the socket, replacing the file of a dead daemon, and starts to answer. */
-    public static Opened<ControlServer> open(Path path, ControlHandler handler, PeerUser users) {
+    public static OpenResult<ControlServer> open(
+            Path path, ControlHandler handler, PeerUser users) {
         return open(path, handler, ControlLimits.DEFAULT, ControlAccess.standard(), users);
     }
 
-    static Opened<ControlServer> open(
+    static OpenResult<ControlServer> open(
             Path path,
             ControlHandler handler,
             ControlLimits limits,
@@ -56,7 +57,7 @@ public final class ControlServer implements AutoCloseable {
                 switch (ControlClient.ask(path, new ControlRequest.Ping(), OTHER_DAEMON_LIMIT)) {
                     case ControlResult.NotRunning _ -> Files.delete(path);
                     case ControlResult.Answered _, ControlResult.Unanswered _ -> {
-                        return new Opened.Failed<>(
+                        return new OpenResult.Failed<>(
                                 "another heartbeat listens on "
                                         + path
                                         + "; stop it first (heartbeat -k)");
@@ -67,13 +68,13 @@ public final class ControlServer implements AutoCloseable {
             UnixListener listener = UnixListener.bind(path, "rw-rw-rw-");
             ControlServer server = new ControlServer(listener, handler, limits, access, users);
             server.start();
-            return new Opened.Ready<>(server);
+            return new OpenResult.Ready<>(server);
         } catch (IOException | UnsupportedOperationException e) {
-            return new Opened.Failed<>(
+            return new OpenResult.Failed<>(
                     "cannot open control socket "
                             + path
                             + ": "
-                            + Reasons.of(e)
+                            + IoErrorText.of(e)
                             + "; check the folder and its permissions, or set HA_RUN_DIR");
         }
     }
@@ -101,7 +102,7 @@ public final class ControlServer implements AutoCloseable {
             return;
         }
         if (sessions.size() >= limits.clients()) {
-            Guest.toLeave(sessions).ifPresent(this::dismiss);
+            ConnectionSlot.toLeave(sessions).ifPresent(this::dismiss);
         }
         ControlSession session =
                 new ControlSession(client, uid, handler, limits, access, sessions::remove);

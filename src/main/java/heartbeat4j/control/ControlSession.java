@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** Talks with one client until it hangs up, misbehaves or falls silent. */
-final class ControlSession implements Guest {
+final class ControlSession implements ConnectionSlot {
     private final SocketChannel client;
     private final int uid;
     private final ControlHandler handler;
@@ -94,7 +94,7 @@ final class ControlSession implements Guest {
     }
 
     private ControlAnswer answer(String line) throws IOException {
-        Optional<Call> call = Call.parse(line);
+        Optional<CommandInvocation> call = CommandInvocation.parse(line);
         if (call.isPresent()) {
             return handler.run(call.get(), client, request -> ask(request).result())
                     .<ControlAnswer>map(ControlAnswer.Ok::new)

@@ -11,7 +11,7 @@ import java.util.Deque;
  * Cuts bytes into lines. A line of more than {@code bytesMax} bytes is an overflow: no line after
  * it is given out.
  */
-final class LineBuffer {
+public final class LineBuffer {
     private final int bytesMax;
     private final Charset charset;
     private final ByteArrayOutputStream partial = new ByteArrayOutputStream();
@@ -22,13 +22,13 @@ final class LineBuffer {
         this(bytesMax, StandardCharsets.UTF_8);
     }
 
-    LineBuffer(int bytesMax, Charset charset) {
+    public LineBuffer(int bytesMax, Charset charset) {
         this.bytesMax = bytesMax;
         this.charset = charset;
     }
 
     /** The caller bounds the buffer, and takes the lines before it adds again. */
-    void add(ByteBuffer bytes) {
+    public void add(ByteBuffer bytes) {
         while (bytes.hasRemaining() && !overflowed) {
             byte next = bytes.get();
             if (next == '\n') {
@@ -43,18 +43,18 @@ final class LineBuffer {
     }
 
     /** The next whole line without its newline; null when there is none. */
-    String next() {
+    public String next() {
         return lines.poll();
     }
 
     /** Gives out a line whose newline has not come. */
-    String rest() {
+    public String rest() {
         String rest = partial.toString(charset);
         partial.reset();
         return rest;
     }
 
-    boolean overflowed() {
+    public boolean overflowed() {
         return overflowed;
     }
 }

@@ -11,7 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 
 /** A local socket at a path: one thread accepts clients and hands them over. */
-final class UnixListener implements AutoCloseable {
+public final class UnixListener implements AutoCloseable {
     /** Clients that are not accepted yet; one more has to wait. */
     private static final int BACKLOG = 64;
 
@@ -28,7 +28,7 @@ final class UnixListener implements AutoCloseable {
 
     /** Takes a client over, and closes it in the end; called on the accepting thread. */
     @FunctionalInterface
-    interface Clients {
+    public interface Clients {
         void receive(SocketChannel client) throws IOException;
     }
 
@@ -37,7 +37,7 @@ final class UnixListener implements AutoCloseable {
      *
      * @param permissions who may connect, such as "rw-rw-rw-"
      */
-    static UnixListener bind(Path path, String permissions) throws IOException {
+    public static UnixListener bind(Path path, String permissions) throws IOException {
         ServerSocketChannel channel = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         try {
             channel.bind(UnixDomainSocketAddress.of(path), BACKLOG);
@@ -49,7 +49,7 @@ final class UnixListener implements AutoCloseable {
         }
     }
 
-    void start(String threadName, Clients clients) {
+    public void start(String threadName, Clients clients) {
         Thread.ofPlatform().daemon().name(threadName).start(() -> accept(clients));
     }
 

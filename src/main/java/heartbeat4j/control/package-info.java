@@ -1,2 +1,2 @@
-/** Answers operators: the unix socket of the commands and Heartbeat's FIFO for scripts. */
+/** The control socket, by which commands reach the daemon. */
 package heartbeat4j.control;

@@ -65,7 +65,7 @@ public record AdminSetting(
     /**
      * What a setting applies to.
      *
-     * @param target a node, {@link #CLUSTER}, or the {@link ResourceKey#what} of a group's first
+     * @param target a node, {@link #CLUSTER}, or the {@code ResourceKey.what} of a group's first
      *     resource, which the files of two nodes may spell differently; "=" and the group's name
      *     where several lines begin with that resource
      */

@@ -1,5 +1,4 @@
 /**
- * The words in which the rules speak: events, actions, messages, policy and status. The rules stand
- * in the packages below, as a deterministic function of time and events.
+ * Identifiers and time; with its sub-packages, the cluster protocol as a deterministic function.
  */
 package heartbeat4j.core;

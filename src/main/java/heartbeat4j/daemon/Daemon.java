@@ -4,26 +4,32 @@ import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.config.Checked;
 import heartbeat4j.config.ConfigFiles;
-import heartbeat4j.config.Configuration;
-import heartbeat4j.config.Problem;
+import heartbeat4j.config.ConfigResult;
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.Problem;
 import heartbeat4j.control.ControlServer;
-import heartbeat4j.control.Fifo;
 import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.control.Version;
+import heartbeat4j.control.clientapi.Fifo;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.Group;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.address.AddressEvent;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.daemon.config.ConfigMapper;
+import heartbeat4j.daemon.config.ConfigProblemLog;
+import heartbeat4j.daemon.config.ConfigReader;
+import heartbeat4j.engine.Engine;
 import heartbeat4j.host.Libc;
 import heartbeat4j.host.Outcome;
 import heartbeat4j.host.PeerCredentials;
-import heartbeat4j.host.PidFile;
 import heartbeat4j.host.Signals;
-import heartbeat4j.host.UuidFile;
+import heartbeat4j.host.state.PidFile;
+import heartbeat4j.host.state.UuidFile;
 import heartbeat4j.link.LinkSet;
-import heartbeat4j.observe.Journal;
+import heartbeat4j.log.Journal;
+import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.runtime.DaemonOptions;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -77,12 +83,12 @@ public final class Daemon {
         return PidFile.isForeign(pid, mainClass);
     }
 
-    private int start() throws Refusal, InterruptedException {
-        Checked.Accepted files = readConfiguration();
+    private int start() throws StartRefusal, InterruptedException {
+        ConfigResult.Accepted files = readConfiguration();
         Configuration configuration = files.configuration();
         process.claim(options.paths().pidFile(), "heartbeat: already running", "ha restart --stop");
-        process.logTo(Logs.asConfigured(options, configuration));
-        StartLog.say(process.journal(), files);
+        process.logTo(LogSetup.asConfigured(options, configuration));
+        ConfigProblemLog.say(process.journal(), files);
         process.say(INFO, "Configuration validated. Starting heartbeat " + Version.text());
         process.say(INFO, "heartbeat: version " + Version.text());
         if (options.verbose()) {
@@ -92,34 +98,34 @@ public final class Daemon {
         }
         makeFolders();
         NodeUuid uuid = uuid(configuration);
-        Site site = new Site(options, configuration, process.journal());
-        Parts parts = new Parts(site, process.supervisor());
-        RealEffects effects = new RealEffects(site, parts);
+        DaemonContext context = new DaemonContext(options, configuration, process.journal());
+        DaemonComponents components = new DaemonComponents(context, process.supervisor());
+        RealEffects effects = new RealEffects(context, components);
         Generation generation =
-                effects.nextGeneration(Generation.UNKNOWN).orElseThrow(Refusal::alreadySaid);
+                effects.nextGeneration(Generation.UNKNOWN).orElseThrow(StartRefusal::alreadySaid);
         process.say(INFO, "Heartbeat generation: " + generation);
-        closeAtEnd(parts, effects);
-        parts.addresses().changed();
-        startLinks(parts);
-        Reload reload = new Reload(site, parts, uuid);
-        serve(site, parts, effects, reload);
-        listenToSignals(site, parts, reload);
+        closeAtEnd(components, effects);
+        components.addresses().changed();
+        startLinks(components);
+        ConfigReloader reload = new ConfigReloader(context, components, uuid);
+        serve(context, components, effects, reload);
+        listenToSignals(context, components, reload);
         // All that takes time comes before the engine's first look at the clock.
-        beRealtime(site);
-        parts.helpers().guard().open();
-        NetworkWatch network =
-                new NetworkWatch(
-                        site,
-                        parts.interfaces(),
-                        parts.leases(),
-                        parts.addresses(),
-                        parts.health());
+        beRealtime(context);
+        components.helpers().guard().open();
+        NetworkEventDispatcher network =
+                new NetworkEventDispatcher(
+                        context,
+                        components.interfaces(),
+                        components.leases(),
+                        components.addresses(),
+                        components.health());
         process.closeAtEnd(network);
         network.start();
-        parts.health().changed();
-        parts.director().changed();
-        List<Group> leftRunning = parts.marks().all(configuration.groups());
-        List<AddressEvent> adopted = parts.leases().adopt(leftRunning);
+        components.health().changed();
+        components.director().changed();
+        List<Group> leftRunning = components.marks().all(configuration.groups());
+        List<AddressEvent> adopted = components.leases().adopt(leftRunning);
         process.ready();
         if (process.supervisor().ready() instanceof Outcome.Failed(String reason)) {
             process.say(WARN, reason);
@@ -127,55 +133,59 @@ public final class Daemon {
         process.supervisor().limit(configuration.timing().deadtime());
         Engine engine =
                 Engine.begin(
-                        site.now(),
-                        Translation.setup(configuration, uuid, options.manageResources()),
+                        context.now(),
+                        ConfigMapper.setup(configuration, uuid, options.manageResources()),
                         generation,
                         leftRunning,
                         effects);
-        adopted.forEach(event -> engine.addressEvent(site.now(), event));
-        return loop(site, parts, engine, configuration);
+        adopted.forEach(event -> engine.addressEvent(context.now(), event));
+        return loop(context, components, engine, configuration);
     }
 
-    private void closeAtEnd(Parts parts, RealEffects effects) {
+    private void closeAtEnd(DaemonComponents components, RealEffects effects) {
         // The last of all: by then everything that others wait for has been sent.
-        process.closeAtEnd(parts.health());
-        process.closeAtEnd(parts.director());
-        process.closeAtEnd(() -> parts.links().close());
-        process.closeAtEnd(() -> parts.pings().close());
+        process.closeAtEnd(components.health());
+        process.closeAtEnd(components.director());
+        process.closeAtEnd(() -> components.links().close());
+        process.closeAtEnd(() -> components.pings().close());
         // After the programs of respawn lines, which would complain that they are cut off.
         process.closeAtEnd(effects.clients());
-        process.closeAtEnd(() -> parts.silentHosts().close());
-        process.closeAtEnd(() -> parts.helpers().close());
-        process.closeAtEnd(() -> parts.leases().close());
+        process.closeAtEnd(() -> components.silentHosts().close());
+        process.closeAtEnd(() -> components.helpers().close());
+        process.closeAtEnd(() -> components.leases().close());
         process.closeAtEnd(effects.calls());
-        process.closeAtEnd(parts.addresses());
+        process.closeAtEnd(components.addresses());
     }
 
-    private int loop(Site site, Parts parts, Engine engine, Configuration configuration)
+    private int loop(
+            DaemonContext context,
+            DaemonComponents components,
+            Engine engine,
+            Configuration configuration)
             throws InterruptedException {
         try {
-            site.loop().run(engine, parts.helpers().guard()::feed, () -> turned(site));
+            context.loop().run(engine, components.helpers().guard()::feed, () -> turned(context));
         } catch (RuntimeException e) {
-            Logs.crashed(process.journal(), e);
+            LogSetup.crashed(process.journal(), e);
             return EXIT_BROKEN;
         }
-        parts.helpers().guard().disarm();
+        components.helpers().guard().disarm();
         process.supervisor().stopping();
         process.say(INFO, configuration.self() + " Heartbeat shutdown complete.");
         return 0;
     }
 
-    private void turned(Site site) {
-        process.supervisor().turned(site.now(), reason -> process.say(WARN, reason));
+    private void turned(DaemonContext context) {
+        process.supervisor().turned(context.now(), reason -> process.say(WARN, reason));
     }
 
-    private void mayRead() throws Refusal {
+    private void mayRead() throws StartRefusal {
         Path folder = options.paths().configuration();
         for (String name :
                 List.of(ConfigFiles.HA_CF, ConfigFiles.AUTHKEYS, ConfigFiles.HARESOURCES)) {
             Path file = folder.resolve(name);
             if (Files.exists(file) && !Files.isReadable(file)) {
-                throw new Refusal(
+                throw new StartRefusal(
                         EXIT_NOT_PERMITTED,
                         ERROR,
                         file + " cannot be read by this user; start heartbeat as root (sudo)");
@@ -183,31 +193,32 @@ public final class Daemon {
         }
     }
 
-    private Checked.Accepted readConfiguration() throws Refusal {
+    private ConfigResult.Accepted readConfiguration() throws StartRefusal {
         mayRead();
-        Checked checked = ConfigReader.read(options.paths().configuration(), Optional.empty());
+        ConfigResult checked = ConfigReader.read(options.paths().configuration(), Optional.empty());
         return switch (checked) {
-            case Checked.Rejected(List<Problem> problems) -> {
-                problems.forEach(problem -> StartLog.say(process.journal(), problem));
-                throw new Refusal(
+            case ConfigResult.Rejected(List<Problem> problems) -> {
+                problems.forEach(problem -> ConfigProblemLog.say(process.journal(), problem));
+                throw new StartRefusal(
                         EXIT_CONFIGURATION, ERROR, "Configuration error, heartbeat not started.");
             }
-            case Checked.Accepted accepted -> accepted;
+            case ConfigResult.Accepted accepted -> accepted;
         };
     }
 
-    private void makeFolders() throws Refusal {
+    private void makeFolders() throws StartRefusal {
         Path run = options.paths().controlSocket().toAbsolutePath().getParent();
         for (Path folder : List.of(run, options.paths().state())) {
             try {
                 Files.createDirectories(folder);
             } catch (IOException e) {
-                throw new Refusal(EXIT_FAILED, ERROR, "cannot make folder " + folder + ": " + e);
+                throw new StartRefusal(
+                        EXIT_FAILED, ERROR, "cannot make folder " + folder + ": " + e);
             }
         }
     }
 
-    private NodeUuid uuid(Configuration configuration) throws Refusal {
+    private NodeUuid uuid(Configuration configuration) throws StartRefusal {
         if (configuration.daemon().uuidFrom() == Configuration.Source.NODENAME) {
             return UuidFile.fromNodeName(configuration.self().text());
         }
@@ -217,38 +228,44 @@ public final class Daemon {
                 yield uuid;
             }
             case UuidFile.Identity.Failed(String reason) ->
-                    throw new Refusal(EXIT_FAILED, ERROR, reason);
+                    throw new StartRefusal(EXIT_FAILED, ERROR, reason);
         };
     }
 
-    private static void startLinks(Parts parts) throws Refusal {
-        boolean fatal = !parts.pings().start().isEmpty();
-        for (LinkSet.Unopened unopened : parts.links().start()) {
+    private static void startLinks(DaemonComponents components) throws StartRefusal {
+        boolean fatal = !components.pings().start().isEmpty();
+        for (LinkSet.Unopened unopened : components.links().start()) {
             fatal |= unopened.failure().kind().fatalAtStart();
         }
         if (fatal) {
             // The link has told cause and fix.
-            throw Refusal.alreadySaid();
+            throw StartRefusal.alreadySaid();
         }
     }
 
-    private void serve(Site site, Parts parts, RealEffects effects, Reload reload) throws Refusal {
+    private void serve(
+            DaemonContext context,
+            DaemonComponents components,
+            RealEffects effects,
+            ConfigReloader reload)
+            throws StartRefusal {
         process.need(
                 ControlServer.open(
                         options.paths().controlSocket(),
-                        new ControlDesk(site, parts, effects, reload),
+                        new ControlDispatcher(context, components, effects, reload),
                         client -> PeerCredentials.of(client).uid()));
         process.need(
                 Fifo.open(
                         options.paths().fifo(),
-                        texts -> site.loop().post(e -> e.scriptSaid(site.now(), texts)),
+                        texts -> context.loop().post(e -> e.scriptSaid(context.now(), texts)),
                         complaint -> process.say(WARN, complaint)));
     }
 
-    private void listenToSignals(Site site, Parts parts, Reload reload) {
+    private void listenToSignals(
+            DaemonContext context, DaemonComponents components, ConfigReloader reload) {
         process.on(
                 Signals.Name.TERM,
-                () -> site.loop().post(engine -> parts.stop(engine, "signal TERM")));
+                () -> context.loop().post(engine -> components.stop(engine, "signal TERM")));
         process.on(Signals.Name.HUP, () -> reload.ask(_ -> {}));
         process.on(Signals.Name.INT, () -> {});
         process.on(Signals.Name.USR1, () -> debug(1));
@@ -263,11 +280,11 @@ public final class Daemon {
     }
 
     /** On the loop's thread, whose punctuality is what others judge us by. */
-    private void beRealtime(Site site) {
-        if (site.priority().isEmpty()) {
+    private void beRealtime(DaemonContext context) {
+        if (context.priority().isEmpty()) {
             return;
         }
-        int priority = site.priority().getAsInt();
+        int priority = context.priority().getAsInt();
         for (Outcome outcome :
                 List.of(Libc.realtime(priority), Libc.hurryOthers(priority), Libc.lockMemory())) {
             if (outcome instanceof Outcome.Failed(String reason)) {

@@ -1,10 +1,10 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.host.InterfaceAddress;
-import heartbeat4j.host.InterfaceState;
 import heartbeat4j.host.Libc;
-import heartbeat4j.host.MulticastGroup;
-import heartbeat4j.host.Netlink;
+import heartbeat4j.host.netlink.InterfaceAddress;
+import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.host.netlink.Netlink;
+import heartbeat4j.host.packet.MulticastGroup;
 import heartbeat4j.link.Device;
 import heartbeat4j.link.Devices;
 

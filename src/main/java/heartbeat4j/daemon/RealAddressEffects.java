@@ -1,10 +1,15 @@
 package heartbeat4j.daemon;
 
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Resource;
 import heartbeat4j.core.address.AddressAction;
 import heartbeat4j.core.address.AddressEvent;
 import heartbeat4j.core.address.Vip;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.daemon.resource.ResourceExecutor;
+import heartbeat4j.engine.AddressEffects;
+import heartbeat4j.engine.Engine;
+import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.vip.VipManager;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -13,36 +18,36 @@ import java.util.concurrent.CompletionStage;
 
 /** Dispatches the address state machine's commands; called on the event loop's thread only. */
 final class RealAddressEffects implements AddressEffects {
-    private final Site site;
-    private final Parts parts;
-    private final ResourceCalls calls;
+    private final DaemonContext context;
+    private final DaemonComponents components;
+    private final ResourceExecutor calls;
 
     /** When each running rc.d/status hook for a dead node was started, oldest first. */
     private final List<Moment> statusHooks = new ArrayList<>();
 
-    RealAddressEffects(Site site, Parts parts, ResourceCalls calls) {
-        this.site = site;
-        this.parts = parts;
+    RealAddressEffects(DaemonContext context, DaemonComponents components, ResourceExecutor calls) {
+        this.context = context;
+        this.components = components;
         this.calls = calls;
     }
 
     @Override
     public void execute(AddressAction.Command command) {
         switch (command) {
-            case AddressAction.Probe it -> parts.addresses().probe(it);
+            case AddressAction.Probe it -> components.addresses().probe(it);
             case AddressAction.Query it -> calls.query(it);
             case AddressAction.Add it -> calls.add(it);
             case AddressAction.Remove it -> calls.remove(it);
-            case AddressAction.Announce it -> parts.addresses().announce(it);
-            case AddressAction.Renew it -> parts.leases().renew(it);
-            case AddressAction.Extend it -> parts.leases().extend(it);
-            case AddressAction.Drop it -> parts.leases().drop(it);
+            case AddressAction.Announce it -> components.addresses().announce(it);
+            case AddressAction.Renew it -> components.leases().renew(it);
+            case AddressAction.Extend it -> components.leases().extend(it);
+            case AddressAction.Drop it -> components.leases().drop(it);
         }
     }
 
     @Override
     public Optional<Vip> vip(Resource resource) {
-        return parts.addresses().of(resource).map(Addresses::vip);
+        return components.addresses().of(resource).map(VipManager::vip);
     }
 
     @Override
@@ -52,7 +57,7 @@ final class RealAddressEffects implements AddressEffects {
 
     @Override
     public Optional<String> interfaceDown(Vip vip) {
-        return parts.interfaces().setDown(parts.addresses().of(vip));
+        return components.interfaces().setDown(components.addresses().of(vip));
     }
 
     @Override
@@ -61,13 +66,13 @@ final class RealAddressEffects implements AddressEffects {
     }
 
     void trackStatusHook(CompletionStage<?> ended) {
-        Moment started = site.now();
+        Moment started = context.now();
         statusHooks.add(started);
-        var _ = ended.whenComplete((_, _) -> site.loop().later(it -> hookEnded(it, started)));
+        var _ = ended.whenComplete((_, _) -> context.loop().later(it -> hookEnded(it, started)));
     }
 
     private void hookEnded(Engine engine, Moment started) {
         statusHooks.remove(started);
-        engine.addressEvent(site.now(), new AddressEvent.StatusHookEnded());
+        engine.addressEvent(context.now(), new AddressEvent.StatusHookEnded());
     }
 }

@@ -1,33 +1,38 @@
 package heartbeat4j.daemon;
 
-import heartbeat4j.config.Configuration;
+import heartbeat4j.config.model.Configuration;
 import heartbeat4j.control.ControlAnswer;
 import heartbeat4j.control.Version;
-import heartbeat4j.core.Action;
-import heartbeat4j.core.AdminState;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.FenceId;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.JobId;
 import heartbeat4j.core.LinkName;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
-import heartbeat4j.core.RequestId;
-import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.PeerVersion;
-import heartbeat4j.host.AdminStateFile;
-import heartbeat4j.host.GenerationFile;
-import heartbeat4j.host.Handlers;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.AdminState;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.FenceId;
+import heartbeat4j.core.step.RequestId;
+import heartbeat4j.daemon.resource.ResourceExecutor;
+import heartbeat4j.engine.AddressEffects;
+import heartbeat4j.engine.DropReason;
+import heartbeat4j.engine.Effects;
 import heartbeat4j.host.LoadAverage;
 import heartbeat4j.host.Outcome;
-import heartbeat4j.host.PeerGenerationsFile;
-import heartbeat4j.host.TakeoverWaitFile;
+import heartbeat4j.host.process.HookRunner;
+import heartbeat4j.host.state.AdminStateFile;
+import heartbeat4j.host.state.GenerationFile;
+import heartbeat4j.host.state.PeerGenerationsFile;
+import heartbeat4j.host.state.TakeoverWaitFile;
+import heartbeat4j.runtime.DaemonContext;
 import heartbeat4j.wire.Field;
 
 import java.nio.file.Path;
@@ -55,12 +60,12 @@ final class RealEffects implements Effects {
     private static final List<String> ANSWERED_BY_US =
             List.of("hb_takeover", "ask_resources", "ip-request", "ip-request-resp");
 
-    private final Site site;
-    private final Parts parts;
-    private final ClientDoor clients;
+    private final DaemonContext context;
+    private final DaemonComponents components;
+    private final ClientApiAdapter clients;
     private final Map<RequestId, Consumer<ControlAnswer>> askers = new LinkedHashMap<>();
     private final RealAddressEffects addresses;
-    private final ResourceCalls calls;
+    private final ResourceExecutor calls;
     private final PeerGenerationsFile peerGenerations;
     private final AdminStateFile adminState;
     private final Message.Text version = PeerVersion.advertise(Version.text());
@@ -72,40 +77,44 @@ final class RealEffects implements Effects {
 
     private long loadReadAt;
 
-    RealEffects(Site site, Parts parts) {
-        this.site = site;
-        this.parts = parts;
-        Path state = site.options().paths().state();
+    RealEffects(DaemonContext context, DaemonComponents components) {
+        this.context = context;
+        this.components = components;
+        Path state = context.options().paths().state();
         Executor writer =
                 Executors.newSingleThreadExecutor(
                         Thread.ofPlatform().name("state-files").daemon().factory());
-        Consumer<String> errors = why -> site.say(Notice.Level.ERROR, why);
+        Consumer<String> errors = why -> context.say(Notice.Level.ERROR, why);
         this.peerGenerations = new PeerGenerationsFile(state, writer, errors);
         this.adminState = new AdminStateFile(state, writer, errors);
-        this.clients = new ClientDoor(site, parts::status);
+        this.clients = new ClientApiAdapter(context, components::status);
         this.calls =
-                new ResourceCalls(
-                        site, parts.runner(), parts.addresses(), parts.leases(), parts.director());
-        this.addresses = new RealAddressEffects(site, parts, calls);
+                new ResourceExecutor(
+                        context,
+                        components.runner(),
+                        components.addresses(),
+                        components.leases(),
+                        components.director());
+        this.addresses = new RealAddressEffects(context, components, calls);
     }
 
-    ClientDoor clients() {
+    ClientApiAdapter clients() {
         return clients;
     }
 
-    ResourceCalls calls() {
+    ResourceExecutor calls() {
         return calls;
     }
 
     @Override
     public void transmit(byte[] packet) {
-        parts.send(packet);
-        parts.silentHosts().sent(packet);
+        components.send(packet);
+        components.silentHosts().sent(packet);
     }
 
     @Override
     public void ping(NodeName node, byte[] packet) {
-        parts.pings().send(node, packet);
+        components.pings().send(node, packet);
     }
 
     @Override
@@ -124,47 +133,47 @@ final class RealEffects implements Effects {
 
     @Override
     public void held(Group line) {
-        parts.marks().set(line).ifPresent(this::warn);
+        components.marks().set(line).ifPresent(this::warn);
     }
 
     @Override
     public void released(GroupName group) {
-        parts.marks().remove(group);
+        components.marks().remove(group);
     }
 
     @Override
     public void foresee(List<GroupName> groups, Moment from) {
-        parts.director().expect();
+        components.director().expect();
     }
 
     @Override
     public void awaitHandOver(List<GroupName> groups) {
-        parts.director().expect();
+        components.director().expect();
     }
 
     @Override
     public void fence(Action.Fence attempt) {
-        parts.helpers().fencer().reset(attempt);
+        components.helpers().fencer().reset(attempt);
     }
 
     @Override
     public void endFence(FenceId attempt) {
-        parts.helpers().fencer().end(attempt);
+        components.helpers().fencer().end(attempt);
     }
 
     @Override
     public Optional<Event.WatchdogReport> feedWatchdog(Action.FeedWatchdog feed) {
-        return parts.helpers().guard().selfFence(feed);
+        return components.helpers().guard().selfFence(feed);
     }
 
     @Override
     public void endSelfFence() {
-        parts.helpers().guard().endSelfFence();
+        components.helpers().guard().endSelfFence();
     }
 
     @Override
     public void keepWatchdogArmed() {
-        parts.helpers().guard().keepArmed();
+        components.helpers().guard().keepArmed();
     }
 
     @Override
@@ -190,7 +199,7 @@ final class RealEffects implements Effects {
     @Override
     public void storeTakeoverWait(Duration wait) {
         if (takeoverWaitFile().write(wait) instanceof Outcome.Failed(String why)) {
-            site.say(Notice.Level.ERROR, why);
+            context.say(Notice.Level.ERROR, why);
         }
     }
 
@@ -200,25 +209,25 @@ final class RealEffects implements Effects {
     }
 
     private TakeoverWaitFile takeoverWaitFile() {
-        return new TakeoverWaitFile(site.options().paths().state());
+        return new TakeoverWaitFile(context.options().paths().state());
     }
 
     @Override
     public void reboot(String why) {
-        parts.helpers().rebootForGood(why);
+        components.helpers().rebootForGood(why);
     }
 
     @Override
     public List<Message.Text> heartbeatTexts() {
-        return Stream.concat(parts.addresses().introduction().stream(), Stream.of(version))
+        return Stream.concat(components.addresses().introduction().stream(), Stream.of(version))
                 .toList();
     }
 
     @Override
     public void heartbeatSent(OptionalInt lease) {
-        parts.leases().heartbeatSent(site.now(), lease);
-        parts.addresses().beat();
-        parts.helpers().guard().feed();
+        components.leases().heartbeatSent(context.now(), lease);
+        components.addresses().beat();
+        components.helpers().guard().feed();
     }
 
     @Override
@@ -228,41 +237,41 @@ final class RealEffects implements Effects {
 
     @Override
     public void observePeers(List<Peer> peers) {
-        parts.addresses().observePeers(peers);
-        parts.silentHosts().look(peers);
+        components.addresses().observePeers(peers);
+        components.silentHosts().look(peers);
     }
 
     @Override
     public void joined() {
         // Before the programs are started that may want to sign on.
         clients.open();
-        parts.helpers().joined();
-        parts.health().joined();
+        components.helpers().joined();
+        components.health().joined();
         // By now there are all that stay.
-        site.othersBeUrgent();
+        context.othersBeUrgent();
     }
 
     @Override
     public void handle(String type, List<Message.Text> fields, String ownState) {
         Map<String, String> texts = new LinkedHashMap<>();
         fields.forEach(field -> texts.put(field.name(), field.value()));
-        parts.director().heard(type, texts);
+        components.director().heard(type, texts);
         Map<String, String> ours = new LinkedHashMap<>();
         ours.put("HA_OSTATUS", ownState);
-        if (site.configuration().failback() != Failback.LEGACY) {
+        if (context.configuration().failback() != Failback.LEGACY) {
             ours.put("HA_NICEFAILBACK", "yes");
         }
         if (ANSWERED_BY_US.contains(type)) {
             ours.put("HA_FIFO", "/dev/null");
         }
-        switch (parts.handlers().notify(type, site.environment().forMessage(texts, ours))) {
-            case Handlers.Answer.Queued(Path _, CompletionStage<ScriptResult> ended) -> {
+        switch (components.handlers().notify(type, context.environment().forMessage(texts, ours))) {
+            case HookRunner.Answer.Queued(Path _, CompletionStage<ScriptResult> ended) -> {
                 if (type.equals("status") && "dead".equals(texts.get("st"))) {
                     addresses.trackStatusHook(ended);
                 }
             }
-            case Handlers.Answer.NoHandler() -> {}
-            case Handlers.Answer.Refused(String reason) -> warn(reason);
+            case HookRunner.Answer.NoHandler() -> {}
+            case HookRunner.Answer.Refused(String reason) -> warn(reason);
         }
     }
 
@@ -273,7 +282,7 @@ final class RealEffects implements Effects {
 
     @Override
     public void tellRole(Action.TellRole role) {
-        parts.health().tell(role);
+        components.health().tell(role);
     }
 
     /** Remembers who asked; the answer comes from the engine. */
@@ -293,21 +302,21 @@ final class RealEffects implements Effects {
 
     @Override
     public void announce(Notice notice) {
-        site.journal().write(notice);
+        context.journal().write(notice);
     }
 
     @Override
     public void rejected(LinkName link, DropReason reason, String text) {
-        parts.packetDropped(link, reason, text);
+        components.packetDropped(link, reason, text);
     }
 
     @Override
     public Optional<Generation> nextGeneration(Generation floor) {
-        if (site.configuration().daemon().generationFrom() == Configuration.Source.TIME) {
+        if (context.configuration().daemon().generationFrom() == Configuration.Source.TIME) {
             lastGeneration = Math.max(wallSeconds(), Math.max(lastGeneration, floor.number()) + 1);
             return Optional.of(new Generation(lastGeneration));
         }
-        return switch (parts.generations().next(wallSeconds(), floor)) {
+        return switch (components.generations().next(wallSeconds(), floor)) {
             case GenerationFile.Next.Stored(Generation generation, Optional<String> notice) -> {
                 notice.ifPresent(this::warn);
                 yield Optional.of(generation);
@@ -336,9 +345,9 @@ final class RealEffects implements Effects {
 
     @Override
     public void leaveRunning(Moment until) {
-        parts.helpers().leave();
-        parts.health().leave();
-        parts.director().leave();
+        components.helpers().leave();
+        components.health().leave();
+        components.director().leave();
         announce(
                 new Notice(
                         Notice.Level.INFO,

@@ -1,2 +1,2 @@
-/** Puts the parts together: the engine around the core, the loop, the life of the process. */
+/** Wires the components together: startup, reload and shutdown. */
 package heartbeat4j.daemon;

@@ -1,5 +1,15 @@
 package heartbeat4j.director;
 
+import heartbeat4j.director.config.DataPlaneChoice;
+import heartbeat4j.director.dataplane.DataPlane;
+import heartbeat4j.director.ipvs.IpvsDataPlane;
+import heartbeat4j.director.model.DataPlaneKind;
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.ServiceAddress;
+import heartbeat4j.director.model.TrafficDistribution;
+import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.director.runtime.DirectorContext;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +37,7 @@ final class DataPlanes implements DataPlane {
     private final Path nftablesMarker;
 
     private Map<String, DirectorFile> files = Map.of();
-    private Set<Virtual> ipvsServices = Set.of();
+    private Set<ServiceAddress> ipvsServices = Set.of();
     private final Set<String> active = new HashSet<>();
     private List<String> notes = List.of();
 
@@ -117,10 +127,10 @@ final class DataPlanes implements DataPlane {
     }
 
     @Override
-    public void apply(List<Share> shares) {
+    public void apply(List<TrafficDistribution> shares) {
         // First, because it may turn off IP forwarding, which IPVS then turns on again.
         removeObsoleteNftables();
-        Map<Boolean, List<Share>> byIpvs =
+        Map<Boolean, List<TrafficDistribution>> byIpvs =
                 shares.stream()
                         .collect(
                                 Collectors.partitioningBy(

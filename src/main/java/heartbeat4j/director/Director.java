@@ -1,7 +1,27 @@
 package heartbeat4j.director;
 
 import heartbeat4j.core.Moment;
-import heartbeat4j.director.Alerts.State;
+import heartbeat4j.director.dataplane.DataPlane;
+import heartbeat4j.director.dataplane.DataPlaneWorker;
+import heartbeat4j.director.health.CheckSchedule;
+import heartbeat4j.director.health.ServerHealthTracker;
+import heartbeat4j.director.health.ServiceEvent;
+import heartbeat4j.director.health.Streak;
+import heartbeat4j.director.health.WeightOverride;
+import heartbeat4j.director.model.AlertSettings.State;
+import heartbeat4j.director.model.CheckResult;
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.model.RealServer;
+import heartbeat4j.director.model.ServerCheck;
+import heartbeat4j.director.model.TrafficDistribution;
+import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.director.nft.NftDataPlane;
+import heartbeat4j.director.nft.NftProcess;
+import heartbeat4j.director.nft.NftTable;
+import heartbeat4j.director.probe.CheckSupervisor;
+import heartbeat4j.director.probe.ProbeRunner;
+import heartbeat4j.director.runtime.DirectorContext;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -68,20 +88,20 @@ public final class Director implements AutoCloseable {
     private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
 
     /** Runs {@code checkcommand} programs; {@link #checks} has all checks that use the network. */
-    private final Probes probes;
+    private final ProbeRunner probes;
 
     private final CheckSupervisor checks;
-    private final Schedule schedule = new Schedule();
+    private final CheckSchedule schedule = new CheckSchedule();
     private final ServiceCommands commands;
     private final DataPlaneWorker kernel;
-    private final DiskDesk disk;
-    private final Mails mails;
-    private final Orders orders;
-    private final Verdicts verdicts;
+    private final FileWorker disk;
+    private final EmailAlerts mails;
+    private final WeightOverrides orders;
+    private final ServerHealthTracker verdicts;
     private final Thread thread;
 
     /** Read on other threads. */
-    private volatile List<Share> published = List.of();
+    private volatile List<TrafficDistribution> published = List.of();
 
     /** Some server has no health check result yet; read on other threads. */
     private volatile boolean unchecked = true;
@@ -90,7 +110,7 @@ public final class Director implements AutoCloseable {
     private volatile Optional<String> stale = Optional.empty();
 
     /** What operators say of servers, as the verdicts know it. */
-    private Map<String, ServerOrder> obeyed = Map.of();
+    private Map<String, WeightOverride> obeyed = Map.of();
 
     private Moment nextRound;
 
@@ -109,14 +129,18 @@ public final class Director implements AutoCloseable {
      * @param adopted the files whose virtual IPs were on this node before the daemon started
      */
     public Director(Map<String, DirectorFile> files, List<String> adopted, DirectorContext host) {
-        this(files, adopted, host, new Nft());
+        this(files, adopted, host, new NftProcess());
     }
 
-    Director(Map<String, DirectorFile> files, List<String> adopted, DirectorContext host, Nft nft) {
+    Director(
+            Map<String, DirectorFile> files,
+            List<String> adopted,
+            DirectorContext host,
+            NftProcess nft) {
         DirectorFile file = DirectorFile.together(files.values());
         this.files = files;
         this.host = host;
-        this.probes = new Probes(host.programs());
+        this.probes = new ProbeRunner(host.programs());
         this.checks = new CheckSupervisor(host.log());
         this.commands = new ServiceCommands(host.programs(), host.log());
         this.kernel =
@@ -131,10 +155,10 @@ public final class Director implements AutoCloseable {
                                                         events.add(() -> dead(place, why)))),
                         files);
         adopted.forEach(kernel::adopt);
-        this.disk = new DiskDesk(host);
-        this.mails = new Mails(new Mailer(), it -> kernel.snapshot().owns(it), host.log());
-        this.orders = new Orders(host.orders(), System::currentTimeMillis);
-        this.verdicts = new Verdicts(file);
+        this.disk = new FileWorker(host);
+        this.mails = new EmailAlerts(new Mailer(), it -> kernel.snapshot().owns(it), host.log());
+        this.orders = new WeightOverrides(host.orders(), System::currentTimeMillis);
+        this.verdicts = new ServerHealthTracker(file);
         this.nextRound = host.clock().get();
         this.patience = nextRound.plus(FIRST_LOOKS_MAX);
         this.thread = Thread.ofPlatform().daemon().name("director").unstarted(this::run);
@@ -199,7 +223,7 @@ public final class Director implements AutoCloseable {
 
     private void start(ServerCheck check) {
         ServerCheck turn = schedule.turn(check);
-        Consumer<Answer> then = answer -> events.add(() -> answered(check, answer));
+        Consumer<CheckResult> then = answer -> events.add(() -> answered(check, answer));
         if (turn instanceof ServerCheck.Program || turn instanceof ServerCheck.Fixed) {
             probes.look(turn, then);
         } else {
@@ -236,10 +260,10 @@ public final class Director implements AutoCloseable {
 
     /** Orders may have come, or ended. */
     private void obey() {
-        Map<String, ServerOrder> wanted = orders.now(now());
+        Map<String, WeightOverride> wanted = orders.now(now());
         if (!wanted.equals(obeyed)) {
             obeyed = wanted;
-            Map<Endpoint, ServerOrder> meant = new HashMap<>();
+            Map<Endpoint, WeightOverride> meant = new HashMap<>();
             for (Endpoint server : servers()) {
                 Optional.ofNullable(wanted.get(server.toString()))
                         .ifPresent(order -> meant.put(server, order));
@@ -256,14 +280,14 @@ public final class Director implements AutoCloseable {
         return servers;
     }
 
-    private void answered(ServerCheck check, Answer answer) {
+    private void answered(ServerCheck check, CheckResult answer) {
         schedule.ended(check, answer);
         schedule.refresh(now(), check);
         say(verdicts.answered(now(), check, answer));
     }
 
     /** The last server of a service stays until its own check fails: clients may be mistaken. */
-    private void dead(KernelTable.Place place, String why) {
+    private void dead(NftTable.Place place, String why) {
         ServerCheck check = place.server().look();
         Endpoint endpoint = place.server().endpoint();
         boolean others =
@@ -276,19 +300,19 @@ public final class Director implements AutoCloseable {
         if (others
                 && kernel.snapshot().owns(place.service().virtual())
                 && !(check instanceof ServerCheck.Fixed)) {
-            say(verdicts.dead(now(), check, new Answer(false, why, Duration.ZERO)));
+            say(verdicts.dead(now(), check, new CheckResult(false, why, Duration.ZERO)));
             schedule.hurry(now(), check);
         }
     }
 
-    private void say(List<News> news) {
+    private void say(List<ServiceEvent> news) {
         boolean starts = !now().reached(patience) && verdicts.incomplete();
         say(starts ? State.STARTING : State.RUNNING, news);
     }
 
-    private void say(State state, List<News> news) {
+    private void say(State state, List<ServiceEvent> news) {
         mails.news(state, news);
-        List<News> good = news.stream().filter(News::risen).toList();
+        List<ServiceEvent> good = news.stream().filter(ServiceEvent::risen).toList();
         boolean all = good.size() <= NAMED_MAX;
         news.stream()
                 .filter(one -> all || !one.risen())
@@ -296,7 +320,9 @@ public final class Director implements AutoCloseable {
         if (!all) {
             host.log().say(false, good.size() + " services have servers");
         }
-        news.stream().filter(one -> one.kind() == News.Kind.SERVICE).forEach(commands::tell);
+        news.stream()
+                .filter(one -> one.kind() == ServiceEvent.Kind.SERVICE)
+                .forEach(commands::tell);
     }
 
     // --- files ---------------------------------------------------------------------------------
@@ -406,7 +432,7 @@ public final class Director implements AutoCloseable {
      * @param order absent: what the file says
      * @return the servers that are meant
      */
-    public CompletableFuture<List<String>> order(String server, Optional<ServerOrder> order) {
+    public CompletableFuture<List<String>> order(String server, Optional<WeightOverride> order) {
         return ask(
                 () -> {
                     List<Endpoint> meant =
@@ -464,7 +490,7 @@ public final class Director implements AutoCloseable {
 
     /** At once, on any thread. */
     public Summary summary() {
-        List<Share> shares = published;
+        List<TrafficDistribution> shares = published;
         DataPlane.Status status = kernel.snapshot().status();
         return new Summary(
                 shares.size(),
@@ -505,7 +531,7 @@ public final class Director implements AutoCloseable {
 
     private List<DirectorView.Service> services() {
         List<DirectorView.Service> services = new ArrayList<>();
-        for (Share share : verdicts.shares()) {
+        for (TrafficDistribution share : verdicts.shares()) {
             VirtualService service = share.service();
             services.add(
                     new DirectorView.Service(
@@ -518,11 +544,11 @@ public final class Director implements AutoCloseable {
         return services;
     }
 
-    private DirectorView.Server server(Share share, RealServer server) {
+    private DirectorView.Server server(TrafficDistribution share, RealServer server) {
         int weight =
                 share.members().stream()
                         .filter(member -> member.endpoint().equals(server.endpoint()))
-                        .mapToInt(Share.Member::weight)
+                        .mapToInt(TrafficDistribution.Member::weight)
                         .findFirst()
                         .orElse(0);
         Optional<Streak> streak = verdicts.streak(server);
@@ -532,7 +558,7 @@ public final class Director implements AutoCloseable {
                 weight,
                 isFull(share.service(), server) ? "full" : verdicts.state(share.service(), server),
                 Stream.of(
-                                streak.map(s -> Verdicts.reason(s, server)),
+                                streak.map(s -> ServerHealthTracker.reason(s, server)),
                                 verdicts.agent(server).inWords())
                         .flatMap(Optional::stream)
                         .collect(Collectors.joining("; ")),

@@ -1,5 +1,8 @@
 package heartbeat4j.director;
 
+import heartbeat4j.director.model.AlertSettings;
+import heartbeat4j.director.model.CheckResult;
+
 import org.apache.commons.net.DefaultSocketFactory;
 import org.apache.commons.net.smtp.SMTPClient;
 import org.apache.commons.net.smtp.SMTPReply;
@@ -33,7 +36,7 @@ final class Mailer {
     private final Path program;
 
     Mailer() {
-        this(PORT, Alerts.SENDMAIL);
+        this(PORT, AlertSettings.SENDMAIL);
     }
 
     Mailer(int port, Path program) {
@@ -42,7 +45,7 @@ final class Mailer {
     }
 
     /** Returns when somebody has taken it. */
-    void send(Alerts alerts, String subject, String text) throws IOException {
+    void send(AlertSettings alerts, String subject, String text) throws IOException {
         SimpleSMTPHeader header =
                 new SimpleSMTPHeader(
                         alerts.from(), String.join(", ", alerts.to()), header(subject));
@@ -57,14 +60,14 @@ final class Mailer {
 
     /** A subject quotes a server. An encoded word in it could decode to control characters. */
     private static String header(String subject) {
-        String line = Answer.printable(subject).replace("=?", "= ?");
+        String line = CheckResult.printable(subject).replace("=?", "= ?");
         int room = SUBJECT_CHARS_MAX / 2;
         return line.length() <= SUBJECT_CHARS_MAX
                 ? line
                 : line.substring(0, room) + "..." + line.substring(line.length() - room);
     }
 
-    private void bySmtp(String server, Alerts alerts, String mail) throws IOException {
+    private void bySmtp(String server, AlertSettings alerts, String mail) throws IOException {
         SMTPClient client = new SMTPClient(StandardCharsets.UTF_8.name());
         client.setSocketFactory(new BoundedSockets());
         client.setConnectTimeout((int) ANSWER_MAX.toMillis());

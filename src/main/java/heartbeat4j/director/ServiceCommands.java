@@ -1,6 +1,11 @@
 package heartbeat4j.director;
 
-import heartbeat4j.director.VirtualService.QuorumCommands;
+import heartbeat4j.director.health.ServiceEvent;
+import heartbeat4j.director.model.ServiceAddress;
+import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.director.model.VirtualService.QuorumCommands;
+import heartbeat4j.director.runtime.DirectorLog;
+import heartbeat4j.director.runtime.ProgramRunner;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,24 +25,24 @@ final class ServiceCommands implements AutoCloseable {
     /** A fallback command waits so long for the previous one, which may run in the foreground. */
     private static final Duration ORDER_MAX = Duration.ofSeconds(2);
 
-    private final Programs programs;
+    private final ProgramRunner programs;
     private final DirectorLog log;
 
     /** Services whose command has heard "start", and no "stop" since. */
-    private final Map<Virtual, VirtualService> told = new HashMap<>();
+    private final Map<ServiceAddress, VirtualService> told = new HashMap<>();
 
     /** The last fallback command of each service: "stop" must not overtake "start". */
-    private final Map<Virtual, Thread> latest = new HashMap<>();
+    private final Map<ServiceAddress, Thread> latest = new HashMap<>();
 
     private final List<Thread> running = new ArrayList<>();
 
-    ServiceCommands(Programs programs, DirectorLog log) {
+    ServiceCommands(ProgramRunner programs, DirectorLog log) {
         this.programs = programs;
         this.log = log;
     }
 
     /** The command that is to know of the fallback. */
-    void tell(News news) {
+    void tell(ServiceEvent news) {
         VirtualService service = news.service();
         if (news.worse()) {
             told.put(service.virtual(), service);
@@ -67,11 +72,11 @@ final class ServiceCommands implements AutoCloseable {
     private void tell(String command, VirtualService service, boolean start) {
         String virtual =
                 switch (service.virtual()) {
-                    case Virtual.Address a -> a.endpoint().toString();
-                    case Virtual.Mark m -> "" + m.number();
+                    case ServiceAddress.Address a -> a.endpoint().toString();
+                    case ServiceAddress.Mark m -> "" + m.number();
                 };
         String protocol =
-                service.virtual() instanceof Virtual.Address a ? a.protocol().word() : "fwm";
+                service.virtual() instanceof ServiceAddress.Address a ? a.protocol().word() : "fwm";
         List<String> arguments = List.of(start ? "start" : "stop", virtual, protocol);
         latest.values().removeIf(thread -> !thread.isAlive());
         Optional<Thread> previous = Optional.ofNullable(latest.get(service.virtual()));
@@ -94,7 +99,7 @@ final class ServiceCommands implements AutoCloseable {
             if (previous.isPresent()) {
                 var _ = previous.get().join(ORDER_MAX);
             }
-            Programs.Ended ended = programs.run(command, arguments, COMMAND_MAX);
+            ProgramRunner.Ended ended = programs.run(command, arguments, COMMAND_MAX);
             if (!ended.succeeded()) {
                 log.say(true, "command " + command + ": " + ended.words());
             }

@@ -1,2 +1,2 @@
-/** Runs the load balancer: pools, health checks and the kernel's tables. */
+/** The load balancer's main loop, weight overrides and alerts. */
 package heartbeat4j.director;

@@ -6,10 +6,10 @@ import java.lang.reflect.Method;
 import java.nio.channels.Channel;
 
 /** Finds the file descriptor of a socket of java.nio, which keeps it to itself. */
-final class Descriptors {
+public final class Descriptors {
     private Descriptors() {}
 
-    static int of(Channel socket) throws IOException {
+    public static int of(Channel socket) throws IOException {
         try {
             Method method = Class.forName("sun.nio.ch.SelChImpl").getMethod("getFDVal");
             method.setAccessible(true);

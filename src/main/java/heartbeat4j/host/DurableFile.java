@@ -13,11 +13,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 
 /** Replaces a small file so that a power cut leaves either the old content or the new one. */
-final class DurableFile {
+public final class DurableFile {
     private DurableFile() {}
 
     /** On return the content is on the disk, and so is the name. */
-    static void replace(Path file, byte[] content) throws IOException {
+    public static void replace(Path file, byte[] content) throws IOException {
         Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
         Files.createDirectories(folder);
         Path fresh = temporary(file);
@@ -61,12 +61,12 @@ final class DurableFile {
     }
 
     /** Beside the file, so that the rename stays within one file system. */
-    static Path temporary(Path file) {
+    public static Path temporary(Path file) {
         return file.resolveSibling(file.getFileName() + ".new");
     }
 
     /** Cause and fix of a failed write, for the log. */
-    static String explain(Path file, IOException failure) {
+    public static String explain(Path file, IOException failure) {
         String cause = String.valueOf(failure.getMessage());
         if (failure instanceof AccessDeniedException) {
             cause = "permission denied";

@@ -20,9 +20,9 @@ import java.nio.file.Path;
 
 /** What the daemon asks of the kernel that Java has no method for. Linux on any 64-bit machine. */
 public final class Libc {
-    static final int SIGNAL_NONE = 0;
-    static final int SIGTERM = 15;
-    static final int SIGKILL = 9;
+    public static final int SIGNAL_NONE = 0;
+    public static final int SIGTERM = 15;
+    public static final int SIGKILL = 9;
 
     private static final int ENOMEM = 12;
     private static final int SO_BINDTODEVICE = 25;
@@ -235,12 +235,12 @@ public final class Libc {
         NativeCalls.checked(errno -> (int) KILL.invokeExact(errno, number, signal));
     }
 
-    static void close(int descriptor) throws NativeCallException {
+    public static void close(int descriptor) throws NativeCallException {
         NativeCalls.checked(errno -> (int) CLOSE.invokeExact(errno, descriptor));
     }
 
     /** CLOCK_BOOTTIME: monotonic, and runs on while the machine is suspended. */
-    static long bootTimeNanos() {
+    public static long bootTimeNanos() {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment time = arena.allocate(JAVA_LONG, 2);
             int result = (int) CLOCK_GETTIME.invokeExact(CLOCK_BOOTTIME, time);
@@ -256,7 +256,7 @@ public final class Libc {
     }
 
     /** Sends a signal to a process group; false when the group has no process (any more). */
-    static boolean signalGroup(long group, int signal) {
+    public static boolean signalGroup(long group, int signal) {
         // 0 and 1 would mean "my own group" and "every process there is".
         if (group <= 1) {
             throw new IllegalArgumentException("process group " + group);

@@ -3,15 +3,15 @@ package heartbeat4j.host;
 import java.io.IOException;
 
 /** A function of the C library failed; the message is the system's own words. */
-final class NativeCallException extends IOException {
-    static final int EPERM = 1;
-    static final int ENOENT = 2;
-    static final int EBUSY = 16;
-    static final int EEXIST = 17;
-    static final int ENODEV = 19;
-    static final int ENOTTY = 25;
-    static final int EADDRNOTAVAIL = 99;
-    static final int ENOBUFS = 105;
+public final class NativeCallException extends IOException {
+    public static final int EPERM = 1;
+    public static final int ENOENT = 2;
+    public static final int EBUSY = 16;
+    public static final int EEXIST = 17;
+    public static final int ENODEV = 19;
+    public static final int ENOTTY = 25;
+    public static final int EADDRNOTAVAIL = 99;
+    public static final int ENOBUFS = 105;
 
     private static final long serialVersionUID = 1;
 
@@ -22,7 +22,7 @@ final class NativeCallException extends IOException {
         this.errno = errno;
     }
 
-    int errno() {
+    public int errno() {
         return errno;
     }
 }

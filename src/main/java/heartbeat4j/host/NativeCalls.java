@@ -14,7 +14,7 @@ import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 
 /** Binds functions of the C library; the only place where Java signatures meet C's. */
-final class NativeCalls {
+public final class NativeCalls {
     private static final Linker LINKER = Linker.nativeLinker();
     private static final VarHandle ERRNO =
             Linker.Option.captureStateLayout()
@@ -29,12 +29,12 @@ final class NativeCalls {
 
     /** One call that leaves its error number in the given segment. */
     @FunctionalInterface
-    interface Call {
+    public interface Call {
         long result(MemorySegment errno) throws Throwable;
     }
 
     /** Makes a call that answers with a negative number when it fails. */
-    static long checked(Call call) throws NativeCallException {
+    public static long checked(Call call) throws NativeCallException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment capture = arena.allocate(Linker.Option.captureStateLayout());
             long result = call.result(capture);
@@ -50,7 +50,7 @@ final class NativeCalls {
     }
 
     /** A function for {@link #checked}; takes the segment for errno as first argument. */
-    static MethodHandle capturing(
+    public static MethodHandle capturing(
             String name, FunctionDescriptor signature, Linker.Option... options) {
         Linker.Option[] all = Arrays.copyOf(options, options.length + 1);
         all[options.length] = Linker.Option.captureCallState("errno");
@@ -66,7 +66,7 @@ final class NativeCalls {
         return LINKER.defaultLookup().findOrThrow(name);
     }
 
-    static String errorText(int errno) {
+    public static String errorText(int errno) {
         try {
             MemorySegment text = (MemorySegment) STRERROR.invokeExact(errno);
             return text.reinterpret(MESSAGE_BYTES_MAX).getString(0);
@@ -86,7 +86,7 @@ final class NativeCalls {
     }
 
     /** For functions that return a size. */
-    static FunctionDescriptor longOf(MemoryLayout... arguments) {
+    public static FunctionDescriptor longOf(MemoryLayout... arguments) {
         return FunctionDescriptor.of(JAVA_LONG, arguments);
     }
 }

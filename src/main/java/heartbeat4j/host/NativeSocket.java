@@ -17,13 +17,13 @@ import java.util.OptionalInt;
  * A socket of a family that java.nio does not know. One thread may send while another receives;
  * {@link #close} comes after both. Scripts do not inherit it.
  */
-final class NativeSocket implements AutoCloseable {
-    static final int DATAGRAM = 2;
-    static final int RAW = 3;
-    static final int SOL_SOCKET = 1;
+public final class NativeSocket implements AutoCloseable {
+    public static final int DATAGRAM = 2;
+    public static final int RAW = 3;
+    public static final int SOL_SOCKET = 1;
 
     /** Where there is no room, the message is refused. */
-    static final int DO_NOT_WAIT = 0x40;
+    public static final int DO_NOT_WAIT = 0x40;
 
     private static final int CLOEXEC = 0x80000;
     private static final int SO_RCVTIMEO = 20;
@@ -62,24 +62,24 @@ final class NativeSocket implements AutoCloseable {
     }
 
     /** Opens one; numbers as in the C library's headers. */
-    static NativeSocket open(int family, int type, int protocol) throws NativeCallException {
+    public static NativeSocket open(int family, int type, int protocol) throws NativeCallException {
         long descriptor =
                 NativeCalls.checked(
                         errno -> (int) SOCKET.invokeExact(errno, family, type | CLOEXEC, protocol));
         return new NativeSocket((int) descriptor);
     }
 
-    void bind(MemorySegment address) throws NativeCallException {
+    public void bind(MemorySegment address) throws NativeCallException {
         int bytes = (int) address.byteSize();
         NativeCalls.checked(errno -> (int) BIND.invokeExact(errno, descriptor, address, bytes));
     }
 
-    void set(int level, int option, MemorySegment value) throws NativeCallException {
+    public void set(int level, int option, MemorySegment value) throws NativeCallException {
         set(descriptor, level, option, value);
     }
 
     /** For a socket that another library has opened. */
-    static void set(int descriptor, int level, int option, MemorySegment value)
+    public static void set(int descriptor, int level, int option, MemorySegment value)
             throws NativeCallException {
         int bytes = (int) value.byteSize();
         NativeCalls.checked(
@@ -90,7 +90,7 @@ final class NativeSocket implements AutoCloseable {
     }
 
     /** How long {@link #receive} waits at most. */
-    void setReceiveLimit(Duration limit) throws NativeCallException {
+    public void setReceiveLimit(Duration limit) throws NativeCallException {
         try (Arena arena = Arena.ofConfined()) {
             long micros = limit.toNanosPart() / 1000;
             set(SOL_SOCKET, SO_RCVTIMEO, arena.allocateFrom(JAVA_LONG, limit.toSeconds(), micros));
@@ -101,7 +101,7 @@ final class NativeSocket implements AutoCloseable {
      * Waits until there is something to receive; false when nothing came in time. This is exact,
      * while a receive limit goes by the kernel's ticks and makes 12 ms of 5.
      */
-    boolean await(Duration limit) throws NativeCallException {
+    public boolean await(Duration limit) throws NativeCallException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment watched = arena.allocateFrom(JAVA_INT, descriptor, 0);
             watched.set(JAVA_SHORT, Integer.BYTES, POLLIN);
@@ -126,7 +126,7 @@ final class NativeSocket implements AutoCloseable {
      *
      * @param to the address as the family has it
      */
-    void send(byte[] message, int flags, MemorySegment to) throws NativeCallException {
+    public void send(byte[] message, int flags, MemorySegment to) throws NativeCallException {
         int addressBytes = (int) to.byteSize();
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, message);
@@ -145,7 +145,7 @@ final class NativeSocket implements AutoCloseable {
     }
 
     /** Waits for a message; empty when none came in time. What does not fit is cut off. */
-    OptionalInt receive(MemorySegment message) throws NativeCallException {
+    public OptionalInt receive(MemorySegment message) throws NativeCallException {
         return receive(message, MemorySegment.NULL, MemorySegment.NULL);
     }
 
@@ -154,7 +154,8 @@ final class NativeSocket implements AutoCloseable {
      *
      * @param from for the sender's address as the family has it
      */
-    OptionalInt receive(MemorySegment message, MemorySegment from) throws NativeCallException {
+    public OptionalInt receive(MemorySegment message, MemorySegment from)
+            throws NativeCallException {
         try (Arena arena = Arena.ofConfined()) {
             return receive(message, from, arena.allocateFrom(JAVA_INT, (int) from.byteSize()));
         }

@@ -1,2 +1,2 @@
-/** Touches this machine: scripts, clocks, native calls, generation and uuid files. */
+/** Access to the operating system: C library calls, clock and signals. */
 package heartbeat4j.host;

@@ -45,7 +45,7 @@ public final class Link {
     private final Semaphore wake = new Semaphore(0);
     private final Thread keeper;
     private final Thread sender;
-    private volatile Sockets sockets;
+    private volatile LinkSockets sockets;
     private volatile boolean closed;
 
     /** Media of one interface, port and kind; several only for ucast, which share the sockets. */
@@ -138,7 +138,7 @@ public final class Link {
         Optional<LinkFailure> failure;
         try {
             Routing.View view = routing.look();
-            Sockets current = sockets;
+            LinkSockets current = sockets;
             if (current == null || !current.route().equals(view.route()) || !current.areOpen()) {
                 reopen(view);
             }
@@ -159,13 +159,13 @@ public final class Link {
         if (again) {
             routing.refreshNames();
         }
-        Sockets opened = Sockets.open(medium, view.device(), view.route(), devices);
+        LinkSockets opened = LinkSockets.open(medium, view.device(), view.route(), devices);
         sockets = opened;
         Thread.ofPlatform().daemon().name("receive " + this).start(() -> receive(opened));
     }
 
     private void closeSockets() {
-        Sockets old = sockets;
+        LinkSockets old = sockets;
         sockets = null;
         if (old != null) {
             try {
@@ -176,7 +176,7 @@ public final class Link {
         }
     }
 
-    private void receive(Sockets from) {
+    private void receive(LinkSockets from) {
         listener.carries();
         ByteBuffer buffer = ByteBuffer.allocateDirect(RECEIVE_BYTES);
         try {
@@ -189,7 +189,7 @@ public final class Link {
                 if (buffer.hasRemaining() && sender instanceof InetSocketAddress known) {
                     byte[] bytes = new byte[buffer.remaining()];
                     buffer.get(bytes);
-                    listener.packet(new Packet(bytes, name(), known.getAddress(), arrived));
+                    listener.packet(new Datagram(bytes, name(), known.getAddress(), arrived));
                 }
             }
         } catch (ClosedChannelException _) {
@@ -201,7 +201,7 @@ public final class Link {
     }
 
     /** Makes the keeper open new sockets. */
-    private void closeAfterError(Sockets broken) {
+    private void closeAfterError(LinkSockets broken) {
         try {
             broken.close();
         } catch (IOException _) {
@@ -214,7 +214,7 @@ public final class Link {
         listener.carries();
         try {
             for (byte[] packet = queue.take(); packet != END; packet = queue.take()) {
-                Sockets through = sockets;
+                LinkSockets through = sockets;
                 if (through == null) {
                     tally.dropped.increment();
                 } else {
@@ -226,9 +226,9 @@ public final class Link {
         }
     }
 
-    private void sendToAll(byte[] packet, Sockets through) {
+    private void sendToAll(byte[] packet, LinkSockets through) {
         Optional<LinkFailure> failure = Optional.empty();
-        for (Route.Way way : through.route().ways()) {
+        for (LinkDestinations.Way way : through.route().ways()) {
             try {
                 through.send(packet, way);
                 tally.sent.increment();

@@ -8,7 +8,7 @@ public interface LinkListener {
     /** Called first on each thread on which packets come or go, so that it can be made urgent. */
     default void carries() {}
 
-    void packet(Packet packet);
+    void packet(Datagram packet);
 
     /** The link works, for the first time or again; told once per change. */
     void opened(Link link);

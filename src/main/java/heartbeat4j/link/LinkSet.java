@@ -22,7 +22,7 @@ public final class LinkSet implements AutoCloseable {
      * Makes the links; nothing is opened yet.
      *
      * @param media in the order of ha.cf; a line given twice counts once
-     * @param clock the time for {@link Packet#arrivedNanos}
+     * @param clock the time for {@link Datagram#arrivedNanos}
      */
     public LinkSet(List<Medium> media, Devices devices, LinkListener listener, LongSupplier clock) {
         Map<List<Object>, List<Medium>> grouped = new LinkedHashMap<>();
@@ -64,10 +64,10 @@ public final class LinkSet implements AutoCloseable {
      * Hands the packet to every link and returns at once. A link that is not open drops it.
      *
      * @param packet not changed afterwards by anybody
-     * @return false when it is longer than {@link Packet#BYTES_MAX}, and was not sent
+     * @return false when it is longer than {@link Datagram#BYTES_MAX}, and was not sent
      */
     public boolean send(byte[] packet) {
-        if (packet.length == 0 || packet.length > Packet.BYTES_MAX) {
+        if (packet.length == 0 || packet.length > Datagram.BYTES_MAX) {
             return false;
         }
         links.forEach(link -> link.send(packet));

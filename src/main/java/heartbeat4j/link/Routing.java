@@ -25,20 +25,24 @@ final class Routing {
      * @param complaint why the link works only in part
      * @param pending true while names are being looked up: look again soon
      */
-    record View(Device device, Route route, Optional<LinkFailure> complaint, boolean pending) {}
+    record View(
+            Device device,
+            LinkDestinations route,
+            Optional<LinkFailure> complaint,
+            boolean pending) {}
 
     private record Peer(Medium.Ucast medium, HostLookup lookup) {}
 
     private final Medium medium;
     private final Devices devices;
-    private final Sources sources;
+    private final SourceAddressSelector sources;
     private final List<Peer> peers;
 
     /** For ucast all peers of one interface and port; for the others the one medium. */
     Routing(List<? extends Medium> media, Devices devices) {
         medium = media.getFirst();
         this.devices = devices;
-        sources = new Sources(devices, medium.family());
+        sources = new SourceAddressSelector(devices, medium.family());
         peers = new ArrayList<>();
         for (Medium each : media) {
             if (each instanceof Medium.Ucast ucast) {
@@ -92,17 +96,18 @@ final class Routing {
         return new Device(device.index(), device.name(), device.carrier(), ofFamily);
     }
 
-    private Route.Way way(Device device, InetSocketAddress target, Set<InetAddress> named) {
-        return new Route.Way(sources.toward(target, device, named), target);
+    private LinkDestinations.Way way(
+            Device device, InetSocketAddress target, Set<InetAddress> named) {
+        return new LinkDestinations.Way(sources.toward(target, device, named), target);
     }
 
-    private Route.Way broadcast(Device device, int port) throws IOException {
+    private LinkDestinations.Way broadcast(Device device, int port) throws IOException {
         return sources.own(device).stream()
                 .filter(own -> own.broadcast().isPresent())
                 .findFirst()
                 .map(
                         own ->
-                                new Route.Way(
+                                new LinkDestinations.Way(
                                         Optional.of(own.address()),
                                         new InetSocketAddress(own.broadcast().get(), port)))
                 .orElseThrow(() -> noBroadcast(device));
@@ -118,8 +123,8 @@ final class Routing {
                         + "), or use ucast or mcast in ha.cf");
     }
 
-    private static View complete(Device device, Route.Way way) {
-        Route route = new Route(device.index(), List.of(way));
+    private static View complete(Device device, LinkDestinations.Way way) {
+        LinkDestinations route = new LinkDestinations(device.index(), List.of(way));
         return new View(device, route, Optional.empty(), false);
     }
 
@@ -144,8 +149,8 @@ final class Routing {
                 }
             }
         }
-        List<Route.Way> ways = targets.stream().map(to -> way(device, to, own)).toList();
-        return new View(device, new Route(device.index(), ways), complaint, pending);
+        List<LinkDestinations.Way> ways = targets.stream().map(to -> way(device, to, own)).toList();
+        return new View(device, new LinkDestinations(device.index(), ways), complaint, pending);
     }
 
     // All nodes share one ha.cf that names every node, so our own address is among the peers.

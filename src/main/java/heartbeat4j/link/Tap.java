@@ -120,7 +120,7 @@ final class Tap {
             byte[] bytes = packet.length == 0 ? NOTHING : UdpPayload.of(packet);
             if (bytes.length > 0) {
                 listener.packet(
-                        new Packet(
+                        new Datagram(
                                 bytes,
                                 medium.interfaceName(),
                                 UdpPayload.sender(packet),

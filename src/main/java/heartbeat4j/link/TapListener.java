@@ -2,7 +2,7 @@ package heartbeat4j.link;
 
 /** Hears what taps hear, on their threads; must return at once. */
 public interface TapListener {
-    void packet(Packet packet);
+    void packet(Datagram packet);
 
     /** The tap works, for the first time or again. */
     void opened(String tap);

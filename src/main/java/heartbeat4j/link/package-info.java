@@ -1,2 +1,2 @@
-/** Carries bytes to and from the network over UDP unicast, broadcast and multicast. */
+/** Sends and receives packets over UDP unicast, broadcast and multicast, and pings. */
 package heartbeat4j.link;

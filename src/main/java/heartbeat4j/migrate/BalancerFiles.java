@@ -1,10 +1,15 @@
 package heartbeat4j.migrate;
 
-import heartbeat4j.config.Texts;
-import heartbeat4j.director.Layout;
-import heartbeat4j.director.Layout.Entry;
-import heartbeat4j.director.Layout.Service;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.director.config.FileLayout;
+import heartbeat4j.director.config.FileLayout.Entry;
+import heartbeat4j.director.config.FileLayout.Service;
 import heartbeat4j.migrate.BalancerWriter.Made;
+import heartbeat4j.migrate.keepalived.GlobalDefs;
+import heartbeat4j.migrate.keepalived.KeepalivedConfig;
+import heartbeat4j.migrate.keepalived.ServerPool;
+import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.migrate.syntax.SyntaxProblems;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,28 +27,29 @@ final class BalancerFiles {
             so a dead server can stay in service longer; lower checkinterval or failurecount to \
             compensate""";
 
-    private final List<HostFile> hosts;
-    private final Mistakes mistakes;
-    private final Notes notes;
+    private final List<KeepalivedConfig> hosts;
+    private final SyntaxProblems mistakes;
+    private final Remarks notes;
     private final CheckScript script = new CheckScript();
     private final Map<String, Made> services = new LinkedHashMap<>();
-    private final List<Pool> pools = new ArrayList<>();
+    private final List<ServerPool> pools = new ArrayList<>();
 
-    private BalancerFiles(List<HostFile> hosts, Mistakes mistakes, Notes notes) {
+    private BalancerFiles(List<KeepalivedConfig> hosts, SyntaxProblems mistakes, Remarks notes) {
         this.hosts = hosts;
         this.mistakes = mistakes;
         this.notes = notes;
     }
 
     /** By name; nothing when no virtual server can be taken over. */
-    static Map<String, String> of(List<HostFile> hosts, Mistakes mistakes, Notes notes) {
+    static Map<String, String> of(
+            List<KeepalivedConfig> hosts, SyntaxProblems mistakes, Remarks notes) {
         BalancerFiles files = new BalancerFiles(hosts, mistakes, notes);
         hosts.forEach(files::add);
         files.noteRetryDelay();
         return files.services.isEmpty() ? Map.of() : files.texts();
     }
 
-    private void add(HostFile host) {
+    private void add(KeepalivedConfig host) {
         boolean first = services.isEmpty();
         // What is for other hosts comes into the script only with a service of theirs.
         CheckScript own = first ? script : new CheckScript();
@@ -63,7 +69,7 @@ final class BalancerFiles {
         script.addAll(own);
     }
 
-    private void compare(Made before, Made made, HostFile host) {
+    private void compare(Made before, Made made, KeepalivedConfig host) {
         List<Entry> written = before.service().entries();
         List<Entry> own = made.service().entries();
         for (int i = 0; i < own.size(); i++) {
@@ -75,7 +81,7 @@ final class BalancerFiles {
                                 + " %s",
                         host.node,
                         own.get(i).name(),
-                        Texts.visible(own.get(i).value()));
+                        ConfigText.visible(own.get(i).value()));
             }
         }
         for (int i = 0; i < before.pool().servers.size(); i++) {
@@ -85,7 +91,7 @@ final class BalancerFiles {
                         "%s does not have this, and gets it with ldirectord.cf: %s = %s",
                         host.node,
                         written.get(i).name(),
-                        Texts.visible(written.get(i).value()));
+                        ConfigText.visible(written.get(i).value()));
             }
         }
     }
@@ -100,7 +106,7 @@ final class BalancerFiles {
     }
 
     private Map<String, String> texts() {
-        String origin = Texts.visible(hosts.getFirst().shortFile());
+        String origin = ConfigText.visible(hosts.getFirst().shortFile());
         List<Entry> globals = new ArrayList<>();
         globals.add(Entry.comment("# Made by \"ha import\" from " + origin + " of keepalived."));
         List<Service> made = services.values().stream().map(Made::service).toList();
@@ -115,7 +121,7 @@ final class BalancerFiles {
         globals.add(Entry.of("checkinterval", interval));
         hosts.stream()
                 .map(host -> host.globals)
-                .filter(Globals::mailsAboutServers)
+                .filter(GlobalDefs::mailsAboutServers)
                 .map(defs -> defs.mailTo)
                 .findFirst()
                 .ifPresent(
@@ -124,7 +130,7 @@ final class BalancerFiles {
                                         Entry.of(
                                                 "emailalert",
                                                 "\"" + String.join(", ", to) + "\"")));
-        String text = DataPlaneDirective.addTo(new Layout(globals, all)).text();
+        String text = DataPlaneDirective.addTo(new FileLayout(globals, all)).text();
         // Its reader has the last word.
         LdirectordImport.read(LdirectordImport.LDIRECTORD_CF, text, mistakes, notes);
         Map<String, String> files = new LinkedHashMap<>();

@@ -1,10 +1,10 @@
 package heartbeat4j.migrate;
 
-import heartbeat4j.config.PlainText;
-import heartbeat4j.config.Texts;
-import heartbeat4j.director.DirectorFile;
-import heartbeat4j.director.DirectorFileParser;
-import heartbeat4j.director.Finding;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.syntax.PlainText;
+import heartbeat4j.director.config.DirectorFileParser;
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.Finding;
 import heartbeat4j.migrate.TargetHost.Lacks;
 
 import java.util.ArrayList;
@@ -70,7 +70,7 @@ final class BalancerValidation {
                                         Finding::text, LinkedHashMap::new, Collectors.toList()));
         return byCause.entrySet().stream()
                 .map(cause -> format.formatted(place(cause.getValue(), lines), cause.getKey()))
-                .map(Texts::visible)
+                .map(ConfigText::visible)
                 .toList();
     }
 
@@ -92,6 +92,6 @@ final class BalancerValidation {
                         .formatted(
                                 condition,
                                 LdirectordImport.LDIRECTORD_CF,
-                                Texts.visible(String.join(", ", names))));
+                                ConfigText.visible(String.join(", ", names))));
     }
 }

@@ -1,8 +1,15 @@
 package heartbeat4j.migrate;
 
-import heartbeat4j.config.Texts;
-import heartbeat4j.director.Layout.Entry;
-import heartbeat4j.director.Layout.Service;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.director.config.FileLayout.Entry;
+import heartbeat4j.director.config.FileLayout.Service;
+import heartbeat4j.migrate.keepalived.KeepalivedConfig;
+import heartbeat4j.migrate.keepalived.ServerPool;
+import heartbeat4j.migrate.keepalived.ServerPoolReader;
+import heartbeat4j.migrate.keepalived.VirtualServer;
+import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.migrate.syntax.Statement;
+import heartbeat4j.migrate.syntax.SyntaxProblems;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -13,13 +20,14 @@ final class BalancerWriter {
     /** Without an expression for the answer, ldirectord takes every name server for bad. */
     private static final String ANY_ADDRESS = ".";
 
-    private final HostFile host;
+    private final KeepalivedConfig host;
     private final CheckScript script;
-    private final Mistakes mistakes;
-    private final Notes notes;
+    private final SyntaxProblems mistakes;
+    private final Remarks notes;
     private final List<Made> made = new ArrayList<>();
 
-    private BalancerWriter(HostFile host, CheckScript script, Mistakes mistakes, Notes notes) {
+    private BalancerWriter(
+            KeepalivedConfig host, CheckScript script, SyntaxProblems mistakes, Remarks notes) {
         this.host = host;
         this.script = script;
         this.mistakes = mistakes;
@@ -27,7 +35,7 @@ final class BalancerWriter {
     }
 
     /** A virtual service and what it is made from. */
-    record Made(Service service, Pool pool) {
+    record Made(Service service, ServerPool pool) {
         /** What tells it from others. */
         String key() {
             return service.title().getLast().value() + " " + pool.protocol.orElse("");
@@ -39,14 +47,15 @@ final class BalancerWriter {
      *
      * @param script gets the commands that look at servers
      */
-    static List<Made> of(HostFile host, CheckScript script, Mistakes mistakes, Notes notes) {
+    static List<Made> of(
+            KeepalivedConfig host, CheckScript script, SyntaxProblems mistakes, Remarks notes) {
         BalancerWriter writer = new BalancerWriter(host, script, mistakes, notes);
         host.virtualServers.forEach(writer::add);
         return writer.made;
     }
 
     private void add(Statement block) {
-        Pool pool = new PoolReader(block, mistakes, notes).read();
+        ServerPool pool = new ServerPoolReader(block, mistakes, notes).read();
         List<VirtualServer> addresses = VirtualServer.of(block, host, mistakes, notes);
         if (pool.protocol.isEmpty() || addresses.isEmpty()) {
             return;
@@ -84,9 +93,10 @@ final class BalancerWriter {
         }
     }
 
-    private static List<Entry> entries(Pool pool, SharedChecks checks, String six, boolean mark) {
+    private static List<Entry> entries(
+            ServerPool pool, SharedChecks checks, String six, boolean mark) {
         List<Entry> entries = new ArrayList<>();
-        for (Pool.Server server : pool.servers) {
+        for (ServerPool.Server server : pool.servers) {
             entries.add(Entry.of("real" + six, real(server, checks)));
         }
         String forward = pool.fallbackForward.orElse(pool.forward);
@@ -122,7 +132,7 @@ final class BalancerWriter {
         return entries;
     }
 
-    private static String real(Pool.Server server, SharedChecks checks) {
+    private static String real(ServerPool.Server server, SharedChecks checks) {
         String own =
                 server.request.isEmpty() || server.request.equals(checks.request)
                         ? ""
@@ -137,8 +147,8 @@ final class BalancerWriter {
                 + server.limits;
     }
 
-    private static String receive(Pool.Server server) {
-        Pool.Setting service = server.settings.get("service");
+    private static String receive(ServerPool.Server server) {
+        ServerPool.Setting service = server.settings.get("service");
         return service != null && service.value().equals("dns") ? ANY_ADDRESS : "";
     }
 
@@ -148,6 +158,6 @@ final class BalancerWriter {
     }
 
     private static String quoted(String text) {
-        return "\"" + Texts.untilFirst("\"", text) + "\"";
+        return "\"" + ConfigText.untilFirst("\"", text) + "\"";
     }
 }

@@ -1,5 +1,7 @@
 package heartbeat4j.migrate;
 
+import heartbeat4j.migrate.keepalived.ServerPool;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,8 +22,8 @@ final class CheckScript {
      *
      * @param service as ldirectord names it to the script: address and port, or a mark and 0
      */
-    void add(String service, Pool pool) {
-        for (Pool.Server server : pool.servers) {
+    void add(String service, ServerPool pool) {
+        for (ServerPool.Server server : pool.servers) {
             if (server.check.isEmpty()) {
                 continue;
             }
@@ -30,7 +32,7 @@ final class CheckScript {
             String address =
                     server.host.v4() ? server.host.text() : "[" + server.host.compressed() + "]";
             String port = alone ? ":\"*" : ":" + server.port.orElse("0") + "\"";
-            Pool.Check check = server.check.get();
+            ServerPool.Check check = server.check.get();
             String run =
                     check.dynamic()
                             ? check.command() + "; [ $? -ne 1 ]"

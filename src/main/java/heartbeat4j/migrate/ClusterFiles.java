@@ -1,8 +1,13 @@
 package heartbeat4j.migrate;
 
 import heartbeat4j.config.ConfigFiles;
-import heartbeat4j.config.Problem;
-import heartbeat4j.config.Texts;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Problem;
+import heartbeat4j.migrate.keepalived.KeepalivedConfig;
+import heartbeat4j.migrate.keepalived.TimeFormat;
+import heartbeat4j.migrate.keepalived.VrrpInstance;
+import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.migrate.syntax.SourcePosition;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,38 +25,43 @@ final class ClusterFiles {
     /** So many resources stay on one line, however long it is. */
     private static final int ON_ONE_LINE_MAX = 20;
 
-    private final List<HostFile> hosts;
+    private final List<KeepalivedConfig> hosts;
     private final List<String> nodes;
-    private final List<Unit> units;
-    private final Notes notes;
-    private final Timings timings;
-    private final Links links;
+    private final List<ImportedGroup> units;
+    private final Remarks notes;
+    private final TimingDirectives timings;
+    private final LinkDirectiveWriter links;
 
     /** Lines of checks and commands, by their text; what is written is one of these. */
-    private final Map<String, Place> places = new HashMap<>();
+    private final Map<String, SourcePosition> places = new HashMap<>();
 
     /** Those that heartbeat would refuse. */
     private final Set<String> refused = new HashSet<>();
 
-    ClusterFiles(List<HostFile> hosts, List<String> nodes, List<Unit> units, Notes notes) {
+    ClusterFiles(
+            List<KeepalivedConfig> hosts,
+            List<String> nodes,
+            List<ImportedGroup> units,
+            Remarks notes) {
         this.hosts = hosts;
         this.nodes = nodes;
         this.units = units;
         this.notes = notes;
-        this.timings = Timings.of(hosts, notes);
-        this.links = Links.of(hosts, notes);
+        this.timings = TimingDirectives.of(hosts, notes);
+        this.links = LinkDirectiveWriter.of(hosts, notes);
     }
 
     private String origin() {
         return hosts.stream()
-                .map(HostFile::shortFile)
+                .map(KeepalivedConfig::shortFile)
                 .distinct()
                 .collect(Collectors.joining(" and "));
     }
 
     String haCf() {
         List<String> text = new ArrayList<>();
-        text.add("# Made by \"ha import\" from " + Texts.visible(origin()) + " of keepalived.");
+        text.add(
+                "# Made by \"ha import\" from " + ConfigText.visible(origin()) + " of keepalived.");
         text.add("# The same file serves all nodes.");
         text.add("node " + String.join(" ", nodes));
         text.add("");
@@ -63,10 +73,10 @@ final class ClusterFiles {
         text.add("");
         text.add(
                 "# A dead node is found after the time that keepalived took with advert_int "
-                        + Times.seconds(timings.advertMillis())
+                        + TimeFormat.seconds(timings.advertMillis())
                         + ".");
-        text.add("keepalive " + Times.plain(timings.keepaliveMillis()));
-        text.add("deadtime " + Times.plain(timings.deadMillis()));
+        text.add("keepalive " + TimeFormat.plain(timings.keepaliveMillis()));
+        text.add("deadtime " + TimeFormat.plain(timings.deadMillis()));
         text.add("");
         text.addAll(failback());
         text.add("# As in keepalived, a group that moves often is not held back.");
@@ -86,13 +96,14 @@ final class ClusterFiles {
         }
     }
 
-    private List<Instance> instances() {
+    private List<VrrpInstance> instances() {
         return hosts.stream().flatMap(host -> host.instances.stream()).toList();
     }
 
     private List<String> failback() {
-        instances().forEach(instance -> Traps.nopreempt(notes, instance));
-        List<Instance> stay = instances().stream().filter(i -> i.nopreempt.isPresent()).toList();
+        instances().forEach(instance -> IneffectiveSettings.nopreempt(notes, instance));
+        List<VrrpInstance> stay =
+                instances().stream().filter(i -> i.nopreempt.isPresent()).toList();
         if (!stay.isEmpty()) {
             units.stream()
                     .filter(unit -> hosts.stream().noneMatch(host -> stays(unit, host)))
@@ -115,7 +126,7 @@ final class ClusterFiles {
                         .max(Long::compare)
                         .orElse(0L);
         if (delay > 0) {
-            lines.add("preempt_delay " + Times.shown(delay));
+            lines.add("preempt_delay " + TimeFormat.shown(delay));
         }
         instances().stream()
                 .filter(instance -> !instance.preemptDelayMillis.equals(Optional.of(delay)))
@@ -124,35 +135,37 @@ final class ClusterFiles {
     }
 
     private static String shown(long millis) {
-        return Times.seconds(millis);
+        return TimeFormat.seconds(millis);
     }
 
-    private void delay(Instance instance, String reason) {
+    private void delay(VrrpInstance instance, String reason) {
         instance.delayPlace.ifPresent(place -> notes.different(place, "preempt_delay: %s", reason));
     }
 
-    private static boolean stays(Unit unit, HostFile host) {
+    private static boolean stays(ImportedGroup unit, KeepalivedConfig host) {
         return unit.members().stream()
-                .map(member -> Units.counterpart(member, host))
+                .map(member -> ImportedGroups.counterpart(member, host))
                 .flatMap(Optional::stream)
                 .anyMatch(instance -> instance.nopreempt.isPresent());
     }
 
     private List<String> health() {
-        return merged(hosts.stream().map(host -> HealthLines.of(host, units, notes)).toList());
+        return merged(
+                hosts.stream().map(host -> HealthDirectiveWriter.of(host, units, notes)).toList());
     }
 
     private List<String> notifies() {
-        return merged(hosts.stream().map(host -> NotifyLines.of(host, units, notes)).toList());
+        return merged(
+                hosts.stream().map(host -> NotifyDirectiveWriter.of(host, units, notes)).toList());
     }
 
     /** ha.cf may differ between the nodes, so an operator can have both ways. */
-    private List<String> merged(List<List<Written>> all) {
-        List<String> written = all.getFirst().stream().map(Written::text).toList();
+    private List<String> merged(List<List<OutputLine>> all) {
+        List<String> written = all.getFirst().stream().map(OutputLine::text).toList();
         all.getFirst().forEach(line -> places.putIfAbsent(line.text(), line.place()));
         for (int i = 1; i < all.size(); i++) {
             String node = hosts.get(i).node;
-            List<String> own = all.get(i).stream().map(Written::text).toList();
+            List<String> own = all.get(i).stream().map(OutputLine::text).toList();
             all.get(i).stream()
                     .filter(line -> !written.contains(line.text()))
                     .forEach(line -> only(line, node));
@@ -181,7 +194,7 @@ final class ClusterFiles {
                     notes.leftOut(
                             places.get(line),
                             "heartbeat would not take \"%s\": %s",
-                            Texts.visible(line),
+                            ConfigText.visible(line),
                             error.text());
                 }
             }
@@ -189,32 +202,33 @@ final class ClusterFiles {
         return changed;
     }
 
-    private void only(Written line, String node) {
+    private void only(OutputLine line, String node) {
         notes.leftOut(
                 line.place(),
                 "only %s has this; write it into ha.cf there if it is meant: %s",
                 node,
-                Texts.visible(line.text()));
+                ConfigText.visible(line.text()));
     }
 
-    private void without(Written line, String node) {
+    private void without(OutputLine line, String node) {
         notes.different(
                 line.place(),
                 "%s does not have this, and gets it; take it out of ha.cf there if it is not"
                         + " meant: %s",
                 node,
-                Texts.visible(line.text()));
+                ConfigText.visible(line.text()));
     }
 
     String haresources() {
         List<String> text = new ArrayList<>();
-        text.add("# Made by \"ha import\" from " + Texts.visible(origin()) + " of keepalived.");
+        text.add(
+                "# Made by \"ha import\" from " + ConfigText.visible(origin()) + " of keepalived.");
         text.add("# The same file must be on all nodes. Services may follow the addresses.");
-        for (Unit unit : units) {
+        for (ImportedGroup unit : units) {
             List<String> order = unit.rank().nodes();
             String owner = nodes.size() > 2 ? String.join(",", order) : order.getFirst();
             text.add("");
-            text.add("# " + Texts.visible(unit.title()));
+            text.add("# " + ConfigText.visible(unit.title()));
             text.add(continued(owner, unit.resources()));
         }
         return String.join("\n", text) + "\n";
@@ -236,6 +250,6 @@ final class ClusterFiles {
     }
 
     List<String> toDo() {
-        return ToDo.of(hosts, nodes, units, links, timings);
+        return OperatorTasks.of(hosts, nodes, units, links, timings);
     }
 }

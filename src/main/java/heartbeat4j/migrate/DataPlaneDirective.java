@@ -1,7 +1,7 @@
 package heartbeat4j.migrate;
 
-import heartbeat4j.director.Layout;
-import heartbeat4j.director.Layout.Entry;
+import heartbeat4j.director.config.FileLayout;
+import heartbeat4j.director.config.FileLayout.Entry;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ final class DataPlaneDirective {
     private DataPlaneDirective() {}
 
     /** The same layout if it has no such service or already chooses a data plane. */
-    static Layout addTo(Layout layout) {
+    static FileLayout addTo(FileLayout layout) {
         List<String> features = features(layout);
         if (features.isEmpty() || layout.globals().stream().anyMatch(e -> e.name().equals(NAME))) {
             return layout;
@@ -28,10 +28,10 @@ final class DataPlaneDirective {
         globals.add(
                 Entry.comment("# IPVS where available, for " + String.join(", ", features) + "."));
         globals.add(Entry.of(NAME, "auto"));
-        return new Layout(globals, layout.services());
+        return new FileLayout(globals, layout.services());
     }
 
-    private static List<String> features(Layout layout) {
+    private static List<String> features(FileLayout layout) {
         Stream<Entry> services =
                 layout.services().stream()
                         .flatMap(s -> Stream.concat(s.title().stream(), s.entries().stream()));

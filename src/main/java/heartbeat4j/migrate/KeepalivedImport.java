@@ -3,10 +3,22 @@ package heartbeat4j.migrate;
 import static heartbeat4j.core.Invariants.check;
 
 import heartbeat4j.config.ConfigFiles;
-import heartbeat4j.config.Problem;
-import heartbeat4j.config.Severity;
-import heartbeat4j.config.Texts;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Problem;
+import heartbeat4j.config.model.Severity;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.migrate.keepalived.KeepalivedConfig;
+import heartbeat4j.migrate.keepalived.KeepalivedConfigReader;
+import heartbeat4j.migrate.keepalived.VrrpInstance;
+import heartbeat4j.migrate.syntax.BlockReader;
+import heartbeat4j.migrate.syntax.ImportCoverage;
+import heartbeat4j.migrate.syntax.IncludeResolver;
+import heartbeat4j.migrate.syntax.Preprocessor;
+import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.migrate.syntax.SourceLine;
+import heartbeat4j.migrate.syntax.SourcePosition;
+import heartbeat4j.migrate.syntax.Statement;
+import heartbeat4j.migrate.syntax.SyntaxProblems;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,19 +34,19 @@ public final class KeepalivedImport {
 
     private final List<String> peers;
     private final Map<String, String> ids;
-    private final Sources sources;
+    private final IncludeResolver sources;
     private final String key;
-    private final Mistakes mistakes = new Mistakes();
-    private final Notes notes = new Notes();
-    private final Account account;
+    private final SyntaxProblems mistakes = new SyntaxProblems();
+    private final Remarks notes = new Remarks();
+    private final ImportCoverage coverage;
 
     private KeepalivedImport(
             List<String> peers,
             Map<String, String> ids,
-            Sources sources,
+            IncludeResolver sources,
             String key,
-            Account account) {
-        this.account = account;
+            ImportCoverage coverage) {
+        this.coverage = coverage;
         this.peers = peers;
         this.ids = ids;
         this.sources = sources;
@@ -54,8 +66,8 @@ public final class KeepalivedImport {
      * @param peers names of further nodes, which have no file here
      * @param key for authkeys
      */
-    public static Imported run(
-            List<Input> inputs, List<String> peers, Sources sources, String key) {
+    public static ImportResult run(
+            List<Input> inputs, List<String> peers, IncludeResolver sources, String key) {
         return run(inputs, peers, Map.of(), sources, key);
     }
 
@@ -64,24 +76,24 @@ public final class KeepalivedImport {
      *
      * @param ids by node; lines that begin with {@code @ID} are for it
      */
-    public static Imported run(
+    public static ImportResult run(
             List<Input> inputs,
             List<String> peers,
             Map<String, String> ids,
-            Sources sources,
+            IncludeResolver sources,
             String key) {
-        return run(inputs, peers, ids, sources, key, new Account());
+        return run(inputs, peers, ids, sources, key, new ImportCoverage());
     }
 
-    static Imported run(
+    static ImportResult run(
             List<Input> inputs,
             List<String> peers,
             Map<String, String> ids,
-            Sources sources,
+            IncludeResolver sources,
             String key,
-            Account account) {
+            ImportCoverage coverage) {
         check(!inputs.isEmpty(), "no file");
-        return new KeepalivedImport(peers, ids, sources, key, account).imported(inputs);
+        return new KeepalivedImport(peers, ids, sources, key, coverage).imported(inputs);
     }
 
     /** As heartbeat writes it; absent when no node can be called that. */
@@ -90,23 +102,23 @@ public final class KeepalivedImport {
         return NodeName.isValid(lower) ? Optional.of(lower) : Optional.empty();
     }
 
-    private Imported imported(List<Input> inputs) {
-        List<HostFile> hosts = new ArrayList<>();
+    private ImportResult imported(List<Input> inputs) {
+        List<KeepalivedConfig> hosts = new ArrayList<>();
         inputs.forEach(input -> read(input, hosts));
         if (!mistakes.none()) {
-            return new Imported.Refused(mistakes.sorted());
+            return new ImportResult.Refused(mistakes.sorted());
         }
-        Twins.number(hosts, notes);
+        InstanceMatcher.number(hosts, notes);
         Map<String, String> files = new LinkedHashMap<>();
         List<String> toDo = new ArrayList<>();
-        if (!account.missing().isEmpty()) {
+        if (!coverage.missing().isEmpty()) {
             toDo.add(
                     "bring along the files that are included and missing here, and import again;"
                             + " what they hold is in none of the new files");
         }
         List<String> nodes = nodes(hosts);
         nameUnknownHosts(nodes);
-        List<Unit> units = Units.of(hosts, nodes, notes);
+        List<ImportedGroup> units = ImportedGroups.of(hosts, nodes, notes);
         if (!units.isEmpty()) {
             ClusterFiles cluster = new ClusterFiles(hosts, nodes, units, notes);
             files.put(ConfigFiles.HA_CF, cluster.haCf());
@@ -119,7 +131,7 @@ public final class KeepalivedImport {
                 errors = errors(files, nodes.getFirst());
             }
             if (!errors.isEmpty()) {
-                return new Imported.Unusable(
+                return new ImportResult.Unusable(
                         errors.stream().map(e -> withLine(e, files.get(e.file()))).toList());
             }
         }
@@ -127,13 +139,14 @@ public final class KeepalivedImport {
         if (files.isEmpty() && mistakes.none()) {
             nothing(hosts.getFirst());
         }
-        account.close(hosts.stream().flatMap(host -> host.statements.stream()).toList(), notes);
+        coverage.close(hosts.stream().flatMap(host -> host.statements.stream()).toList(), notes);
         return mistakes.none()
-                ? new Imported.Ready(files, notes.sorted(), toDo)
-                : new Imported.Refused(mistakes.sorted());
+                ? new ImportResult.Ready(files, notes.sorted(), toDo)
+                : new ImportResult.Refused(mistakes.sorted());
     }
 
-    private void balance(List<HostFile> hosts, Map<String, String> files, List<String> toDo) {
+    private void balance(
+            List<KeepalivedConfig> hosts, Map<String, String> files, List<String> toDo) {
         hosts.forEach(this::nameUnusedGroups);
         if (hosts.stream().allMatch(host -> host.virtualServers.isEmpty())) {
             return;
@@ -152,7 +165,7 @@ public final class KeepalivedImport {
                                 + " address in haresources");
     }
 
-    private void nameUnusedGroups(HostFile host) {
+    private void nameUnusedGroups(KeepalivedConfig host) {
         host.serverGroups.forEach(
                 (name, block) -> {
                     boolean used =
@@ -164,11 +177,14 @@ public final class KeepalivedImport {
                 });
     }
 
-    private void nothing(HostFile first) {
-        Place place = account.missing().stream().findFirst().orElse(new Place(first.file, 1, 1));
+    private void nothing(KeepalivedConfig first) {
+        SourcePosition place =
+                coverage.missing().stream()
+                        .findFirst()
+                        .orElse(new SourcePosition(first.file, 1, 1));
         mistakes.at(
                 place,
-                account.missing().isEmpty()
+                coverage.missing().isEmpty()
                         ? "expected a vrrp_instance or a virtual_server, found none to take over"
                         : "expected a vrrp_instance or a virtual_server, found none to take over,"
                                 + " and no file that is included here");
@@ -177,7 +193,7 @@ public final class KeepalivedImport {
     /** Lines for a host that no node is would be lost. */
     private void nameUnknownHosts(List<String> nodes) {
         List<String> known = nodes.stream().map(this::id).toList();
-        account.conditions()
+        coverage.conditions()
                 .forEach(
                         (id, place) -> {
                             if (!known.contains(id)) {
@@ -196,30 +212,37 @@ public final class KeepalivedImport {
     }
 
     private String id(String node) {
-        return ids.getOrDefault(node, Texts.untilFirst(".", node));
+        return ids.getOrDefault(node, ConfigText.untilFirst(".", node));
     }
 
-    private void read(Input input, List<HostFile> hosts) {
-        LineReader reader = readInto(input, hosts);
+    private void read(Input input, List<KeepalivedConfig> hosts) {
+        Preprocessor reader = readInto(input, hosts);
         // With lines for certain nodes, one file speaks for all of them.
         if (reader.conditional() && hosts.size() == 1) {
             peers.forEach(peer -> readInto(new Input(peer, input.file(), input.text()), hosts));
         }
     }
 
-    private LineReader readInto(Input input, List<HostFile> hosts) {
-        LineReader reader = new LineReader(id(input.node()), sources, account, mistakes, notes);
-        List<Line> lines = reader.read(input.file(), input.text());
+    private Preprocessor readInto(Input input, List<KeepalivedConfig> hosts) {
+        Preprocessor reader =
+                new Preprocessor(id(input.node()), sources, coverage, mistakes, notes);
+        List<SourceLine> lines = reader.read(input.file(), input.text());
         List<Statement> statements = BlockReader.read(lines, mistakes);
-        hosts.add(HostReader.read(input.node(), input.file(), statements, mistakes, notes));
+        hosts.add(
+                KeepalivedConfigReader.read(
+                        input.node(), input.file(), statements, mistakes, notes));
         return reader;
     }
 
-    private List<String> nodes(List<HostFile> hosts) {
+    private List<String> nodes(List<KeepalivedConfig> hosts) {
         List<String> nodes = new ArrayList<>(hosts.stream().map(host -> host.node).toList());
         peers.stream().filter(peer -> !nodes.contains(peer)).forEach(nodes::add);
         int most =
-                1 + hosts.getFirst().instances.stream().mapToInt(Instance::others).max().orElse(0);
+                1
+                        + hosts.getFirst().instances.stream()
+                                .mapToInt(VrrpInstance::others)
+                                .max()
+                                .orElse(0);
         while (nodes.size() < Math.max(2, most)) {
             nodes.add(nodes.contains(UNNAMED) ? UNNAMED + "-" + nodes.size() : UNNAMED);
         }
@@ -243,7 +266,7 @@ public final class KeepalivedImport {
                         Optional.of(files.get(ConfigFiles.HA_CF)),
                         Optional.of(files.get(ConfigFiles.AUTHKEYS)),
                         Optional.of(files.get(ConfigFiles.HARESOURCES)));
-        return config.check(new MeantHost(node)).problems().stream()
+        return config.check(new AssumedHostFacts(node)).problems().stream()
                 .filter(problem -> problem.severity() == Severity.ERROR)
                 .toList();
     }
@@ -258,6 +281,6 @@ public final class KeepalivedImport {
                 problem.file(),
                 problem.line(),
                 problem.severity(),
-                problem.text() + "; the line would be: " + Texts.visible(line));
+                problem.text() + "; the line would be: " + ConfigText.visible(line));
     }
 }

@@ -1,8 +1,13 @@
 package heartbeat4j.migrate;
 
-import heartbeat4j.config.Texts;
-import heartbeat4j.director.Finding;
-import heartbeat4j.director.Layout;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.director.config.FileLayout;
+import heartbeat4j.director.model.Finding;
+import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.migrate.syntax.SourceLine;
+import heartbeat4j.migrate.syntax.SourcePosition;
+import heartbeat4j.migrate.syntax.SyntaxProblems;
+import heartbeat4j.migrate.syntax.TextNormalizer;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -21,19 +26,19 @@ public final class LdirectordImport {
     /** Whether a text is one, and not a keepalived.conf. */
     public static boolean concerns(String file, String text) {
         return file.endsWith(LDIRECTORD_CF)
-                || SavedText.lines(file, text).stream()
+                || TextNormalizer.lines(file, text).stream()
                         .anyMatch(line -> OWN_LINE.matcher(line.text()).lookingAt());
     }
 
     /** Reads the file and writes it anew. */
-    public static Imported run(String file, String text) {
-        Mistakes mistakes = new Mistakes();
-        Notes notes = new Notes();
-        Layout layout = read(file, text, mistakes, notes);
+    public static ImportResult run(String file, String text) {
+        SyntaxProblems mistakes = new SyntaxProblems();
+        Remarks notes = new Remarks();
+        FileLayout layout = read(file, text, mistakes, notes);
         if (!mistakes.none()) {
-            return new Imported.Refused(mistakes.sorted());
+            return new ImportResult.Refused(mistakes.sorted());
         }
-        Layout extended = DataPlaneDirective.addTo(layout);
+        FileLayout extended = DataPlaneDirective.addTo(layout);
         String written = extended.text();
         List<String> toDo = new ArrayList<>(BalancerValidation.toDo(written));
         if (!extended.equals(layout)) {
@@ -41,19 +46,20 @@ public final class LdirectordImport {
                     "name the file as director::ldirectord.cf in haresources: it now has"
                             + " \"dataplane = auto\", which ldirectord itself refuses");
         }
-        return new Imported.Ready(Map.of(LDIRECTORD_CF, written), notes.sorted(), toDo);
+        return new ImportResult.Ready(Map.of(LDIRECTORD_CF, written), notes.sorted(), toDo);
     }
 
-    static Layout read(String file, String text, Mistakes mistakes, Notes notes) {
-        List<String> lines = SavedText.lines(file, text).stream().map(Line::text).toList();
-        Layout.Judged judged =
-                Layout.read(
+    static FileLayout read(String file, String text, SyntaxProblems mistakes, Remarks notes) {
+        List<String> lines =
+                TextNormalizer.lines(file, text).stream().map(SourceLine::text).toList();
+        FileLayout.Judged judged =
+                FileLayout.read(
                         String.join("\n", lines) + "\n", new TargetHost(TargetHost.Lacks.NOTHING));
         for (Finding finding : judged.findings()) {
             String line = lines.get(finding.line() - 1);
             int column = line.length() - line.stripLeading().length() + 1;
-            Place place = new Place(file, finding.line(), column);
-            String said = Texts.visible(finding.text());
+            SourcePosition place = new SourcePosition(file, finding.line(), column);
+            String said = ConfigText.visible(finding.text());
             switch (finding.weight()) {
                 case ERROR -> mistakes.at(place, "%s", said);
                 case WARNING -> notes.leftOut(place, "%s", said);

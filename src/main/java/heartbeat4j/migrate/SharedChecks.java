@@ -1,8 +1,10 @@
 package heartbeat4j.migrate;
 
-import heartbeat4j.director.DirectorWord;
-import heartbeat4j.migrate.Pool.Server;
-import heartbeat4j.migrate.Pool.Setting;
+import heartbeat4j.director.config.DirectorDirective;
+import heartbeat4j.migrate.keepalived.ServerPool;
+import heartbeat4j.migrate.keepalived.ServerPool.Server;
+import heartbeat4j.migrate.keepalived.ServerPool.Setting;
+import heartbeat4j.migrate.syntax.Remarks;
 
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -40,8 +42,8 @@ final class SharedChecks {
     private static final Optional<String> PING = Optional.of("ping");
     private static final Optional<String> NEGOTIATE = Optional.of("negotiate");
 
-    private final Pool pool;
-    private final Notes notes;
+    private final ServerPool pool;
+    private final Remarks notes;
 
     /** For all servers, by ldirectord's words. */
     final Map<String, String> section = new LinkedHashMap<>();
@@ -49,7 +51,7 @@ final class SharedChecks {
     /** For all servers, where they are asked for something. */
     Optional<String> request = Optional.empty();
 
-    SharedChecks(Pool pool, Notes notes) {
+    SharedChecks(ServerPool pool, Remarks notes) {
         this.pool = pool;
         this.notes = notes;
         if (pool.servers.isEmpty()) {
@@ -150,7 +152,7 @@ final class SharedChecks {
     String own(Server server) {
         StringBuilder text = new StringBuilder();
         boolean asks = checktype(server).equals(NEGOTIATE) && !section.containsKey("service");
-        for (String word : DirectorWord.names(DirectorWord.Place.SERVER)) {
+        for (String word : DirectorDirective.names(DirectorDirective.Place.SERVER)) {
             Optional<String> value = value(server, word);
             boolean question = word.equals("service") || word.equals("virtualhost");
             if ((asks || !question)

@@ -1,7 +1,7 @@
 package heartbeat4j.migrate;
 
-import heartbeat4j.config.Texts;
-import heartbeat4j.director.Surroundings;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.director.config.HostResolver;
 
 import java.net.InetAddress;
 import java.util.Collection;
@@ -15,7 +15,7 @@ import java.util.Set;
  * Models the node that will run an ldirectord.cf, so that an import gives the same result on any
  * machine. Every host and port name resolves, to a placeholder, and is recorded.
  */
-final class TargetHost implements Surroundings {
+final class TargetHost implements HostResolver {
     /** Names in /etc/services whose port selects a health check; other ports need only differ. */
     private static final Map<String, Integer> CHECKED_PORTS =
             Map.ofEntries(
@@ -93,6 +93,6 @@ final class TargetHost implements Surroundings {
 
     @Override
     public String didYouMean(String word, Collection<String> known) {
-        return Texts.didYouMean(word, known);
+        return ConfigText.didYouMean(word, known);
     }
 }

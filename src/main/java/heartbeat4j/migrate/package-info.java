@@ -1,2 +1,2 @@
-/** Reads what other programs were configured with, and writes it in heartbeat's files. */
+/** Converts keepalived and ldirectord configurations for {@code ha import}. */
 package heartbeat4j.migrate;

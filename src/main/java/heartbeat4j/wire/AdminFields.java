@@ -1,8 +1,8 @@
 package heartbeat4j.wire;
 
-import heartbeat4j.core.AdminReport;
 import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.Status.GroupState;
+import heartbeat4j.core.message.AdminReport;
+import heartbeat4j.core.status.Status.GroupState;
 
 import java.util.ArrayList;
 import java.util.Arrays;

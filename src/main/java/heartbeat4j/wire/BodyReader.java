@@ -1,12 +1,12 @@
 package heartbeat4j.wire;
 
-import heartbeat4j.core.AddressLease;
-import heartbeat4j.core.AddressWords;
-import heartbeat4j.core.Body;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.AddressReport;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.core.resource.GroupName;
 
 import java.time.Duration;
 import java.util.Arrays;
@@ -65,11 +65,11 @@ final class BodyReader {
                 deadtime,
                 protocol,
                 claim(map),
-                VoiceFields.read(map),
-                new AddressWords(lease(map), map.flag("h4j_asks").orElse(false)),
-                FitnessFields.read(map),
+                OwnershipFields.read(map),
+                new AddressReport(lease(map), map.flag("h4j_asks").orElse(false)),
+                HealthFields.read(map),
                 FenceFields.read(map),
-                FileFields.read(map),
+                ConfigDigestFields.read(map),
                 ReceptionFields.read(map),
                 AdminFields.read(map));
     }

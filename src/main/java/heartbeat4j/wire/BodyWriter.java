@@ -2,10 +2,10 @@ package heartbeat4j.wire;
 
 import static heartbeat4j.core.Invariants.check;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.resource.GroupName;
 
 import java.time.Duration;
 import java.util.List;
@@ -122,10 +122,10 @@ final class BodyWriter {
         if (status.addresses().asks()) {
             text("h4j_asks", "1");
         }
-        FitnessFields.write(status.fitness(), fields);
-        status.voice().ifPresent(voice -> VoiceFields.write(voice, fields));
+        HealthFields.write(status.fitness(), fields);
+        status.voice().ifPresent(voice -> OwnershipFields.write(voice, fields));
         FenceFields.write(status.fence(), fields);
-        FileFields.write(status.files(), fields);
+        ConfigDigestFields.write(status.files(), fields);
         status.reception().ifPresent(reception -> ReceptionFields.write(reception, fields));
         status.admin().ifPresent(report -> AdminFields.write(report, fields));
     }

@@ -1,16 +1,16 @@
 package heartbeat4j.wire;
 
-import static heartbeat4j.wire.VoiceFields.append;
-import static heartbeat4j.wire.VoiceFields.hex;
-import static heartbeat4j.wire.VoiceFields.isHex;
+import static heartbeat4j.wire.OwnershipFields.append;
+import static heartbeat4j.wire.OwnershipFields.hex;
+import static heartbeat4j.wire.OwnershipFields.isHex;
 
-import heartbeat4j.core.Connectivity;
-import heartbeat4j.core.Connectivity.Holder;
-import heartbeat4j.core.Connectivity.Report;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Voice;
+import heartbeat4j.core.message.Connectivity;
+import heartbeat4j.core.message.Connectivity.Holder;
+import heartbeat4j.core.message.Connectivity.Report;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.resource.GroupName;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -59,9 +59,9 @@ final class ConnectivityFields {
         append(text, Long.toHexString(report.beat()));
         append(text, report.haresources());
         append(text, Integer.toHexString(report.claims().size()));
-        for (Voice.Word claim : report.claims()) {
+        for (OwnershipReport.Word claim : report.claims()) {
             append(text, claim.group().text());
-            append(text, VoiceFields.word(claim.stance()));
+            append(text, OwnershipFields.word(claim.stance()));
         }
     }
 
@@ -131,18 +131,20 @@ final class ConnectivityFields {
                         && isHex(tokens.get(2))
                         && isHex(tokens.get(4))
                         && hex(tokens.get(4))
-                                <= Math.min(Voice.WORDS_MAX, (tokens.size() - REPORT_HEADER) / 2);
+                                <= Math.min(
+                                        OwnershipReport.WORDS_MAX,
+                                        (tokens.size() - REPORT_HEADER) / 2);
         if (!valid) {
             return Optional.empty();
         }
-        List<Voice.Word> claims = new ArrayList<>();
+        List<OwnershipReport.Word> claims = new ArrayList<>();
         for (int i = REPORT_HEADER; claims.size() < hex(tokens.get(4)); i += 2) {
-            Optional<Voice.Stance> stance = VoiceFields.stance(tokens.get(i + 1));
+            Optional<OwnershipReport.Stance> stance = OwnershipFields.stance(tokens.get(i + 1));
             if (stance.isEmpty()) {
                 return Optional.empty();
             }
             claims.add(
-                    new Voice.Word(
+                    new OwnershipReport.Word(
                             new GroupName(tokens.get(i)),
                             stance.get(),
                             Optional.empty(),

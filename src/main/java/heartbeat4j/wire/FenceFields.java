@@ -1,10 +1,10 @@
 package heartbeat4j.wire;
 
-import heartbeat4j.core.FenceWords;
-import heartbeat4j.core.FenceWords.Silent;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.SelfFenceState;
+import heartbeat4j.core.message.FencingState;
+import heartbeat4j.core.message.FencingState.Silent;
+import heartbeat4j.core.message.SelfFenceState;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,7 +29,7 @@ final class FenceFields {
 
     private FenceFields() {}
 
-    static void write(FenceWords words, List<Field> fields) {
+    static void write(FencingState words, List<Field> fields) {
         if (words.empty()) {
             return;
         }
@@ -47,9 +47,9 @@ final class FenceFields {
         }
     }
 
-    static FenceWords read(FieldMap map) {
+    static FencingState read(FieldMap map) {
         if (!map.has(NAME)) {
-            return FenceWords.NONE;
+            return FencingState.NONE;
         }
         List<String> words =
                 Arrays.stream(map.required(NAME).split(" ")).filter(w -> !w.isEmpty()).toList();
@@ -64,9 +64,9 @@ final class FenceFields {
         }
         if (!flags || rows.size() != words.size() / ROW) {
             map.fail(NAME + " cannot be understood");
-            return FenceWords.NONE;
+            return FencingState.NONE;
         }
-        return new FenceWords(
+        return new FencingState(
                 words.get(0).equals("1"), words.get(1).equals("1"), rows, selfFence(map));
     }
 

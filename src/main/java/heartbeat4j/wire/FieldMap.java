@@ -1,9 +1,9 @@
 package heartbeat4j.wire;
 
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Message.Text;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
+import heartbeat4j.core.message.Message.Text;
 
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -47,7 +47,7 @@ abstract sealed class FieldReader permits NetstringReader, ClassicReader {
     }
 
     final Field.Text text(String name, int from, int to) {
-        String text = Texts.decode(bytes, from, to);
+        String text = LosslessUtf8.decode(bytes, from, to);
         if (text.indexOf(0) >= 0) {
             fail("field " + name + ": NUL in a text");
         }
@@ -81,7 +81,7 @@ abstract sealed class FieldReader permits NetstringReader, ClassicReader {
 
     /** Reads the name in front of the equals sign. */
     final String name(int from, int to) {
-        String name = Texts.decode(bytes, from, to);
+        String name = LosslessUtf8.decode(bytes, from, to);
         if (!isName(name)) {
             fail("malformed field name");
         }

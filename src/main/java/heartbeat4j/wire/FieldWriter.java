@@ -13,7 +13,7 @@ final class FieldWriter {
         ByteBuilder bytes = new ByteBuilder(fields.size() * FIELD_BYTES_USUAL);
         bytes.addAscii(Encoding.NETSTRING.start());
         for (Field field : fields) {
-            byte[] name = Texts.encode(field.name());
+            byte[] name = LosslessUtf8.encode(field.name());
             byte[] value = netstringValue(field.value());
             bytes.addAscii(Integer.toString(name.length + value.length + 4))
                     .add(':')
@@ -30,7 +30,7 @@ final class FieldWriter {
 
     private static byte[] netstringValue(Field.Value value) {
         return switch (value) {
-            case Field.Text(String text) -> Texts.encode(text);
+            case Field.Text(String text) -> LosslessUtf8.encode(text);
             case Field.Binary(Octets octets) -> octets.bytes();
             case Field.Struct(List<Field> fields) -> netstring(fields);
             case Field.TextList(List<String> texts) -> list(texts);
@@ -41,7 +41,7 @@ final class FieldWriter {
     static byte[] list(List<String> texts) {
         ByteBuilder bytes = new ByteBuilder(texts.size() * FIELD_BYTES_USUAL);
         for (String text : texts) {
-            byte[] encoded = Texts.encode(text);
+            byte[] encoded = LosslessUtf8.encode(text);
             bytes.addAscii(Integer.toString(encoded.length)).add(':').add(encoded).add(',');
         }
         return bytes.bytes();
@@ -74,7 +74,7 @@ final class FieldWriter {
             if (!(field.value() instanceof Field.Text)) {
                 bytes.add('(').add(field.value().digit()).add(')');
             }
-            bytes.add(Texts.encode(field.name()))
+            bytes.add(LosslessUtf8.encode(field.name()))
                     .add('=')
                     .add(classicValue(field.value(), depth))
                     .add(Levels.lineEnd(depth));
@@ -85,7 +85,7 @@ final class FieldWriter {
     private static byte[] classicValue(Field.Value value, int depth) {
         return switch (value) {
             case Field.Text(String text) ->
-                    Texts.encode(text.replace('\n', (char) Levels.TEXT_NEWLINE));
+                    LosslessUtf8.encode(text.replace('\n', (char) Levels.TEXT_NEWLINE));
             case Field.Binary(Octets octets) -> Base64.getEncoder().encode(octets.bytes());
             case Field.Struct(List<Field> fields) ->
                     classicEnclosed(classicLines(fields, depth + 1), depth + 1);

@@ -1,12 +1,12 @@
 package heartbeat4j.wire;
 
-import heartbeat4j.core.Body;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.Message;
-import heartbeat4j.core.Message.Header;
-import heartbeat4j.core.Message.Text;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.message.Message.Header;
+import heartbeat4j.core.message.Message.Text;
 
 import java.util.ArrayList;
 import java.util.List;

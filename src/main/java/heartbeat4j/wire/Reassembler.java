@@ -1,7 +1,7 @@
 package heartbeat4j.wire;
 
-import heartbeat4j.core.Message;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.Message;
 
 import java.util.Collections;
 import java.util.Comparator;

@@ -2,8 +2,8 @@ package heartbeat4j.wire;
 
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Reception;
-import heartbeat4j.core.Voice;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.message.ReceptionReport;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 import java.util.StringJoiner;
 
 /**
- * The heartbeat field that carries a {@link Reception}.
+ * The heartbeat field that carries a {@link ReceptionReport}.
  *
  * <pre>
  * h4j_accepts  NODE GENERATION SEQUENCE ...   numbers in hexadecimal; empty if no peer is absent
@@ -24,9 +24,9 @@ final class ReceptionFields {
 
     private ReceptionFields() {}
 
-    static void write(Reception reception, List<Field> fields) {
+    static void write(ReceptionReport reception, List<Field> fields) {
         StringJoiner text = new StringJoiner(" ");
-        for (Voice.Echo last : reception.absent()) {
+        for (OwnershipReport.Echo last : reception.absent()) {
             text.add(last.node().text())
                     .add(Long.toHexString(last.generation().number()))
                     .add(Long.toHexString(last.beat()));
@@ -34,19 +34,19 @@ final class ReceptionFields {
         fields.add(Field.text(NAME, text.toString()));
     }
 
-    static Optional<Reception> read(FieldMap map) {
-        return map.text(NAME).map(text -> new Reception(rows(text, map)));
+    static Optional<ReceptionReport> read(FieldMap map) {
+        return map.text(NAME).map(text -> new ReceptionReport(rows(text, map)));
     }
 
-    private static List<Voice.Echo> rows(String text, FieldMap map) {
+    private static List<OwnershipReport.Echo> rows(String text, FieldMap map) {
         List<String> cells = text.isEmpty() ? List.of() : List.of(text.split(" ", -1));
-        List<Voice.Echo> rows = new ArrayList<>();
+        List<OwnershipReport.Echo> rows = new ArrayList<>();
         for (int i = 0; i + COLUMNS <= cells.size(); i += COLUMNS) {
             OptionalLong generation = Numbers.parse(cells.get(i + 1), 16);
             OptionalLong sequence = Numbers.parse(cells.get(i + 2), 16);
             if (NodeName.isValid(cells.get(i)) && generation.isPresent() && sequence.isPresent()) {
                 rows.add(
-                        new Voice.Echo(
+                        new OwnershipReport.Echo(
                                 NodeName.of(cells.get(i)),
                                 new Generation(generation.getAsLong()),
                                 sequence.getAsLong()));

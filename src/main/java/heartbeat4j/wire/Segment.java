@@ -2,10 +2,10 @@ package heartbeat4j.wire;
 
 import static heartbeat4j.core.Invariants.check;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -79,7 +79,7 @@ final class Sendable {
 
     private boolean fits(String text, int depth) {
         return text.indexOf(0) < 0
-                && Texts.isEncodable(text)
+                && LosslessUtf8.isEncodable(text)
                 && !(classic && depth > 0 && text.chars().anyMatch(Levels::isReserved));
     }
 

@@ -1,2 +1,2 @@
-/** Turns bytes into messages and messages into bytes, in Heartbeat's two encodings. */
+/** Encodes and decodes messages in Heartbeat's two formats. */
 package heartbeat4j.wire;

@@ -11,30 +11,30 @@ import static heartbeat4j.core.Fixture.seconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.AddressLease;
-import heartbeat4j.core.AddressWords;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.FenceRules;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.JobId;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.ScriptResult;
-import heartbeat4j.core.Status;
-import heartbeat4j.core.Verb;
 import heartbeat4j.core.address.ProbeResult.Evidence;
 import heartbeat4j.core.membership.FormerLife;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.PeerEndpoints;
+import heartbeat4j.core.message.AddressReport;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
 import heartbeat4j.core.node.Node;
+import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.FenceRules;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -407,7 +407,7 @@ class AddressMachineTest implements ClusterView {
         Message message =
                 new Message(
                         Fixture.header(BOB, generation, sequence, Optional.empty()),
-                        Fixture.status(Peer.ACTIVE).withAddresses(new AddressWords(seconds, true)),
+                        Fixture.status(Peer.ACTIVE).withAddresses(new AddressReport(seconds, true)),
                         PeerEndpoints.advertise(List.of(macs)));
         node.step(now, new Event.MessageArrived(message, ETH0, Optional.of(BOBS_IP)));
     }

@@ -1,9 +1,9 @@
 package heartbeat4j.core.address;
 
-import heartbeat4j.core.AddressArgument;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Resource;
-import heartbeat4j.daemon.AddressEffects;
+import heartbeat4j.core.resource.AddressArgument;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.engine.AddressEffects;
 
 import java.util.Optional;
 

@@ -7,15 +7,15 @@ import static heartbeat4j.core.Fixture.seconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.BuiltIn;
 import heartbeat4j.core.Fixture;
-import heartbeat4j.core.JobId;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.ScriptResult;
-import heartbeat4j.core.Status.GroupState;
-import heartbeat4j.core.Verb;
+import heartbeat4j.core.resource.BuiltInAddresses;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +25,8 @@ import java.util.TreeSet;
 
 /** Addresses that the daemon adds by itself have their turn together. */
 class BuiltInAddressesTest {
-    private static final BuiltIn BUILT_IN = new BuiltIn(List.of("IPaddr"), List.of());
+    private static final BuiltInAddresses BUILT_IN =
+            new BuiltInAddresses(List.of("IPaddr"), List.of());
 
     private final Outbox outbox = new Outbox();
     private final TreeSet<String> running = new TreeSet<>();

@@ -10,16 +10,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Check;
 import heartbeat4j.core.CheckName;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Failback;
 import heartbeat4j.core.Fixture;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.HealthRules;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Points;
-import heartbeat4j.core.Status;
+import heartbeat4j.core.message.HealthPenalty;
+import heartbeat4j.core.policy.Check;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.HealthRules;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.Outbox;
 
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +37,7 @@ class ChecksTest {
             new ResourceTable(
                     Fixture.policy(Failback.ON),
                     List.of(),
-                    new Accord(Fixture.policy(Failback.ON), List.of(), Fixture.OURS),
+                    new ConfigConsistency(Fixture.policy(Failback.ON), List.of(), Fixture.OURS),
                     outbox);
 
     private Checks board(Check... checks) {
@@ -67,7 +67,7 @@ class ChecksTest {
     void aCheckThatNeverAnsweredSpeaksAgainstNothingButIsUndecided() {
         Checks board = board(unfit(NGINX, 3, 2));
 
-        assertEquals(Points.NONE, board.points());
+        assertEquals(HealthPenalty.NONE, board.points());
         assertTrue(board.undecided(START));
         assertFalse(board.undecided(after(seconds(60))), "it may never answer");
         assertEquals(Optional.empty(), board.views(START).getFirst().good());
@@ -79,7 +79,7 @@ class ChecksTest {
 
         answer(board, NGINX, false);
 
-        assertEquals(Points.UNFIT, board.points().of(WEB));
+        assertEquals(HealthPenalty.UNFIT, board.points().of(WEB));
         assertFalse(board.undecided(START));
         assertEquals(List.of("check chk_nginx is bad"), Fixture.lines(outbox.drain()));
     }
@@ -93,7 +93,7 @@ class ChecksTest {
 
         answer(board, card, false);
 
-        assertEquals(Points.UNFIT, board.points().of(WEB));
+        assertEquals(HealthPenalty.UNFIT, board.points().of(WEB));
         assertEquals(0, board.points().of(MAIL));
 
         board.setRules(START, rules(weighing(card, 7)));
@@ -104,7 +104,7 @@ class ChecksTest {
         board.setRules(START, rules());
         board.watch(START, new Event.AddressInterfaces(List.of()));
 
-        assertEquals(Points.NONE, board.points());
+        assertEquals(HealthPenalty.NONE, board.points());
     }
 
     @Test
@@ -116,13 +116,13 @@ class ChecksTest {
         board.builtIn(START, new Event.BuiltInCheck(check, false, "refused"));
         board.setRules(START, rules());
 
-        assertEquals(Points.UNFIT, board.points().of(WEB));
+        assertEquals(HealthPenalty.UNFIT, board.points().of(WEB));
         assertEquals(0, board.points().of(MAIL));
         assertFalse(board.undecided(START));
 
         board.builtIn(START, new Event.BuiltInCheck(check, true, "works"));
 
-        assertEquals(Points.NONE, board.points());
+        assertEquals(HealthPenalty.NONE, board.points());
         assertEquals(List.of(), board.views(START));
         assertEquals(
                 List.of("check disk is bad", "check disk is good again"),
@@ -134,19 +134,19 @@ class ChecksTest {
         Checks board = board(unfit(NGINX, 3, 2));
 
         answer(board, NGINX, true, false, false, true, false, false);
-        assertEquals(Points.NONE, board.points());
+        assertEquals(HealthPenalty.NONE, board.points());
         assertTrue(board.undecided(START));
 
         answer(board, NGINX, false);
-        assertEquals(Points.UNFIT, board.points().of(WEB));
+        assertEquals(HealthPenalty.UNFIT, board.points().of(WEB));
         Status.Decision bad = outbox.decisions().getLast();
         assertEquals("exit code 1, 3 times in a row", bad.because());
 
         answer(board, NGINX, true, false, true);
-        assertEquals(Points.UNFIT, board.points().of(WEB));
+        assertEquals(HealthPenalty.UNFIT, board.points().of(WEB));
 
         answer(board, NGINX, true);
-        assertEquals(Points.NONE, board.points());
+        assertEquals(HealthPenalty.NONE, board.points());
         assertEquals("check chk_nginx is good again", outbox.decisions().getLast().what());
     }
 
@@ -169,7 +169,7 @@ class ChecksTest {
         answer(board, NGINX, false);
         answer(board, DISK, false);
 
-        assertEquals(Points.UNFIT, board.points().of(WEB));
+        assertEquals(HealthPenalty.UNFIT, board.points().of(WEB));
         assertEquals(Check.WEIGHT_MAX, board.points().of(MAIL));
     }
 

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.FlapLimit;
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.policy.FlapLimit;
 
 import org.junit.jupiter.api.Test;
 

@@ -6,17 +6,17 @@ import static heartbeat4j.core.Fixture.WEB;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Failback;
 import heartbeat4j.core.Fixture;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupMoves;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Role;
-import heartbeat4j.core.ScriptResult;
-import heartbeat4j.core.Verb;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.Role;
 
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +29,10 @@ class RolesTest {
     private final Policy policy = Fixture.policy(Failback.ON);
     private final ResourceTable resources =
             new ResourceTable(
-                    policy, List.of(), new Accord(policy, List.of(), Fixture.OURS), outbox);
+                    policy,
+                    List.of(),
+                    new ConfigConsistency(policy, List.of(), Fixture.OURS),
+                    outbox);
     private final List<String> told = new ArrayList<>();
     private Optional<String> unfit = Optional.empty();
     private boolean startsFail;

@@ -11,15 +11,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Failback;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Outbox;
 import heartbeat4j.core.membership.Jitter;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.step.Outbox;
 
 import org.junit.jupiter.api.Test;
 

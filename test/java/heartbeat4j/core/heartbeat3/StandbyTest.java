@@ -11,19 +11,19 @@ import static heartbeat4j.core.Fixture.seconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Body.AskResources;
-import heartbeat4j.core.Body.AskResources.Step;
-import heartbeat4j.core.Failback;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Outbox;
 import heartbeat4j.core.membership.Jitter;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Body.AskResources;
+import heartbeat4j.core.message.Body.AskResources.Step;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -8,9 +8,9 @@ import static heartbeat4j.core.Fixture.seconds;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Words;
 
 import org.junit.jupiter.api.Test;
 
@@ -84,8 +84,8 @@ class LocalHealthTest {
         String deadtime =
                 "deadtime %s instead of %s"
                         .formatted(
-                                Words.seconds(TIMING.deadtime().multipliedBy(2)),
-                                Words.seconds(TIMING.deadtime()));
+                                Formats.seconds(TIMING.deadtime().multipliedBy(2)),
+                                Formats.seconds(TIMING.deadtime()));
 
         assertEquals(
                 Optional.of("own health 2 of 4: loop 1.3 s late; " + deadtime),

@@ -18,18 +18,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Failback;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
 import heartbeat4j.core.membership.Membership.Arrival;
 import heartbeat4j.core.membership.Membership.LifeChange;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import org.junit.jupiter.api.Test;
 
@@ -44,7 +44,7 @@ class MembershipTest {
     private final Transmitter transmitter = new Transmitter(policy, OUR_UUID, OURS, outbox);
     private final Membership membership =
             new Membership(policy, transmitter, outbox, START, seconds(10), new TreeMap<>());
-    private final OwnPulse pulse = new OwnPulse(START);
+    private final StallDetector pulse = new StallDetector(START);
     private final Peer bob = membership.peers().iterator().next();
 
     private LifeChange hear(Moment now, Generation generation, long sequence, Body body) {

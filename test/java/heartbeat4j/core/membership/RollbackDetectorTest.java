@@ -10,19 +10,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Failback;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.Reception;
-import heartbeat4j.core.Voice;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.message.ReceptionReport;
 import heartbeat4j.core.node.Node;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -105,14 +105,14 @@ class RollbackDetectorTest {
     void peerThatWouldReportARollbackRaisesNoSuspicion() {
         node.daemonStartedAt(START, CLOCK);
 
-        hearForAWhile(CLOCK, OF_HEARTBEAT_3.with(new Reception(List.of()), Optional.empty()));
+        hearForAWhile(CLOCK, OF_HEARTBEAT_3.with(new ReceptionReport(List.of()), Optional.empty()));
 
         assertFalse(rejoins());
     }
 
     private static Body.Status hasSeen(NodeName of, long generation, long beat) {
-        var last = new Voice.Echo(of, new Generation(generation), beat);
-        return Fixture.status("active").with(new Reception(List.of(last)), Optional.empty());
+        var last = new OwnershipReport.Echo(of, new Generation(generation), beat);
+        return Fixture.status("active").with(new ReceptionReport(List.of(last)), Optional.empty());
     }
 
     private void hearForAWhile(long clock, Body.Status status) {

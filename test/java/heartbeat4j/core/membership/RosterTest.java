@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Failback;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
 import heartbeat4j.core.node.Node;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
 
 import org.junit.jupiter.api.Test;
 

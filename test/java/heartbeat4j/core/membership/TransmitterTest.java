@@ -9,12 +9,12 @@ import static heartbeat4j.core.Fixture.millis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Failback;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Outbox;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

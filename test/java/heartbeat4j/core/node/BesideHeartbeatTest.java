@@ -10,21 +10,21 @@ import static heartbeat4j.core.Fixture.seconds;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Body.AskResources;
-import heartbeat4j.core.Body.AskResources.Step;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Failback;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.RequestId;
-import heartbeat4j.core.Verb;
 import heartbeat4j.core.membership.FormerLife;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Body.AskResources;
+import heartbeat4j.core.message.Body.AskResources.Step;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.RequestId;
 
 import org.junit.jupiter.api.Test;
 

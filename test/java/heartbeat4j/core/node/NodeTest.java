@@ -14,20 +14,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.AddressLease;
-import heartbeat4j.core.AddressWords;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Failback;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.RequestId;
-import heartbeat4j.core.ScriptResult;
 import heartbeat4j.core.membership.FormerLife;
+import heartbeat4j.core.message.AddressReport;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.RequestId;
 
 import org.junit.jupiter.api.Test;
 
@@ -142,7 +142,7 @@ class NodeTest {
         pass(seconds(1));
         seen.clear();
 
-        bobSays(status("active").withAddresses(new AddressWords(OptionalInt.of(5), true)));
+        bobSays(status("active").withAddresses(new AddressReport(OptionalInt.of(5), true)));
         pass(seconds(1));
 
         assertEquals(Set.of(5), Set.copyOf(leasesTold()));

@@ -3,10 +3,10 @@ package heartbeat4j.core.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.GroupMoves;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.ResourceKey;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceKey;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;

@@ -4,33 +4,33 @@ import static heartbeat4j.core.Fixture.ETH0;
 import static heartbeat4j.core.Fixture.LIMITS;
 import static heartbeat4j.core.Fixture.TIMING;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.AddressLease;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.FenceRules;
-import heartbeat4j.core.Files;
-import heartbeat4j.core.FlapLimit;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupMoves;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.HealthRules;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.Notice;
-import heartbeat4j.core.PingNodes;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Quorum;
-import heartbeat4j.core.RequestId;
-import heartbeat4j.core.ResourceKey;
-import heartbeat4j.core.ScriptResult;
-import heartbeat4j.core.Tiebreaker;
-import heartbeat4j.core.Verb;
 import heartbeat4j.core.membership.FormerLife;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.ConfigDigest;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.FenceRules;
+import heartbeat4j.core.policy.FlapLimit;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.policy.HealthRules;
+import heartbeat4j.core.policy.PingNodes;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.Quorum;
+import heartbeat4j.core.policy.Tiebreaker;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.ResourceKey;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.RequestId;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -278,7 +278,8 @@ final class ReloadedHosts {
 
         private static Message muted(Message message) {
             return message.body() instanceof Body.Status status
-                    ? new Message(message.header(), status.withFiles(Files.NONE), message.extra())
+                    ? new Message(
+                            message.header(), status.withFiles(ConfigDigest.NONE), message.extra())
                     : message;
         }
 

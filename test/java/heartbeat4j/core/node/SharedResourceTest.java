@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.GroupMoves;
 import heartbeat4j.core.Holdings;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.step.Event;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;

@@ -14,24 +14,24 @@ import static heartbeat4j.core.Fixture.status;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.Files;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.GroupMoves;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.RequestId;
-import heartbeat4j.core.Voice;
 import heartbeat4j.core.groups.FileSums;
 import heartbeat4j.core.membership.FormerLife;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.ConfigDigest;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.RequestId;
 
 import org.junit.jupiter.api.Test;
 
@@ -46,13 +46,13 @@ class TwoNodesTest {
     private static final String ALONE = "Each group moves by itself.";
     private static final String TOGETHER = "The groups of a node move together.";
     private static final String OLD = "Groups move as with Heartbeat 3.";
-    private static final Files SPEAKS =
-            new Files(
+    private static final ConfigDigest SPEAKS =
+            new ConfigDigest(
                     new TreeMap<>(
                             Map.of(
-                                    Files.GROUPS,
+                                    ConfigDigest.GROUPS,
                                     "x",
-                                    Files.MOVES,
+                                    ConfigDigest.MOVES,
                                     FileSums.sum(GroupMoves.ALONE.name()))),
                     Optional.empty());
 
@@ -70,7 +70,7 @@ class TwoNodesTest {
         }
     }
 
-    private void hears(Generation life, long sequence, String state, Files files) {
+    private void hears(Generation life, long sequence, String state, ConfigDigest files) {
         now = now.plus(millis(10));
         Body beat = status(state).withFiles(files);
         step(new Event.MessageArrived(fromBob(life, sequence, beat), ETH0));
@@ -94,14 +94,14 @@ class TwoNodesTest {
     @Test
     void theOtherNodesHeartbeatsTellHowGroupsMoveInEachOfItsLives() {
         step(new Event.TimePassed());
-        hears(THEIRS, 1, Peer.UP, Files.NONE);
+        hears(THEIRS, 1, Peer.UP, ConfigDigest.NONE);
         assertEquals(List.of(OLD), said());
         assertTrue(refusal().orElseThrow().contains("move together here: bob runs"), "refused");
 
         hears(new Generation(THEIRS.number() + 1), 1, Peer.UP, SPEAKS);
         assertEquals(List.of(OLD, ALONE), said());
 
-        hears(new Generation(THEIRS.number() + 2), 1, Peer.UP, Files.NONE);
+        hears(new Generation(THEIRS.number() + 2), 1, Peer.UP, ConfigDigest.NONE);
         assertEquals(List.of(OLD, ALONE, OLD), said());
     }
 
@@ -120,20 +120,22 @@ class TwoNodesTest {
                         .getLast();
         assertEquals(Optional.of(Holdings.ALL), last.claim().map(Body.Claim::holdings));
         assertEquals(
-                List.of(Voice.Stance.OWNING, Voice.Stance.OWNING),
-                last.voice().orElseThrow().words().stream().map(Voice.Word::stance).toList());
+                List.of(OwnershipReport.Stance.OWNING, OwnershipReport.Stance.OWNING),
+                last.voice().orElseThrow().words().stream()
+                        .map(OwnershipReport.Word::stance)
+                        .toList());
     }
 
     /** Both join when the switch between them does, but one of them is the first. */
     @Test
     void whatBelongsToANodeThatIsAboutToJoinIsLeftToIt() {
         step(new Event.TimePassed());
-        Voice joins =
-                new Voice(
+        OwnershipReport joins =
+                new OwnershipReport(
                         false,
                         true,
                         seconds(10),
-                        List.of(new Voice.Echo(NodeName.of("alice"), OURS, 1)),
+                        List.of(new OwnershipReport.Echo(NodeName.of("alice"), OURS, 1)),
                         List.of());
         Body.Status beat =
                 new Body.Status(
@@ -150,10 +152,10 @@ class TwoNodesTest {
 
         assertEquals(
                 List.of(new GroupName("ip::")),
-                lastSaid().words().stream().map(Voice.Word::group).toList());
+                lastSaid().words().stream().map(OwnershipReport.Word::group).toList());
     }
 
-    private Voice lastSaid() {
+    private OwnershipReport lastSaid() {
         return Fixture.sent(actions).stream()
                 .filter(Body.Status.class::isInstance)
                 .map(body -> ((Body.Status) body).voice())

@@ -5,17 +5,17 @@ import static heartbeat4j.core.Fixture.ETH1;
 import static heartbeat4j.core.Fixture.START;
 import static heartbeat4j.core.Fixture.millis;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Body.AskResources.Step;
-import heartbeat4j.core.Failback;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Body.AskResources.Step;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.resource.GroupName;
 
 import java.util.ArrayList;
 import java.util.List;

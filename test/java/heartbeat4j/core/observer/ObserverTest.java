@@ -6,12 +6,12 @@ import static heartbeat4j.core.Fixture.BOB;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Body.AskResources.Step;
-import heartbeat4j.core.Failback;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Body.AskResources.Step;
+import heartbeat4j.core.policy.Failback;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

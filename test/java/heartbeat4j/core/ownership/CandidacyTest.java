@@ -12,9 +12,9 @@ import static heartbeat4j.core.ownership.Chamber.word;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.core.Fixture;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.Voice;
-import heartbeat4j.core.Voice.Stance;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.resource.GroupName;
 
 import org.junit.jupiter.api.Test;
 
@@ -100,6 +100,7 @@ class CandidacyTest {
         chamber.candidacies.get(WEB).settle(chamber.now, true, true);
 
         assertEquals(
-                Optional.of(CAROL), chamber.candidacies.get(WEB).handing().map(Voice.Handing::to));
+                Optional.of(CAROL),
+                chamber.candidacies.get(WEB).handing().map(OwnershipReport.Handing::to));
     }
 }

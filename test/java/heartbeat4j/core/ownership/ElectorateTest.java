@@ -10,13 +10,13 @@ import static heartbeat4j.core.ownership.Chamber.word;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Files;
 import heartbeat4j.core.Fixture;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupMoves;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Points;
-import heartbeat4j.core.Voice.Stance;
+import heartbeat4j.core.message.ConfigDigest;
+import heartbeat4j.core.message.HealthPenalty;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.resource.Group;
 
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +43,7 @@ class ElectorateTest {
     @Test
     void theReasonIsWhatSpeaksAgainstItsOwnNode() {
         chamber.says(CAROL, word(MAIL, Stance.OWNING, CAROL));
-        chamber.says(BOB, Points.UNFIT);
+        chamber.says(BOB, HealthPenalty.UNFIT);
         assertEquals("carol: bob is unfit for it", verdict());
 
         chamber.says(BOB, word(MAIL, Stance.UNFIT, CAROL));
@@ -63,7 +63,7 @@ class ElectorateTest {
         chamber.says(BOB, 50, word(MAIL, Stance.OWNING, BOB));
         assertTrue(verdict().startsWith("bob: it has more than one owner"), this::verdict);
 
-        chamber.says(BOB, Points.UNFIT, word(MAIL, Stance.OWNING, BOB));
+        chamber.says(BOB, HealthPenalty.UNFIT, word(MAIL, Stance.OWNING, BOB));
         assertTrue(verdict().startsWith("carol: it has more than one owner"), this::verdict);
     }
 
@@ -76,7 +76,7 @@ class ElectorateTest {
         chamber.says(CAROL);
         assertEquals(List.of(BOB, CAROL, BOB, CAROL), heirs());
 
-        chamber.files = Files.NONE;
+        chamber.files = ConfigDigest.NONE;
         chamber.says(CAROL);
 
         assertEquals(List.of(BOB, BOB, BOB, BOB), heirs());

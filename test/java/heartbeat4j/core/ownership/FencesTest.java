@@ -10,23 +10,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.AddressLease;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.FenceDevice;
-import heartbeat4j.core.FenceId;
-import heartbeat4j.core.FenceResult;
-import heartbeat4j.core.FenceRules;
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Status;
-import heartbeat4j.core.StopFailure;
-import heartbeat4j.core.Voice.Stance;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.FenceDevice;
+import heartbeat4j.core.policy.FenceRules;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.StopFailure;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.FenceId;
+import heartbeat4j.core.step.FenceResult;
+import heartbeat4j.core.step.Outbox;
 
 import org.junit.jupiter.api.Test;
 

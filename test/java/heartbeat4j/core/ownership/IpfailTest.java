@@ -11,23 +11,23 @@ import static heartbeat4j.core.Fixture.seconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Failback;
 import heartbeat4j.core.Fixture;
-import heartbeat4j.core.GroupMoves;
-import heartbeat4j.core.HealthRules;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.PingNodes;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.RequestId;
 import heartbeat4j.core.membership.FormerLife;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
 import heartbeat4j.core.node.Node;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.policy.HealthRules;
+import heartbeat4j.core.policy.PingNodes;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.RequestId;
 
 import org.junit.jupiter.api.Test;
 

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Voice.Stance;
+import heartbeat4j.core.message.OwnershipReport.Stance;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,10 +1,10 @@
 package heartbeat4j.core.address;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.JobId;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,11 +1,11 @@
 package heartbeat4j.core.address;
 
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Notice;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Resource;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.step.Event;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 package heartbeat4j.core.address;
 
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.resource.GroupName;
 
 import java.util.Optional;
 

@@ -3,19 +3,19 @@ package heartbeat4j.core.address;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Action.RunScript;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.JobId;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.ScriptResult;
-import heartbeat4j.core.Status;
-import heartbeat4j.core.Verb;
 import heartbeat4j.core.address.AddressEntry.State;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Action.RunScript;
+import heartbeat4j.core.step.Event;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -306,7 +306,7 @@ public final class AddressMachine {
             advance(job, State.PROBING);
             probedFor(start, job).ifPresent(vips::add);
         }
-        Optional<Map<String, Verdict>> verdicts = verdicts(now, group, vips);
+        Optional<Map<String, AddressVerdict>> verdicts = verdicts(now, group, vips);
         if (verdicts.isEmpty() || waitsForLease(start, verdicts.get().values())) {
             return false;
         }
@@ -350,8 +350,9 @@ public final class AddressMachine {
     }
 
     /** By {@link Vip#id()}; empty while a probe is under way. */
-    private Optional<Map<String, Verdict>> verdicts(Moment now, GroupName group, List<Vip> vips) {
-        Map<String, Verdict> verdicts = new LinkedHashMap<>();
+    private Optional<Map<String, AddressVerdict>> verdicts(
+            Moment now, GroupName group, List<Vip> vips) {
+        Map<String, AddressVerdict> verdicts = new LinkedHashMap<>();
         List<Vip> toProbe = new ArrayList<>();
         for (Vip vip : vips) {
             Optional<String> down = context.host.interfaceDown(vip);
@@ -359,7 +360,7 @@ public final class AddressMachine {
                 verdicts.put(
                         vip.id(), ConflictRules.noInterface(vip, down.get(), "that has changed"));
             } else if (context.rules.probe().isEmpty()) {
-                verdicts.put(vip.id(), Verdict.FREE);
+                verdicts.put(vip.id(), AddressVerdict.FREE);
             } else {
                 toProbe.add(vip);
             }
@@ -379,10 +380,10 @@ public final class AddressMachine {
         return Optional.of(verdicts);
     }
 
-    private boolean waitsForLease(PendingStart start, Collection<Verdict> verdicts) {
+    private boolean waitsForLease(PendingStart start, Collection<AddressVerdict> verdicts) {
         boolean waits = false;
-        for (Verdict verdict : verdicts) {
-            if (verdict instanceof Verdict.Wait(Moment until)) {
+        for (AddressVerdict verdict : verdicts) {
+            if (verdict instanceof AddressVerdict.Wait(Moment until)) {
                 waits = true;
                 start.notBefore = Moment.later(start.notBefore, until);
             }
@@ -395,18 +396,19 @@ public final class AddressMachine {
     }
 
     /** Nothing to the right of a refused address starts, as if they were started one by one. */
-    private void release(Moment now, PendingStart start, Map<String, Verdict> verdicts) {
+    private void release(Moment now, PendingStart start, Map<String, AddressVerdict> verdicts) {
         Optional<Resource> refused = Optional.empty();
         for (RunScript job : start.jobs) {
             Optional<Vip> vip = probedFor(start, job);
-            Verdict verdict = vip.isPresent() ? verdicts.get(vip.get().id()) : Verdict.FREE;
+            AddressVerdict verdict =
+                    vip.isPresent() ? verdicts.get(vip.get().id()) : AddressVerdict.FREE;
             if (refused.isPresent()) {
                 refuse(job, "it waits for " + refused.get());
-            } else if (verdict instanceof Verdict.Take(Optional<Notice> notice)) {
+            } else if (verdict instanceof AddressVerdict.Take(Optional<Notice> notice)) {
                 notice.ifPresent(it -> context.emit(new AddressAction.Log(it)));
                 start.sentinel.ifPresent(_ -> probes.shorten(now, job.group()));
                 start(job);
-            } else if (verdict instanceof Verdict.Refuse it
+            } else if (verdict instanceof AddressVerdict.Refuse it
                     && !skip(now, job, failure(it.reason()))) {
                 unavailable.block(job.group(), vip.orElseThrow(), it.retry());
                 refuse(job, it.reason());

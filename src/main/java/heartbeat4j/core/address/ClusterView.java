@@ -1,8 +1,8 @@
 package heartbeat4j.core.address;
 
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.Status;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.Status;
 
 import java.util.List;
 

@@ -4,10 +4,10 @@ import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
 import heartbeat4j.core.Durations;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.resource.GroupName;
 
 import java.time.Duration;
 import java.util.Comparator;
@@ -49,9 +49,9 @@ final class ConflictRules {
         return peer(it -> silent(now, it)).isPresent();
     }
 
-    Verdict evaluate(Moment now, GroupName group, Vip vip, ProbeResult result) {
+    AddressVerdict evaluate(Moment now, GroupName group, Vip vip, ProbeResult result) {
         return switch (result) {
-            case ProbeResult.Free _ -> Verdict.FREE;
+            case ProbeResult.Free _ -> AddressVerdict.FREE;
             case ProbeResult.NoInterface(String why) -> noInterface(vip, why, "there is one");
             case ProbeResult.Failed(String why) ->
                     unverified(now, "nobody could be asked who uses %s: %s".formatted(vip, why));
@@ -64,14 +64,14 @@ final class ConflictRules {
         };
     }
 
-    static Verdict noInterface(Vip vip, String why, String when) {
-        return new Verdict.Refuse(
+    static AddressVerdict noInterface(Vip vip, String why, String when) {
+        return new AddressVerdict.Refuse(
                 "address %s has no place here: %s; it is added when %s".formatted(vip, why, when),
-                Verdict.Retry.WHEN_INTERFACE_EXISTS);
+                AddressVerdict.Retry.WHEN_INTERFACE_EXISTS);
     }
 
     /** Without evidence from the network, only the expiry of every silent peer's lease counts. */
-    private Verdict unverified(Moment now, String line) {
+    private AddressVerdict unverified(Moment now, String line) {
         Moment expiry = Moment.LONG_AGO;
         for (Peer peer : context.cluster.peers()) {
             expiry = Moment.later(expiry, leaseExpiry(now, peer));
@@ -80,10 +80,10 @@ final class ConflictRules {
             return take(INFO, line);
         }
         context.log(INFO, line + "; a dead node's lease is waited for");
-        return new Verdict.Wait(expiry);
+        return new AddressVerdict.Wait(expiry);
     }
 
-    private Verdict conflict(Case it) {
+    private AddressVerdict conflict(Case it) {
         String mac = it.conflict().mac();
         Optional<Peer> identified =
                 it.conflict()
@@ -119,7 +119,7 @@ final class ConflictRules {
                 .max(Comparator.comparing(peer -> leaseExpiry(it.now(), peer)));
     }
 
-    private Verdict usedByPeer(Case it, Peer peer, String who) {
+    private AddressVerdict usedByPeer(Case it, Peer peer, String who) {
         Moment expiry = leaseExpiry(it.now(), peer);
         String used = it.describe("still used", who);
         if (!waitIsOver(it, expiry)) {
@@ -137,12 +137,12 @@ final class ConflictRules {
                         .formatted(it.vip(), who, it.conflict().on(), waited));
     }
 
-    private Verdict usedByOtherHost(Case it) {
+    private AddressVerdict usedByOtherHost(Case it) {
         String used = it.describe("used", it.conflict().mac());
         return context.rules.takeOnConflict()
                 ? take(WARN, used + "; it is taken (ha.cf: address_conflict take)")
-                : new Verdict.Refuse(
-                        used + "; it is not taken", Verdict.Retry.LIKE_ANY_FAILED_START);
+                : new AddressVerdict.Refuse(
+                        used + "; it is not taken", AddressVerdict.Retry.LIKE_ANY_FAILED_START);
     }
 
     private boolean waitIsOver(Case it, Moment expiry) {
@@ -150,7 +150,7 @@ final class ConflictRules {
         return since != null && it.now().reached(Moment.later(since.plus(WAIT), expiry));
     }
 
-    private Verdict await(Case it, Moment expiry, String line) {
+    private AddressVerdict await(Case it, Moment expiry, String line) {
         Moment now = it.now();
         if (waitingSince.putIfAbsent(it.group(), now) == null) {
             long millis = Moment.later(now.plus(WAIT), expiry).since(now).toMillis();
@@ -160,16 +160,18 @@ final class ConflictRules {
                             + "; it is waited for, at most %d s"
                                     .formatted(Math.ceilDiv(millis, 1000)));
         }
-        return new Verdict.Wait(now.plus(Durations.part(context.rules.probe().orElseThrow(), 4)));
+        return new AddressVerdict.Wait(
+                now.plus(Durations.part(context.rules.probe().orElseThrow(), 4)));
     }
 
-    private static Verdict take(Notice.Level level, String line) {
-        return new Verdict.Take(Optional.of(new Notice(level, line, "")));
+    private static AddressVerdict take(Notice.Level level, String line) {
+        return new AddressVerdict.Take(Optional.of(new Notice(level, line, "")));
     }
 
-    private static Verdict leave(String line) {
-        return new Verdict.Refuse(
-                line + "; it is not taken as long as that answers", Verdict.Retry.WHEN_UNUSED);
+    private static AddressVerdict leave(String line) {
+        return new AddressVerdict.Refuse(
+                line + "; it is not taken as long as that answers",
+                AddressVerdict.Retry.WHEN_UNUSED);
     }
 
     /** Long ago for a peer that is heard, has shut down cleanly, or has no lease. */

@@ -2,10 +2,10 @@ package heartbeat4j.core.address;
 
 import static heartbeat4j.core.Notice.Level.ERROR;
 
-import heartbeat4j.core.AddressLease;
-import heartbeat4j.core.Event;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.address.AddressEntry.State;
+import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.core.step.Event;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package heartbeat4j.core.address;
 import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 
-import heartbeat4j.core.Event;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.ScriptResult;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.step.Event;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,9 +54,9 @@ final class UnavailableAddresses {
     }
 
     /** The group's start has failed because of this address. */
-    void block(GroupName group, Vip vip, Verdict.Retry retry) {
-        if (retry != Verdict.Retry.LIKE_ANY_FAILED_START) {
-            blockers.put(group, new Blocker(vip, retry == Verdict.Retry.WHEN_UNUSED));
+    void block(GroupName group, Vip vip, AddressVerdict.Retry retry) {
+        if (retry != AddressVerdict.Retry.LIKE_ANY_FAILED_START) {
+            blockers.put(group, new Blocker(vip, retry == AddressVerdict.Retry.WHEN_UNUSED));
         }
     }
 

@@ -1,6 +1,6 @@
 package heartbeat4j.core.address;
 
-import heartbeat4j.core.Resource;
+import heartbeat4j.core.resource.Resource;
 
 /**
  * A resource that is a virtual IP.

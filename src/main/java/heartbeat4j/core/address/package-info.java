@@ -1,2 +1,2 @@
-/** Decides when a virtual IP may be added, and how long it is kept. */
+/** The virtual IP state machine: conflict probes and leases. */
 package heartbeat4j.core.address;

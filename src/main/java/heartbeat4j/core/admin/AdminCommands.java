@@ -3,12 +3,12 @@ package heartbeat4j.core.admin;
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.AdminSetting.Kind;
 import heartbeat4j.core.AdminSetting.SettingKey;
-import heartbeat4j.core.Event.Order.Administer;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupFinder;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Policy;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupFinder;
+import heartbeat4j.core.step.Event.Order.Administer;
 
 import java.util.List;
 import java.util.Optional;

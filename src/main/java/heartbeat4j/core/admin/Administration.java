@@ -2,25 +2,25 @@ package heartbeat4j.core.admin;
 
 import static heartbeat4j.core.Notice.Level.INFO;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.AdminReport;
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.AdminSetting.Kind;
 import heartbeat4j.core.AdminSetting.SettingKey;
-import heartbeat4j.core.AdminState;
-import heartbeat4j.core.AdminStatus;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Status.GroupState;
-import heartbeat4j.core.Wait;
-import heartbeat4j.core.Words;
 import heartbeat4j.core.admin.Maintenance.PeerReport;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.message.AdminReport;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.AdminStatus;
+import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.AdminState;
+import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.Wait;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -140,7 +140,7 @@ public final class Administration {
         String time =
                 setting.left()
                         .map(it -> Duration.ofSeconds(Math.round(it.toMillis() / 1000.0)))
-                        .map(it -> " for " + Words.round(it))
+                        .map(it -> " for " + Formats.round(it))
                         .orElse("");
         return "%s on %s has %s it%s"
                 .formatted(setting.user(), setting.node(), setting.on() ? "set" : "ended", time);

@@ -1,10 +1,10 @@
 package heartbeat4j.core.admin;
 
 import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.ResourceIdentity;
 import heartbeat4j.core.groups.FileSums;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.ResourceIdentity;
 
 import java.util.Collection;
 import java.util.List;

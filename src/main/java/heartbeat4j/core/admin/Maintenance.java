@@ -1,9 +1,9 @@
 package heartbeat4j.core.admin;
 
-import heartbeat4j.core.AdminReport;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.message.AdminReport;
+import heartbeat4j.core.resource.GroupName;
 
 import java.util.Collection;
 import java.util.List;

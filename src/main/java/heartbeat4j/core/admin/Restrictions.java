@@ -1,7 +1,7 @@
 package heartbeat4j.core.admin;
 
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.resource.GroupName;
 
 import java.util.Collections;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package heartbeat4j.core.admin;
 
-import heartbeat4j.core.AdminReport;
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.AdminSetting.SettingKey;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.groups.FileSums;
+import heartbeat4j.core.message.AdminReport;
 
 import java.time.Duration;
 import java.util.Comparator;

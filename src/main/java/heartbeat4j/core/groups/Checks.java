@@ -3,16 +3,16 @@ package heartbeat4j.core.groups;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Check;
 import heartbeat4j.core.CheckName;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.HealthRules;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Points;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Status;
+import heartbeat4j.core.message.HealthPenalty;
+import heartbeat4j.core.policy.Check;
+import heartbeat4j.core.policy.HealthRules;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -194,13 +194,13 @@ public final class Checks {
     }
 
     /** How much worse this node is by what is bad now. */
-    public Points points() {
+    public HealthPenalty points() {
         Set<GroupName> unfit = new TreeSet<>(resources.ailing().keySet());
         unfit.addAll(colocatedFailures(unfit).keySet());
         return points(unfit);
     }
 
-    private Points points(Set<GroupName> unfit) {
+    private HealthPenalty points(Set<GroupName> unfit) {
         TreeSet<GroupName> apart = new TreeSet<>(unfit);
         int others = 0;
         for (Found found : board.values()) {
@@ -210,16 +210,16 @@ public final class Checks {
             }
         }
         if (others == 0 && apart.isEmpty()) {
-            return Points.NONE;
+            return HealthPenalty.NONE;
         }
         TreeMap<GroupName, Integer> named = new TreeMap<>();
         for (GroupName group : apart) {
-            int points = unfit.contains(group) ? Points.UNFIT : ofChecks(group);
-            if (points > others && named.size() < Points.NAMED_MAX) {
+            int points = unfit.contains(group) ? HealthPenalty.UNFIT : ofChecks(group);
+            if (points > others && named.size() < HealthPenalty.NAMED_MAX) {
                 named.put(group, points);
             }
         }
-        return new Points(others, named);
+        return new HealthPenalty(others, named);
     }
 
     private int ofChecks(GroupName group) {
@@ -232,15 +232,17 @@ public final class Checks {
 
     private static int with(int points, Check check) {
         return check.weight().isEmpty()
-                ? Points.UNFIT
-                : Points.sum(points, check.weight().getAsInt());
+                ? HealthPenalty.UNFIT
+                : HealthPenalty.sum(points, check.weight().getAsInt());
     }
 
     /** Why this node should not have a group at all, a clause; as things are now. */
     public Function<GroupName, Optional<String>> unfit() {
-        Points now = points(resources.ailing().keySet());
+        HealthPenalty now = points(resources.ailing().keySet());
         return group ->
-                now.of(group) == Points.UNFIT ? Optional.of(against(group)) : Optional.empty();
+                now.of(group) == HealthPenalty.UNFIT
+                        ? Optional.of(against(group))
+                        : Optional.empty();
     }
 
     /** What speaks against this node for a group, a clause; empty when nothing does. */

@@ -1,10 +1,10 @@
 package heartbeat4j.core.groups;
 
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupMoves;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Policy;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
 
 import java.util.ArrayList;
 import java.util.Collection;

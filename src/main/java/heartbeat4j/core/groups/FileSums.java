@@ -1,14 +1,14 @@
 package heartbeat4j.core.groups;
 
-import heartbeat4j.core.Files;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupMoves;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Quorum;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.ResourceIdentity;
-import heartbeat4j.core.Timing;
+import heartbeat4j.core.message.ConfigDigest;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.Quorum;
+import heartbeat4j.core.policy.Timing;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceIdentity;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -31,7 +31,7 @@ public final class FileSums {
 
     static SortedMap<String, String> of(Policy policy) {
         SortedMap<String, String> sums = new TreeMap<>();
-        sums.put(Files.GROUPS, sum(new TreeSet<>(lines(policy)).toString()));
+        sums.put(ConfigDigest.GROUPS, sum(new TreeSet<>(lines(policy)).toString()));
         Timing timing = policy.timing();
         sums.put(
                 "times",
@@ -52,7 +52,7 @@ public final class FileSums {
             sums.put("tiebreaker", sum(policy.tiebreaker().toString()));
         }
         if (policy.moves() != GroupMoves.AS_HEARTBEAT) {
-            sums.put(Files.MOVES, sum(policy.moves().advertised().name()));
+            sums.put(ConfigDigest.MOVES, sum(policy.moves().advertised().name()));
         }
         if (policy.nodes().size() > 2 && limitsSpreading(policy)) {
             // Nodes spread groups only while all sums are equal. This one stops a release that

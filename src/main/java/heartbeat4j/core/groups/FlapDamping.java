@@ -1,8 +1,8 @@
 package heartbeat4j.core.groups;
 
-import heartbeat4j.core.FlapLimit;
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Words;
+import heartbeat4j.core.policy.FlapLimit;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -69,6 +69,6 @@ public final class FlapDamping {
         }
         long seconds = heldUntil.since(now).plusMillis(999).toSeconds();
         return "held %d s more: %d moves in %s"
-                .formatted(seconds, counted, Words.round(limit.period()));
+                .formatted(seconds, counted, Formats.round(limit.period()));
     }
 }

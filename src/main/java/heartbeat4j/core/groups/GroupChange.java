@@ -1,12 +1,12 @@
 package heartbeat4j.core.groups;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Group;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Monitor;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.Status.GroupState;
+import heartbeat4j.core.policy.Monitor;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import java.util.List;
 

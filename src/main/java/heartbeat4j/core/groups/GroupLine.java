@@ -1,10 +1,10 @@
 package heartbeat4j.core.groups;
 
-import heartbeat4j.core.AddressArgument;
-import heartbeat4j.core.Group;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Resource;
+import heartbeat4j.core.resource.AddressArgument;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Resource;
 
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,12 +1,12 @@
 package heartbeat4j.core.groups;
 
-import heartbeat4j.core.Group;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.ResourceIdentity;
-import heartbeat4j.core.ResourceStatus;
-import heartbeat4j.core.ScriptResult;
-import heartbeat4j.core.StatusText;
 import heartbeat4j.core.groups.GroupScripts.Work;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceIdentity;
+import heartbeat4j.core.resource.ResourceStatus;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.StatusText;
 
 import java.time.Duration;
 import java.util.ArrayList;

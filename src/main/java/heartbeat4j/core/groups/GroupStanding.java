@@ -1,9 +1,9 @@
 package heartbeat4j.core.groups;
 
-import heartbeat4j.core.Action;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Status.GroupState;
+import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 /** What the scripts of one group have achieved here, why it is so, and when to try again. */
 final class GroupStanding {

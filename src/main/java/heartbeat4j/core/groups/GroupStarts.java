@@ -1,13 +1,13 @@
 package heartbeat4j.core.groups;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.ResourceStatus;
-import heartbeat4j.core.ScriptLimits;
-import heartbeat4j.core.StatusText;
 import heartbeat4j.core.groups.GroupScripts.Work;
+import heartbeat4j.core.policy.ScriptLimits;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceStatus;
+import heartbeat4j.core.resource.StatusText;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -4,16 +4,16 @@ import static heartbeat4j.core.Notice.Level.CRIT;
 import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Group;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.ResourceStatus;
-import heartbeat4j.core.ScriptLimits;
-import heartbeat4j.core.ScriptResult;
-import heartbeat4j.core.Status.GroupState;
-import heartbeat4j.core.Verb;
 import heartbeat4j.core.groups.GroupScripts.Work;
+import heartbeat4j.core.policy.ScriptLimits;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceStatus;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.core.step.Outbox;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,15 +1,15 @@
 package heartbeat4j.core.groups;
 
-import heartbeat4j.core.AddressArgument;
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.ResourceIdentity;
-import heartbeat4j.core.Timing;
-import heartbeat4j.core.VoteTerm;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.Timing;
+import heartbeat4j.core.policy.VoteLease;
+import heartbeat4j.core.resource.AddressArgument;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.ResourceIdentity;
 
 import java.time.Duration;
 import java.util.Collection;
@@ -67,7 +67,7 @@ public final class Isolation {
 
     /** All others have been silent for so long that they may be about to take what runs here. */
     private boolean alone(Moment now, Timing timing) {
-        Duration hold = VoteTerm.holdOf(timing.deadtime());
+        Duration hold = VoteLease.holdOf(timing.deadtime());
         return !peers.isEmpty()
                 && peers.stream().allMatch(peer -> now.reached(peer.lastStatus().plus(hold)));
     }

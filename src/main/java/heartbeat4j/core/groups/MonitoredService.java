@@ -1,15 +1,15 @@
 package heartbeat4j.core.groups;
 
-import heartbeat4j.core.Check;
 import heartbeat4j.core.CheckName;
-import heartbeat4j.core.Fitness;
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Monitor;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.ResourceStatus;
-import heartbeat4j.core.ScriptResult;
-import heartbeat4j.core.Status;
-import heartbeat4j.core.Words;
+import heartbeat4j.core.message.HealthReport;
+import heartbeat4j.core.policy.Check;
+import heartbeat4j.core.policy.Monitor;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceStatus;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.status.Status;
 
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +29,7 @@ import java.util.OptionalInt;
  */
 final class MonitoredService {
     /** After so long without trouble, here or elsewhere, restarts and failures are forgotten. */
-    static final Duration PAST = Fitness.UNFIT_FOR;
+    static final Duration PAST = HealthReport.UNFIT_FOR;
 
     /** Of what a status says, so much is shown. */
     private static final int WORDS_MAX = 120;
@@ -151,7 +151,7 @@ final class MonitoredService {
 
     private String words(ScriptResult result) {
         if (result.timedOut()) {
-            return "its status was killed after " + Words.seconds(monitor.timeout());
+            return "its status was killed after " + Formats.seconds(monitor.timeout());
         }
         String said = result.output().isBlank() ? result.complaint() : result.output();
         String line = said.strip().lines().reduce("", (_, last) -> last.strip());
@@ -177,7 +177,7 @@ final class MonitoredService {
         String left;
         if (exhausted()) {
             retryAt = now.plus(GroupRunner.RETRY);
-            left = "next time in " + Words.round(GroupRunner.RETRY);
+            left = "next time in " + Formats.round(GroupRunner.RETRY);
         } else {
             restarts++;
             well = true;

@@ -1,14 +1,14 @@
 package heartbeat4j.core.groups;
 
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.Monitor;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.ResourceIdentity;
-import heartbeat4j.core.ResourceKey;
-import heartbeat4j.core.Status.GroupState;
+import heartbeat4j.core.policy.Monitor;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceIdentity;
+import heartbeat4j.core.resource.ResourceKey;
+import heartbeat4j.core.status.Status.GroupState;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,7 +30,7 @@ final class Regrouping {
     private static final String LEAVES = "the group goes to another node by now";
 
     private final Map<GroupName, GroupRunner> runners;
-    private final Accord accord;
+    private final ConfigConsistency consistency;
     private final SharedResources shared;
     private final Map<GroupName, Group> lines = new LinkedHashMap<>();
     private final Map<ResourceKey, GroupName> homes = new LinkedHashMap<>();
@@ -52,11 +52,11 @@ final class Regrouping {
     Regrouping(
             Policy policy,
             Map<GroupName, GroupRunner> runners,
-            Accord accord,
+            ConfigConsistency consistency,
             SharedResources shared) {
         this.policy = policy;
         this.runners = runners;
-        this.accord = accord;
+        this.consistency = consistency;
         this.shared = shared;
     }
 
@@ -103,7 +103,9 @@ final class Regrouping {
      * #barred}, this also holds back a start that began while the peer was dead.
      */
     Predicate<GroupRunner> conflictsWithPeer() {
-        return accord.complete() ? _ -> false : runner -> runner.anyNotYetRun(accord::activeOnPeer);
+        return consistency.complete()
+                ? _ -> false
+                : runner -> runner.anyNotYetRun(consistency::activeOnPeer);
     }
 
     /** What runs is not yet divided into groups as haresources says, or not yet stopped. */
@@ -145,7 +147,7 @@ final class Regrouping {
 
     /** Comes after every event. */
     void settle() {
-        if (unfinished || !accord.complete()) {
+        if (unfinished || !consistency.complete()) {
             regroup();
         }
     }
@@ -248,7 +250,7 @@ final class Regrouping {
      */
     private boolean staysWhereItIs(GroupRunner runner, Group line) {
         boolean changes = !runner.group().order().equals(line.order());
-        boolean open = runner.change().holds() ? !accord.agreed() : accord.silence();
+        boolean open = runner.change().holds() ? !consistency.agreed() : consistency.silence();
         return changes && open && (policy.nodes().size() <= 2 || runner.change().holds());
     }
 
@@ -256,8 +258,9 @@ final class Regrouping {
         if (!leaving.isEmpty() && leaving.contains(ResourceIdentity.of(resource).name())) {
             return Optional.of(resource + " has to stop first as part of another group");
         }
-        boolean waits = heldBack.containsKey(group) && accord.occupied(group);
-        return accord.elsewhere(resource)
+        boolean waits = heldBack.containsKey(group) && consistency.occupied(group);
+        return consistency
+                .elsewhere(resource)
                 .or(() -> waits ? Optional.of("another node stops it first") : Optional.empty())
                 .map(why -> "%s is not started: %s".formatted(resource, why));
     }

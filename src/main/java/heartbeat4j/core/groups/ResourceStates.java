@@ -3,12 +3,12 @@ package heartbeat4j.core.groups;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.ResourceStatus;
-import heartbeat4j.core.ScriptResult;
-import heartbeat4j.core.StatusText;
-import heartbeat4j.core.Verb;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceStatus;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.StatusText;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.step.Outbox;
 
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

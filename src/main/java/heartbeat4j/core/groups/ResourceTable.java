@@ -2,20 +2,20 @@ package heartbeat4j.core.groups;
 
 import static heartbeat4j.core.Invariants.check;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.BuiltIn;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.JobId;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.ScriptResult;
-import heartbeat4j.core.Status;
-import heartbeat4j.core.Status.GroupState;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.BuiltInAddresses;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.Outbox;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,7 +38,7 @@ public final class ResourceTable {
     private final SharedResources shared;
     private Policy policy;
     private Predicate<GroupName> cutOff = _ -> false;
-    private BuiltIn builtIn = BuiltIn.NONE;
+    private BuiltInAddresses builtIn = BuiltInAddresses.NONE;
     private long lastJob;
 
     /** Scripts that run, and the groups that wait for their ends. */
@@ -49,11 +49,12 @@ public final class ResourceTable {
      *
      * @param leftRunning of these groups these resources, as their marks tell
      */
-    public ResourceTable(Policy policy, List<Group> leftRunning, Accord accord, Outbox outbox) {
+    public ResourceTable(
+            Policy policy, List<Group> leftRunning, ConfigConsistency consistency, Outbox outbox) {
         this.policy = policy;
         this.outbox = outbox;
         this.shared = new SharedResources(outbox, new Users());
-        this.regrouping = new Regrouping(policy, runners, accord, shared);
+        this.regrouping = new Regrouping(policy, runners, consistency, shared);
         for (Group group : leftRunning) {
             add(group, true);
             // A reload may have put it there. Only with fencing are reports of groups relayed.
@@ -103,7 +104,7 @@ public final class ResourceTable {
     }
 
     /** From now on; what is under way goes on as it began. */
-    public void setBuiltIn(BuiltIn addresses) {
+    public void setBuiltIn(BuiltInAddresses addresses) {
         builtIn = addresses;
     }
 

@@ -1,11 +1,11 @@
 package heartbeat4j.core.groups;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Role;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.Role;
 
 import java.util.LinkedHashMap;
 import java.util.List;

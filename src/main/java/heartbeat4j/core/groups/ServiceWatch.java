@@ -4,15 +4,15 @@ import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Monitor;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.ResourceStatus;
-import heartbeat4j.core.ScriptResult;
-import heartbeat4j.core.Status;
-import heartbeat4j.core.Words;
+import heartbeat4j.core.policy.Monitor;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceStatus;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Outbox;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -99,7 +99,7 @@ final class ServiceWatch {
         if (waited == service.starting()) {
             return;
         }
-        String period = "its start grace period of " + Words.round(service.grace());
+        String period = "its start grace period of " + Formats.round(service.grace());
         if (service.starting()) {
             outbox.decide(
                     INFO,

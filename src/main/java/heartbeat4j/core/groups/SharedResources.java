@@ -1,18 +1,18 @@
 package heartbeat4j.core.groups;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.AddressArgument;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.JobId;
 import heartbeat4j.core.Notice;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.ResourceIdentity;
-import heartbeat4j.core.ResourceKey;
-import heartbeat4j.core.ResourceStatus;
-import heartbeat4j.core.ScriptResult;
-import heartbeat4j.core.Verb;
+import heartbeat4j.core.resource.AddressArgument;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceIdentity;
+import heartbeat4j.core.resource.ResourceKey;
+import heartbeat4j.core.resource.ResourceStatus;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -3,14 +3,14 @@ package heartbeat4j.core.groups;
 import static heartbeat4j.core.Notice.Level.CRIT;
 import static heartbeat4j.core.Notice.Level.ERROR;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Status;
-import heartbeat4j.core.Status.GroupState;
-import heartbeat4j.core.StopFailure;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.StopFailure;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import java.util.Collection;
 import java.util.List;

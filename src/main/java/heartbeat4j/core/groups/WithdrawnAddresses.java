@@ -1,6 +1,6 @@
 package heartbeat4j.core.groups;
 
-import heartbeat4j.core.Resource;
+import heartbeat4j.core.resource.Resource;
 
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,2 +1,2 @@
-/** Runs the scripts of the groups on this node, and knows how fit it is for each. */
+/** Starts, stops and monitors the resource groups of this node. */
 package heartbeat4j.core.groups;

@@ -1,16 +1,16 @@
 package heartbeat4j.core.heartbeat3;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Body;
 import heartbeat4j.core.ownership.Phase;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Outbox;
 
 import java.util.Collections;
 import java.util.Optional;

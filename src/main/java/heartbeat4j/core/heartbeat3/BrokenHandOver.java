@@ -2,11 +2,11 @@ package heartbeat4j.core.heartbeat3;
 
 import static heartbeat4j.core.Notice.Level.INFO;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Body.AskResources.Step;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Outbox;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Body.AskResources.Step;
+import heartbeat4j.core.step.Outbox;
 
 /**
  * Ends a hand-over with a Heartbeat that was cancelled here. That knows no word for it: it would

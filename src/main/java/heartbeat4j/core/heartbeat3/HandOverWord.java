@@ -1,6 +1,6 @@
 package heartbeat4j.core.heartbeat3;
 
-import heartbeat4j.core.Message;
+import heartbeat4j.core.message.Message;
 
 import java.util.Arrays;
 import java.util.Locale;

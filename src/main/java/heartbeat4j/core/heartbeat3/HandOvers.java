@@ -3,19 +3,19 @@ package heartbeat4j.core.heartbeat3;
 import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.Fitness;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
+import heartbeat4j.core.message.HealthReport;
+import heartbeat4j.core.message.Message;
 import heartbeat4j.core.ownership.Ipfail;
 import heartbeat4j.core.ownership.Motive;
 import heartbeat4j.core.ownership.Moves;
 import heartbeat4j.core.ownership.Phase;
 import heartbeat4j.core.ownership.RuleContext;
 import heartbeat4j.core.ownership.Sides;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
 import java.util.List;
@@ -204,7 +204,7 @@ final class HandOvers {
                 offer.motive() == Motive.FAILED_START
                         ? offeredAfterFailure
                                 .getOrDefault(offer.scope(), Moment.LONG_AGO)
-                                .plus(Fitness.UNFIT_FOR)
+                                .plus(HealthReport.UNFIT_FOR)
                         : offerFrom;
         return now.reached(from) && context.resources().blocked(offer.scope()).isEmpty();
     }

@@ -1,9 +1,9 @@
 package heartbeat4j.core.heartbeat3;
 
-import heartbeat4j.core.Body;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Body;
 
 import java.time.Duration;
 import java.util.Optional;

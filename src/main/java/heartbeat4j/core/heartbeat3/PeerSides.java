@@ -1,13 +1,13 @@
 package heartbeat4j.core.heartbeat3;
 
-import heartbeat4j.core.Body;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.Transmitter;
-import heartbeat4j.core.ownership.Listeners;
+import heartbeat4j.core.message.Body;
 import heartbeat4j.core.ownership.OnlyPeer;
+import heartbeat4j.core.ownership.PeerAcknowledgements;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -188,9 +188,9 @@ final class PeerSides implements OnlyPeer {
                         && !now.reached(heardUsSince.plus(deadtime.minus(margin))));
     }
 
-    Listeners listener() {
+    PeerAcknowledgements listener() {
         Optional<NodeName> hasty = plain() ? Optional.of(name()) : Optional.empty();
-        return new Listeners(informed ? heardBeat : 0, hasty);
+        return new PeerAcknowledgements(informed ? heardBeat : 0, hasty);
     }
 
     /** A C node does not tell; it is trusted. */

@@ -1,10 +1,10 @@
 package heartbeat4j.core.heartbeat3;
 
-import heartbeat4j.core.Body;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Body;
 import heartbeat4j.core.ownership.Phase;
 
 import java.time.Duration;

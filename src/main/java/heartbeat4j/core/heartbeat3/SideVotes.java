@@ -1,18 +1,18 @@
 package heartbeat4j.core.heartbeat3;
 
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Voice;
-import heartbeat4j.core.Voice.Handing;
-import heartbeat4j.core.Voice.Stance;
 import heartbeat4j.core.groups.ResourceTable;
-import heartbeat4j.core.membership.OwnPulse;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.StallDetector;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.message.OwnershipReport.Handing;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.ownership.LegacyPeerReport;
 import heartbeat4j.core.ownership.Phase;
 import heartbeat4j.core.ownership.Sides;
-import heartbeat4j.core.ownership.Translation;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.GroupName;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ final class SideVotes implements Standby.Hands {
         policy = changed;
     }
 
-    void beginStep(Moment moment, OwnPulse pulse) {
+    void beginStep(Moment moment, StallDetector pulse) {
         now = moment;
         punctual = now.reached(pulse.judgeFrom());
         lateAt = punctual ? lateAt : now;
@@ -118,11 +118,11 @@ final class SideVotes implements Standby.Hands {
      *
      * @param joins this node was not stable before this step
      */
-    Translation translate(Phase phase, boolean joins, Standby standby) {
+    LegacyPeerReport translate(Phase phase, boolean joins, Standby standby) {
         boolean idle = standby.idle();
         given = given.minus(sides.kept());
         if (other.absent()) {
-            return new Translation(false, false, other.gone(), List.of(), _ -> true);
+            return new LegacyPeerReport(false, false, other.gone(), List.of(), _ -> true);
         }
         if (beside.groupwise()) {
             return groupwise(phase);
@@ -141,7 +141,7 @@ final class SideVotes implements Standby.Hands {
         Stance has = other.claims() && !other.stable() ? Stance.FOUND : Stance.OWNING;
         boolean starts = phase.stable() && current() && (standby.moves() || !other.outdated());
         peerJoined |= other.ready() || !idle;
-        return new Translation(
+        return new LegacyPeerReport(
                 true,
                 peerJoined && !other.leaving(),
                 false,
@@ -150,11 +150,11 @@ final class SideVotes implements Standby.Hands {
     }
 
     /** It may run anything; what it holds although it does not hear us, it has taken over. */
-    private Translation untold(Phase phase) {
+    private LegacyPeerReport untold(Phase phase) {
         Holdings taken =
                 other.takenDeafly(now, policy.timing().keepalives(Peer.DEAF_BEATS)).swapped();
         boolean doubled = phase.stable() && !taken.disjoint(sides.kept());
-        return new Translation(
+        return new LegacyPeerReport(
                 false,
                 false,
                 false,
@@ -163,7 +163,7 @@ final class SideVotes implements Standby.Hands {
     }
 
     /** It tells nothing of sides: each node has its own, and asks for them group by group. */
-    private Translation groupwise(Phase phase) {
+    private LegacyPeerReport groupwise(Phase phase) {
         if (!phase.stable()) {
             return untold(phase);
         }
@@ -171,7 +171,7 @@ final class SideVotes implements Standby.Hands {
         Holdings theirs = Holdings.FOREIGN.minus(sides.kept()).minus(sides.releasing());
         boolean known = punctual && !other.doubted();
         Set<GroupName> awaited = beside.awaited();
-        return new Translation(
+        return new LegacyPeerReport(
                 true,
                 true,
                 false,
@@ -211,17 +211,17 @@ final class SideVotes implements Standby.Hands {
                 : Holdings.of(calm, lost && now.reached(orphanedSince.plus(ORPHAN_PATIENCE)));
     }
 
-    private List<Voice.Word> words(Holdings theirs, Stance has, Holdings free) {
+    private List<OwnershipReport.Word> words(Holdings theirs, Stance has, Holdings free) {
         sides.tryAgain(now, free);
         Holdings unfit = other.peer().fitness().unfit().swapped();
-        List<Voice.Word> words = new ArrayList<>();
+        List<OwnershipReport.Word> words = new ArrayList<>();
         for (Holdings side : List.of(Holdings.LOCAL, Holdings.FOREIGN)) {
             Stance lacks = side.disjoint(unfit) ? Stance.IDLE : Stance.UNFIT;
             // That it gives a side away for a failed start, only its heartbeats tell.
             boolean stays = !side.disjoint(ordered.minus(unfit));
             Handing toUs = new Handing(policy.self(), stays, Duration.ZERO);
             words.add(
-                    new Voice.Word(
+                    new OwnershipReport.Word(
                             sides.name(side),
                             side.disjoint(theirs) ? lacks : has,
                             Optional.of(side.disjoint(free) ? other.name() : policy.self()),

@@ -5,17 +5,17 @@ import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Body.AskResources.Step;
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.Notice;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Words;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Body.AskResources.Step;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -311,7 +311,7 @@ public final class Standby {
                             WARN,
                             "No reply to standby request.  Standby request cancelled.",
                             "%s did not answer in %s"
-                                    .formatted(other.name(), Words.seconds(ANSWER_LIMIT)));
+                                    .formatted(other.name(), Formats.seconds(ANSWER_LIMIT)));
                 }
             }
             case Place.Releasing releasing -> settleReleasing(now, other, releasing);

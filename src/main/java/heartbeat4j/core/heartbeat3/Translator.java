@@ -2,32 +2,32 @@ package heartbeat4j.core.heartbeat3;
 
 import static heartbeat4j.core.Notice.Level.INFO;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Body.AskResources.Step;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Fitness;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Wait;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Membership;
-import heartbeat4j.core.membership.OwnPulse;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.StallDetector;
 import heartbeat4j.core.membership.Transmitter;
-import heartbeat4j.core.ownership.Forwarding;
-import heartbeat4j.core.ownership.Listeners;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Body.AskResources.Step;
+import heartbeat4j.core.message.HealthReport;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.ownership.ForwardingOwnership;
 import heartbeat4j.core.ownership.Motive;
 import heartbeat4j.core.ownership.Moves;
+import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.ownership.PeerAcknowledgements;
 import heartbeat4j.core.ownership.Phase;
-import heartbeat4j.core.ownership.RuleBook;
 import heartbeat4j.core.ownership.RuleContext;
 import heartbeat4j.core.ownership.Sides;
 import heartbeat4j.core.ownership.Stage;
-import heartbeat4j.core.ownership.Takeover;
+import heartbeat4j.core.ownership.VotingOwnership;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.Wait;
 
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +39,7 @@ import java.util.OptionalLong;
  * release. What that peer says becomes the words and votes of a node of ours; what the rule book
  * decides is said in Heartbeat's reports and dialogues.
  */
-public final class Translator extends Forwarding {
+public final class Translator extends ForwardingOwnership {
     /** Joining, yielding, becoming stable and taking may follow from each other in one step. */
     private static final int ROUNDS_MAX = 5;
 
@@ -51,7 +51,7 @@ public final class Translator extends Forwarding {
     private final ResourceTable resources;
     private final Stage stage;
     private final PeerSides other;
-    private final RuleBook rules;
+    private final VotingOwnership rules;
     private final Sides sides;
     private final Reports reports;
     private final BesideHeartbeat beside;
@@ -69,7 +69,7 @@ public final class Translator extends Forwarding {
         this.resources = context.resources();
         this.stage = context.stage();
         this.other = new PeerSides(peer);
-        this.rules = new RuleBook(policy, List.of(peer), Optional.of(other), context, now);
+        this.rules = new VotingOwnership(policy, List.of(peer), Optional.of(other), context, now);
         this.sides = rules.sides();
         this.reports = new Reports(transmitter, resources, other);
         this.beside = new BesideHeartbeat(policy, other, transmitter, reports, resources, outbox);
@@ -80,7 +80,7 @@ public final class Translator extends Forwarding {
     }
 
     @Override
-    protected Takeover rules() {
+    protected OwnershipProtocol rules() {
         return rules;
     }
 
@@ -93,7 +93,7 @@ public final class Translator extends Forwarding {
     }
 
     @Override
-    public void beginStep(Moment moment, OwnPulse pulse, Event event) {
+    public void beginStep(Moment moment, StallDetector pulse, Event event) {
         now = moment;
         votes.beginStep(moment, pulse);
         rules.beginStep(moment, pulse, event);
@@ -423,9 +423,9 @@ public final class Translator extends Forwarding {
     }
 
     @Override
-    public Fitness fitness(Fitness alone) {
-        Fitness own = rules.fitness(alone);
-        return new Fitness(
+    public HealthReport fitness(HealthReport alone) {
+        HealthReport own = rules.fitness(alone);
+        return new HealthReport(
                 own.health(), sides.unfit(), own.patience(), own.points(), own.undecided());
     }
 
@@ -463,8 +463,8 @@ public final class Translator extends Forwarding {
     }
 
     @Override
-    public Listeners listeners() {
-        return other.absent() ? Listeners.NONE : other.listener();
+    public PeerAcknowledgements listeners() {
+        return other.absent() ? PeerAcknowledgements.NONE : other.listener();
     }
 
     @Override

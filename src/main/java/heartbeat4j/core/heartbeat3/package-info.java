@@ -1,2 +1,2 @@
-/** Translates between the rule book and a peer that knows only sides, as Heartbeat 3 does. */
+/** Adapts the ownership protocol to a peer that runs Heartbeat 3 or an earlier release. */
 package heartbeat4j.core.heartbeat3;

@@ -1,11 +1,11 @@
 package heartbeat4j.core.membership;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.ClientNews;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Outbox;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.ClientEvent;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,13 +38,13 @@ public final class ClientPrograms {
             boolean changed =
                     !(message.body() instanceof Body.Status status)
                             || news(message.header().source(), status.state());
-            outbox.add(new Action.TellClients(new ClientNews.Heard(message, changed)));
+            outbox.add(new Action.TellClients(new ClientEvent.Heard(message, changed)));
         }
     }
 
     public void nodeDied(NodeName node) {
         statesTold.put(node, Peer.DEAD);
-        outbox.add(new Action.TellClients(new ClientNews.NodeDied(node, "")));
+        outbox.add(new Action.TellClients(new ClientEvent.NodeDied(node, "")));
     }
 
     private boolean news(NodeName node, String state) {

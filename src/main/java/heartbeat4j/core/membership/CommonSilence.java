@@ -15,10 +15,10 @@ public final class CommonSilence {
 
     private final Membership membership;
     private final PingWatch pings;
-    private final OwnPulse pulse;
+    private final StallDetector pulse;
     private boolean noticed;
 
-    public CommonSilence(Membership membership, PingWatch pings, OwnPulse pulse) {
+    public CommonSilence(Membership membership, PingWatch pings, StallDetector pulse) {
         this.membership = membership;
         this.pings = pings;
         this.pulse = pulse;

@@ -1,7 +1,7 @@
 package heartbeat4j.core.membership;
 
-import heartbeat4j.core.AddressWords;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.AddressReport;
 
 import java.time.Duration;
 import java.util.Collections;
@@ -25,7 +25,7 @@ public record FormerLife(boolean joined, SortedMap<NodeName, Told> peers, Durati
      *
      * @param deadtime the silence after which it wants to be judged dead
      */
-    public record Told(Duration deadtime, AddressWords addresses, PeerEndpoints endpoints) {}
+    public record Told(Duration deadtime, AddressReport addresses, PeerEndpoints endpoints) {}
 
     public FormerLife {
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));

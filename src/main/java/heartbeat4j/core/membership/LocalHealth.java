@@ -1,11 +1,11 @@
 package heartbeat4j.core.membership;
 
 import heartbeat4j.core.Durations;
-import heartbeat4j.core.Fitness;
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Timing;
-import heartbeat4j.core.Words;
+import heartbeat4j.core.message.HealthReport;
+import heartbeat4j.core.policy.Timing;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ public final class LocalHealth {
     /**
      * On reaching it further signs change nothing: others are judged after three times deadtime.
      */
-    public static final int WORST = Fitness.HEALTH_MAX;
+    public static final int WORST = HealthReport.HEALTH_MAX;
 
     /** So many times deadtime without a sign take one step back. */
     private static final int CLEAN_DEADTIMES = 5;
@@ -58,7 +58,7 @@ public final class LocalHealth {
 
     /** The event loop was so late that others, or the kernel, may have noticed. */
     void late(Moment now, Duration late) {
-        raise(now, "loop %s late".formatted(Words.tenths(late)));
+        raise(now, "loop %s late".formatted(Formats.tenths(late)));
     }
 
     /** Everybody who is watched has fallen silent at once. */
@@ -173,7 +173,7 @@ public final class LocalHealth {
         }
         List<String> signs = new ArrayList<>();
         if (steps > 0) {
-            String ago = Words.ago(now.since(signAt));
+            String ago = Formats.ago(now.since(signAt));
             signs.add(sign + (ago.isEmpty() ? "" : " " + ago));
         }
         withoutCarrier.forEach(link -> signs.add(link + " has no carrier"));
@@ -182,8 +182,8 @@ public final class LocalHealth {
                         ? ""
                         : "; deadtime %s instead of %s"
                                 .formatted(
-                                        Words.seconds(widened(timing.deadtime())),
-                                        Words.seconds(timing.deadtime()));
+                                        Formats.seconds(widened(timing.deadtime())),
+                                        Formats.seconds(timing.deadtime()));
         return "own health %d of %d: %s%s"
                 .formatted(score(), WORST, String.join(", ", signs), widened);
     }

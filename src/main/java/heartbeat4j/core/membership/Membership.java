@@ -6,16 +6,16 @@ import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.LinkName;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Words;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -278,7 +278,7 @@ public final class Membership {
                     CRIT,
                     "Cluster node %s returning after partition.".formatted(peer.name()),
                     "it was silent for %s, but it is the same life as before"
-                            .formatted(Words.seconds(silence)));
+                            .formatted(Formats.seconds(silence)));
         } else if (change == LifeChange.NONE
                 && silence.compareTo(health.widened(policy.timing().warntime())) > 0) {
             outbox.announce(
@@ -299,7 +299,7 @@ public final class Membership {
     }
 
     /** Declares dead whom silence has proved dead; called when no input is waiting. */
-    public List<Peer> judge(Moment now, OwnPulse pulse) {
+    public List<Peer> judge(Moment now, StallDetector pulse) {
         List<Peer> died = new ArrayList<>();
         for (Peer peer : peers.values()) {
             if (!peer.dead() && now.reached(deathOf(peer, pulse))) {
@@ -312,7 +312,7 @@ public final class Membership {
     }
 
     /** When its silence has proved it dead. */
-    public Moment deathOf(Peer peer, OwnPulse pulse) {
+    public Moment deathOf(Peer peer, StallDetector pulse) {
         return Moment.later(peer.lastStatus().plus(limitFor(peer)), pulse.judgeFrom());
     }
 
@@ -328,8 +328,8 @@ public final class Membership {
                 "node %s: is dead".formatted(peer.name()),
                 "no heartbeat for %s, its limit is %s"
                         .formatted(
-                                Words.seconds(now.since(peer.lastStatus())),
-                                Words.seconds(limitFor(peer))));
+                                Formats.seconds(now.since(peer.lastStatus())),
+                                Formats.seconds(limitFor(peer))));
         if (!told) {
             tellGone(peer);
         }
@@ -341,7 +341,7 @@ public final class Membership {
         outbox.add(new Action.RunHandler("status", Transmitter.madeUp(peer.name(), dead)));
     }
 
-    private void judgeLinks(Moment now, Peer peer, OwnPulse pulse) {
+    private void judgeLinks(Moment now, Peer peer, StallDetector pulse) {
         if (!now.reached(pulse.judgeFrom())) {
             return;
         }
@@ -378,7 +378,7 @@ public final class Membership {
         return communicationUp;
     }
 
-    public Moment wakeAt(OwnPulse pulse) {
+    public Moment wakeAt(StallDetector pulse) {
         Moment wake = Moment.NEVER;
         for (Peer peer : peers.values()) {
             if (!peer.dead()) {

@@ -1,20 +1,20 @@
 package heartbeat4j.core.membership;
 
-import heartbeat4j.core.AddressLease;
-import heartbeat4j.core.AddressWords;
-import heartbeat4j.core.AdminReport;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.FenceWords;
-import heartbeat4j.core.Fitness;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.LinkName;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.Policy;
 import heartbeat4j.core.membership.Membership.LifeChange;
+import heartbeat4j.core.message.AddressReport;
+import heartbeat4j.core.message.AdminReport;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.FencingState;
+import heartbeat4j.core.message.HealthReport;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.core.policy.Policy;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -95,10 +95,10 @@ public final class Peer {
     private long lastStatusSequence;
     private Duration deadtime;
     private long acknowledged;
-    private AddressWords addresses = AddressWords.NONE;
+    private AddressReport addresses = AddressReport.NONE;
     private PeerEndpoints endpoints = PeerEndpoints.NONE;
-    private FenceWords fence = FenceWords.NONE;
-    private Fitness fitness = Fitness.WELL;
+    private FencingState fence = FencingState.NONE;
+    private HealthReport fitness = HealthReport.WELL;
     private Optional<AdminReport> admin = Optional.empty();
     private String version = "";
 
@@ -172,7 +172,7 @@ public final class Peer {
     }
 
     /** What it said of resets last. */
-    public FenceWords fence() {
+    public FencingState fence() {
         return fence;
     }
 
@@ -256,7 +256,7 @@ public final class Peer {
     }
 
     /** What it said of itself in its last heartbeat. */
-    public Fitness fitness() {
+    public HealthReport fitness() {
         return fitness;
     }
 

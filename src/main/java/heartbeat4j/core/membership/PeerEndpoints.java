@@ -1,6 +1,6 @@
 package heartbeat4j.core.membership;
 
-import heartbeat4j.core.Message;
+import heartbeat4j.core.message.Message;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package heartbeat4j.core.membership;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Message;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
 
 /** The program version that a node advertises in its heartbeats, for display only. */
 public final class PeerVersion {

@@ -3,19 +3,19 @@ package heartbeat4j.core.membership;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.ClientNews;
 import heartbeat4j.core.Durations;
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.LinkName;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.PingNodes;
-import heartbeat4j.core.Status;
-import heartbeat4j.core.Words;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.ClientEvent;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.PingNodes;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -128,11 +128,11 @@ public final class PingWatch {
                 first ? "it answers" : "it answers again");
         Body words = new Body.PingStatus(PING, node.node.kind());
         outbox.add(new Action.RunHandler("NS_st", Transmitter.madeUp(name, words)));
-        tell(new ClientNews.Heard(Transmitter.unnumbered(name, words), true));
+        tell(new ClientEvent.Heard(Transmitter.unnumbered(name, words), true));
     }
 
     /** Declares dead whom silence has proved dead; called when no input is waiting. */
-    public void judge(Moment now, OwnPulse pulse) {
+    public void judge(Moment now, StallDetector pulse) {
         for (Watched node : watched.values()) {
             if (!node.dead() && now.reached(deathOf(node, pulse))) {
                 die(now, node, pulse);
@@ -140,7 +140,7 @@ public final class PingWatch {
         }
     }
 
-    private Moment deathOf(Watched node, OwnPulse pulse) {
+    private Moment deathOf(Watched node, StallDetector pulse) {
         Duration limit = pulse.health().widened(limit());
         return Moment.later(node.lastAnswer.plus(limit), pulse.judgeFrom());
     }
@@ -149,7 +149,7 @@ public final class PingWatch {
         return allKnown ? policy.deadping() : Durations.longer(policy.deadping(), initialLimit);
     }
 
-    private void die(Moment now, Watched node, OwnPulse pulse) {
+    private void die(Moment now, Watched node, StallDetector pulse) {
         NodeName name = node.node.name();
         boolean answeredBefore = node.state.equals(PING);
         node.state = Peer.DEAD;
@@ -158,8 +158,8 @@ public final class PingWatch {
                 "node %s: is dead".formatted(name),
                 "no answer to a ping for %s, its limit is %s"
                         .formatted(
-                                Words.seconds(now.since(node.lastAnswer)),
-                                Words.seconds(pulse.health().widened(limit()))));
+                                Formats.seconds(now.since(node.lastAnswer)),
+                                Formats.seconds(pulse.health().widened(limit()))));
         if (answeredBefore) {
             outbox.announce(INFO, "Link %s:%s dead.".formatted(name, name));
             outbox.add(new Action.TellLink(name, new LinkName(name.text()), false));
@@ -168,10 +168,10 @@ public final class PingWatch {
         Message.Text kind = new Message.Text("info", node.node.kind());
         Message message = new Message(Transmitter.madeUp(name, dead).header(), dead, List.of(kind));
         outbox.add(new Action.RunHandler("status", message));
-        tell(new ClientNews.NodeDied(name, node.node.kind()));
+        tell(new ClientEvent.NodeDied(name, node.node.kind()));
     }
 
-    private void tell(ClientNews news) {
+    private void tell(ClientEvent news) {
         outbox.add(new Action.TellClients(news));
     }
 
@@ -209,7 +209,7 @@ public final class PingWatch {
                 List.of(new Status.Link(new LinkName(name.text()), answers ? "up" : "dead")));
     }
 
-    public Moment wakeAt(OwnPulse pulse) {
+    public Moment wakeAt(StallDetector pulse) {
         Moment wake = Moment.NEVER;
         for (Watched node : watched.values()) {
             if (!node.dead()) {

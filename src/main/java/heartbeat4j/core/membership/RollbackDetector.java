@@ -1,15 +1,15 @@
 package heartbeat4j.core.membership;
 
-import heartbeat4j.core.Body;
 import heartbeat4j.core.Durations;
-import heartbeat4j.core.FenceWords;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Reception;
-import heartbeat4j.core.Timing;
-import heartbeat4j.core.Voice;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.FencingState;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.message.ReceptionReport;
+import heartbeat4j.core.policy.Timing;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,17 +59,20 @@ public final class RollbackDetector {
      *
      * @param used generations of live peers that this node knows of but has not received itself
      */
-    public Reception reception(Collection<Peer> peers, List<Voice.Echo> used) {
-        List<Voice.Echo> absent = new ArrayList<>(used);
+    public ReceptionReport reception(Collection<Peer> peers, List<OwnershipReport.Echo> used) {
+        List<OwnershipReport.Echo> absent = new ArrayList<>(used);
         for (Peer peer : peers) {
             if (peer.generation().equals(shutDown.get(peer.name()))) {
                 // A generation that has shut down has no sequence numbers left.
-                absent.add(new Voice.Echo(peer.name(), peer.generation(), Long.MAX_VALUE));
+                absent.add(
+                        new OwnershipReport.Echo(peer.name(), peer.generation(), Long.MAX_VALUE));
             } else if (peer.heard() && peer.dead()) {
-                absent.add(new Voice.Echo(peer.name(), peer.generation(), peer.window().highest()));
+                absent.add(
+                        new OwnershipReport.Echo(
+                                peer.name(), peer.generation(), peer.window().highest()));
             }
         }
-        return new Reception(absent);
+        return new ReceptionReport(absent);
     }
 
     /**
@@ -86,7 +89,7 @@ public final class RollbackDetector {
             return Optional.empty();
         }
         unresponsiveSince.putIfAbsent(peer.name(), now);
-        for (Voice.Echo echo : echoes(status)) {
+        for (OwnershipReport.Echo echo : echoes(status)) {
             int order = echo.generation().compareTo(transmitter.generation());
             if (order > 0 || (order == 0 && echo.beat() > transmitter.lastSent())) {
                 floor = echo.generation();
@@ -103,13 +106,15 @@ public final class RollbackDetector {
     }
 
     /** Everything in a heartbeat that names a generation of this node. */
-    private List<Voice.Echo> echoes(Body.Status status) {
-        List<Voice.Echo> all = new ArrayList<>();
+    private List<OwnershipReport.Echo> echoes(Body.Status status) {
+        List<OwnershipReport.Echo> all = new ArrayList<>();
         status.reception().ifPresent(it -> all.addAll(it.absent()));
         status.voice().ifPresent(it -> all.addAll(it.heard()));
-        status.claim().ifPresent(it -> all.add(new Voice.Echo(self, it.heard(), it.heardBeat())));
-        for (FenceWords.Silent silent : status.fence().silent()) {
-            all.add(new Voice.Echo(silent.node(), silent.generation(), 0));
+        status.claim()
+                .ifPresent(
+                        it -> all.add(new OwnershipReport.Echo(self, it.heard(), it.heardBeat())));
+        for (FencingState.Silent silent : status.fence().silent()) {
+            all.add(new OwnershipReport.Echo(silent.node(), silent.generation(), 0));
         }
         all.removeIf(echo -> !echo.node().equals(self));
         return all;

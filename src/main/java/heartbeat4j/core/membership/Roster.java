@@ -4,12 +4,12 @@ import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.step.Outbox;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -2,14 +2,14 @@ package heartbeat4j.core.membership;
 
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Body;
 import heartbeat4j.core.Durations;
-import heartbeat4j.core.HostSign;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Timing;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.Timing;
+import heartbeat4j.core.step.HostEvidence;
+import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
 import java.util.Collection;
@@ -41,7 +41,7 @@ public final class SilentNodes {
 
     private final Outbox outbox;
     private final RollbackDetector rollback;
-    private final Map<NodeName, Map<HostSign, Seen>> signs = new TreeMap<>();
+    private final Map<NodeName, Map<HostEvidence, Seen>> signs = new TreeMap<>();
     private final Map<NodeName, String> said = new TreeMap<>();
 
     public SilentNodes(Outbox outbox, RollbackDetector rollback) {
@@ -54,8 +54,8 @@ public final class SilentNodes {
      *
      * @param detail what the sentence of the sign names; may be empty
      */
-    public void seen(Moment now, NodeName node, HostSign sign, String detail) {
-        signs.computeIfAbsent(node, _ -> new EnumMap<>(HostSign.class))
+    public void seen(Moment now, NodeName node, HostEvidence sign, String detail) {
+        signs.computeIfAbsent(node, _ -> new EnumMap<>(HostEvidence.class))
                 .put(sign, new Seen(detail, now));
     }
 
@@ -68,7 +68,7 @@ public final class SilentNodes {
                     && message.body() instanceof Body.Status
                     // A second copy of its last heartbeat is not outdated.
                     && !peer.isNews(header.generation(), header.sequence() + 1)) {
-                seen(now, peer.name(), HostSign.OLD_GENERATION, peer.generation().toString());
+                seen(now, peer.name(), HostEvidence.OLD_GENERATION, peer.generation().toString());
             }
         }
     }
@@ -104,8 +104,11 @@ public final class SilentNodes {
         if (!now.reached(peer.lastStatus().plus(patience))) {
             return Optional.empty();
         }
-        return signs.getOrDefault(peer.name(), new EnumMap<>(HostSign.class)).entrySet().stream()
-                .filter(sign -> !peer.departed() || sign.getKey() == HostSign.OLD_GENERATION)
+        return signs
+                .getOrDefault(peer.name(), new EnumMap<>(HostEvidence.class))
+                .entrySet()
+                .stream()
+                .filter(sign -> !peer.departed() || sign.getKey() == HostEvidence.OLD_GENERATION)
                 .filter(sign -> counts(now, sign.getValue(), peer))
                 .map(sign -> sign.getKey().words(sign.getValue().detail()))
                 .findFirst();

@@ -1,12 +1,12 @@
 package heartbeat4j.core.membership;
 
-import heartbeat4j.core.Action;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.PingNodes;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Tiebreaker;
+import heartbeat4j.core.policy.PingNodes;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.Tiebreaker;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import java.util.LinkedHashMap;
 import java.util.Map;

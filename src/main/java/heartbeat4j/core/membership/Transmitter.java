@@ -2,15 +2,15 @@ package heartbeat4j.core.membership;
 
 import static heartbeat4j.core.Invariants.check;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -1,2 +1,2 @@
-/** Knows who lives, and lets each message of each life count once, in both directions. */
+/** Failure detection, replay filtering and retransmission. */
 package heartbeat4j.core.membership;

@@ -5,33 +5,16 @@ import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.AdminState;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.BuiltIn;
 import heartbeat4j.core.Durations;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.FenceId;
-import heartbeat4j.core.FenceResult;
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.HostSign;
 import heartbeat4j.core.LinkName;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.RequestId;
-import heartbeat4j.core.Status;
-import heartbeat4j.core.Voice;
-import heartbeat4j.core.Wait;
-import heartbeat4j.core.Words;
 import heartbeat4j.core.address.ClusterView;
-import heartbeat4j.core.groups.Accord;
+import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.groups.Isolation;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.groups.Roles;
@@ -41,22 +24,39 @@ import heartbeat4j.core.membership.CommonSilence;
 import heartbeat4j.core.membership.FormerLife;
 import heartbeat4j.core.membership.LocalHealth;
 import heartbeat4j.core.membership.Membership;
-import heartbeat4j.core.membership.OwnPulse;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.PingWatch;
 import heartbeat4j.core.membership.RollbackDetector;
 import heartbeat4j.core.membership.Roster;
 import heartbeat4j.core.membership.SilentNodes;
+import heartbeat4j.core.membership.StallDetector;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.ownership.FenceLog;
 import heartbeat4j.core.ownership.Ipfail;
 import heartbeat4j.core.ownership.OwnCondition;
+import heartbeat4j.core.ownership.OwnershipProtocol;
 import heartbeat4j.core.ownership.Phase;
-import heartbeat4j.core.ownership.RuleBook;
+import heartbeat4j.core.ownership.ReportCompactor;
 import heartbeat4j.core.ownership.RuleContext;
-import heartbeat4j.core.ownership.Shorthand;
 import heartbeat4j.core.ownership.Stage;
-import heartbeat4j.core.ownership.Takeover;
+import heartbeat4j.core.ownership.VotingOwnership;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.BuiltInAddresses;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.AdminState;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.FenceId;
+import heartbeat4j.core.step.FenceResult;
+import heartbeat4j.core.step.HostEvidence;
+import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.RequestId;
+import heartbeat4j.core.step.Wait;
 
 import java.time.Duration;
 import java.util.List;
@@ -80,23 +80,23 @@ public final class Node implements ClusterView {
     private final Membership membership;
     private final PingWatch pings;
     private final Roster roster;
-    private final Accord accord;
+    private final ConfigConsistency consistency;
     private final ResourceTable resources;
     private final StopFailures stopFailures;
-    private final Takeover takeover;
+    private final OwnershipProtocol takeover;
     private final Ipfail ipfail;
-    private final OwnPulse pulse;
+    private final StallDetector pulse;
     private final CommonSilence silence;
     private final OwnCondition condition;
     private final Isolation isolation;
     private final ClientPrograms clients;
     private final PlannedRestart restart;
-    private final OwnWords words;
+    private final HeartbeatBuilder words;
     private final ScriptMessages scripts;
     private final OperatorRequests commands;
-    private final Shorthand shorthand;
+    private final ReportCompactor compactor;
     private final Roles roles;
-    private final Foresight foresight;
+    private final TakeoverPredictor predictor;
     private final Waits waits = new Waits(outbox);
     private final SilentNodes silentNodes;
     private final RollbackDetector rollback;
@@ -131,25 +131,23 @@ public final class Node implements ClusterView {
         this.silentNodes = new SilentNodes(outbox, rollback);
         this.roster = new Roster(policy, membership, outbox);
         this.pings = new PingWatch(policy.pings(), outbox, now, initialLimit);
-        this.pulse = new OwnPulse(now);
+        this.pulse = new StallDetector(now);
         this.silence = new CommonSilence(membership, pings, pulse);
         membership.setHealth(pulse.health());
-        this.accord = new Accord(policy, membership.peers(), generation);
-        this.resources = new ResourceTable(policy, leftRunning, accord, outbox);
+        this.consistency = new ConfigConsistency(policy, membership.peers(), generation);
+        this.resources = new ResourceTable(policy, leftRunning, consistency, outbox);
         this.stopFailures = new StopFailures(policy, resources, membership.peers(), outbox);
         this.condition =
                 OwnCondition.of(now, policy, pulse.health(), membership.peers(), resources, outbox);
         condition.selfFence().inherit(leftRunning, former.takeoverWait());
         this.isolation = new Isolation(membership.peers(), condition.checks());
         this.takeover = rules(now);
-        this.shorthand = new Shorthand(policy);
+        this.compactor = new ReportCompactor(policy);
         this.ipfail = new Ipfail(policy, transmitter, outbox, pings, takeover);
         this.clients = new ClientPrograms(outbox);
         this.restart =
                 new PlannedRestart(policy, takeover, condition.selfFence(), transmitter, outbox);
-        this.words =
-                new OwnWords(
-                        membership, takeover, condition, stopFailures, restart, accord, resources);
+        this.words = heartbeatBuilder();
         this.scripts =
                 new ScriptMessages(
                         policy.self(),
@@ -162,21 +160,27 @@ public final class Node implements ClusterView {
                         ipfail);
         this.commands =
                 new OperatorRequests(
-                        takeover, resources, accord, condition.admin(), ipfail, outbox);
-        this.foresight = new Foresight(membership, outbox);
+                        takeover, resources, consistency, condition.admin(), ipfail, outbox);
+        this.predictor = new TakeoverPredictor(membership, outbox);
         this.roles = new Roles(policy, resources, condition.checks()::unfit, outbox);
         this.nextBeat = now;
         this.wake = now;
         pulse.expect(now);
     }
 
-    private Takeover rules(Moment now) {
+    private HeartbeatBuilder heartbeatBuilder() {
+        return new HeartbeatBuilder(
+                membership, takeover, condition, stopFailures, restart, consistency, resources);
+    }
+
+    private OwnershipProtocol rules(Moment now) {
         List<Peer> peers = membership.peers();
         Stage stage = new Stage(transmitter, resources, outbox);
-        var context = new RuleContext(transmitter, outbox, resources, accord, condition, stage);
+        var context =
+                new RuleContext(transmitter, outbox, resources, consistency, condition, stage);
         return peers.size() == 1
                 ? new TwoNodes(policy, peers.getFirst(), context, now)
-                : new RuleBook(policy, peers, Optional.empty(), context, now);
+                : new VotingOwnership(policy, peers, Optional.empty(), context, now);
     }
 
     /** Takes what was stored last; comes before the first step. */
@@ -188,7 +192,7 @@ public final class Node implements ClusterView {
     /** Takes one event; times must not go back. */
     public List<Action> step(Moment now, Event event) {
         outbox.beginStep(now);
-        OwnPulse.Lateness lateness = pulse.observe(now, policy, takeover.silent());
+        StallDetector.Lateness lateness = pulse.observe(now, policy, takeover.silent());
         takeover.beginStep(now, pulse, event);
         react(lateness);
         switch (event) {
@@ -200,11 +204,12 @@ public final class Node implements ClusterView {
             }
             case Event.CarrierChanged(LinkName link, boolean present) ->
                     pulse.health().carrier(link, present, policy.links());
-            case Event.HostSeen(NodeName host, HostSign sign, String detail) ->
+            case Event.HostSeen(NodeName host, HostEvidence sign, String detail) ->
                     silentNodes.seen(now, host, sign, detail);
             case Event.BuiltInCheck result -> condition.checks().builtIn(now, result);
             case Event.AddressInterfaces known -> condition.checks().watch(now, known);
-            case Event.AddressesBuiltIn(BuiltIn addresses) -> resources.setBuiltIn(addresses);
+            case Event.AddressesBuiltIn(BuiltInAddresses addresses) ->
+                    resources.setBuiltIn(addresses);
             case Event.CheckAnswered answer -> condition.checks().answered(now, answer);
             case Event.FailbackWindow(boolean open) -> condition.homecoming().window(open);
             case Event.WatchdogReport report -> condition.selfFence().reported(report);
@@ -266,7 +271,7 @@ public final class Node implements ClusterView {
         if (!takeover.silent()) {
             silentNodes.settle(now, membership.peers(), policy.timing());
         }
-        accord.news(outbox);
+        consistency.news(outbox);
         waits.settle(now, membership.communicationUp() ? takeover.waits() : unheard());
         beat(now);
     }
@@ -293,14 +298,14 @@ public final class Node implements ClusterView {
                         words -> outbox.announce(health.score() == 0 ? INFO : WARN, words + "."));
     }
 
-    private void react(OwnPulse.Lateness lateness) {
+    private void react(StallDetector.Lateness lateness) {
         switch (lateness) {
             case PUNCTUAL -> {}
             case STALLED ->
                     outbox.announce(
                             WARN,
                             "This node was stalled (%s late): hearing the backlog first."
-                                    .formatted(Words.tenths(pulse.late())));
+                                    .formatted(Formats.tenths(pulse.late())));
             case AWAY -> {
                 if (!policy.peers().isEmpty()) {
                     outbox.announce(ERROR, "No local heartbeat. Forcing restart.");
@@ -322,7 +327,7 @@ public final class Node implements ClusterView {
             }
             clients.nodeDied(died.name());
         }
-        foresight.look(now, policy, pulse, takeover);
+        predictor.look(now, policy, pulse, takeover);
         pings.judge(now, pulse);
         membership.askForMissing(now);
     }
@@ -348,8 +353,8 @@ public final class Node implements ClusterView {
                 if (toUs && rejoinsAfterRollback(now, peer, asSent)) {
                     return;
                 }
-                Message message = shorthand.writeOut(asSent);
-                accord.heard(peer, message);
+                Message message = compactor.writeOut(asSent);
+                consistency.heard(peer, message);
                 if (takeover.concerns(peer)) {
                     takeover.peerChangedLife(peer, change);
                     ipfail.peerChangedLife(change);
@@ -359,7 +364,7 @@ public final class Node implements ClusterView {
                     ipfail.arrived(now, message);
                     deliver(now, peer, message);
                     clients.heard(asSent);
-                    foresight.heard(takeover);
+                    predictor.heard(takeover);
                 }
             }
         }
@@ -437,8 +442,8 @@ public final class Node implements ClusterView {
         transmitter.setPolicy(changed);
         membership.setPolicy(changed);
         pings.setPolicy(now, changed.pings());
-        accord.setPolicy(ordered);
-        shorthand.setPolicy(ordered);
+        consistency.setPolicy(ordered);
+        compactor.setPolicy(ordered);
         resources.setPolicy(changed);
         stopFailures.setPolicy(changed);
         takeover.setPolicy(changed);
@@ -483,15 +488,15 @@ public final class Node implements ClusterView {
     private void send(Moment now, Body.Status beat) {
         lastBeat = Optional.of(beat);
         lastBeatAt = now;
-        Body.Status shortened = accord.alike() ? shorthand.shorten(beat) : beat;
-        List<Voice.Echo> used = takeover.fences().usedGenerations();
+        Body.Status shortened = consistency.alike() ? compactor.shorten(beat) : beat;
+        List<OwnershipReport.Echo> used = takeover.fences().usedGenerations();
         transmitter.beat(
                 now,
                 shortened.with(
                         rollback.reception(membership.peers(), used),
                         Optional.of(condition.admin().report(now))));
         words.sent(policy);
-        accord.sent(beat.files(), transmitter.lastSent());
+        consistency.sent(beat.files(), transmitter.lastSent());
         pulse.beatSent(now);
     }
 
@@ -515,7 +520,7 @@ public final class Node implements ClusterView {
             return takeover.wakeAt();
         }
         Moment next = Moment.earlier(beatDue(), membership.wakeAt(pulse));
-        next = Moment.earlier(next, foresight.wakeAt(policy));
+        next = Moment.earlier(next, predictor.wakeAt(policy));
         next = Moment.earlier(next, pings.wakeAt(pulse));
         next = Moment.earlier(next, ipfail.wakeAt());
         next = Moment.earlier(next, restart.wakeAt());
@@ -631,7 +636,8 @@ public final class Node implements ClusterView {
                 takeover,
                 transmitter,
                 condition,
-                Stream.concat(waits.words(now).stream(), accord.differences().stream()).toList(),
+                Stream.concat(waits.words(now).stream(), consistency.differences().stream())
+                        .toList(),
                 silentNodes,
                 outbox);
     }

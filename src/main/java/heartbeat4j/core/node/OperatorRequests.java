@@ -1,24 +1,24 @@
 package heartbeat4j.core.node;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Event.Order;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupFinder;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.RequestId;
 import heartbeat4j.core.admin.AdminCommands;
 import heartbeat4j.core.admin.AdminCommands.Answer;
 import heartbeat4j.core.admin.Administration;
-import heartbeat4j.core.groups.Accord;
+import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.ownership.Ipfail;
 import heartbeat4j.core.ownership.Motive;
-import heartbeat4j.core.ownership.Takeover;
+import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupFinder;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event.Order;
+import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.RequestId;
 
 import java.time.Duration;
 import java.util.List;
@@ -27,9 +27,9 @@ import java.util.function.Function;
 
 /** Passes an operator's command to the part that carries it out, and answers it. */
 record OperatorRequests(
-        Takeover takeover,
+        OwnershipProtocol takeover,
         ResourceTable resources,
-        Accord accord,
+        ConfigConsistency accord,
         Administration admin,
         Ipfail ipfail,
         Outbox outbox) {

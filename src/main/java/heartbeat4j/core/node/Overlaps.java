@@ -1,11 +1,11 @@
 package heartbeat4j.core.node;
 
-import heartbeat4j.core.AddressLease;
 import heartbeat4j.core.Durations;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Status;
-import heartbeat4j.core.Words;
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.ownership.OnlyPeer;
+import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.status.Status;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ final class Overlaps {
                     policy.lease() instanceof AddressLease.Off
                             ? "address_lease is off"
                             : "deadtime %s leaves no room for an address lease"
-                                    .formatted(Words.seconds(deadtime));
+                                    .formatted(Formats.seconds(deadtime));
             return new Status.Overlap(when, Optional.empty(), why);
         }
         Duration gone = AddressLease.gone(lease.getAsInt());
@@ -50,7 +50,7 @@ final class Overlaps {
         if (other.plain() && beyond.isPositive()) {
             String why =
                     "its addresses are gone after %s, and a Heartbeat waits for deadtime only"
-                            .formatted(Words.seconds(gone));
+                            .formatted(Formats.seconds(gone));
             return new Status.Overlap(when, Optional.of(beyond), why);
         }
         return leased(when, policy, gone, deadtime);
@@ -73,7 +73,7 @@ final class Overlaps {
                 when,
                 Optional.of(Duration.ZERO),
                 "its addresses go by themselves, %s after its last heartbeat at the latest, and are"
-                                .formatted(Words.seconds(gone))
+                                .formatted(Formats.seconds(gone))
                         + " not taken while it answers for them");
     }
 
@@ -87,8 +87,8 @@ final class Overlaps {
                 Optional.of(Duration.ZERO),
                 "its addresses are gone %s after its last heartbeat and taken after %s; %s"
                         .formatted(
-                                Words.seconds(gone),
-                                Words.seconds(wait),
+                                Formats.seconds(gone),
+                                Formats.seconds(wait),
                                 lost == 0
                                         ? "a lost last heartbeat adds a keepalive"
                                         : "up to %d lost heartbeats before that do not matter"

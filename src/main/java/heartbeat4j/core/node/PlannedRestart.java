@@ -3,21 +3,21 @@ package heartbeat4j.core.node;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.AddressLease;
-import heartbeat4j.core.AddressWords;
-import heartbeat4j.core.Body;
 import heartbeat4j.core.Durations;
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.RequestId;
-import heartbeat4j.core.Words;
 import heartbeat4j.core.membership.Transmitter;
-import heartbeat4j.core.ownership.Listeners;
+import heartbeat4j.core.message.AddressReport;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.ownership.PeerAcknowledgements;
 import heartbeat4j.core.ownership.SelfFence;
-import heartbeat4j.core.ownership.Takeover;
+import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.RequestId;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -42,7 +42,7 @@ final class PlannedRestart {
 
     private static final String LEFT = "its resources stay running";
 
-    private final Takeover takeover;
+    private final OwnershipProtocol takeover;
     private final SelfFence selfFence;
     private final Transmitter transmitter;
     private final Outbox outbox;
@@ -64,7 +64,7 @@ final class PlannedRestart {
 
     PlannedRestart(
             Policy policy,
-            Takeover takeover,
+            OwnershipProtocol takeover,
             SelfFence selfFence,
             Transmitter transmitter,
             Outbox outbox) {
@@ -90,7 +90,7 @@ final class PlannedRestart {
                     request,
                     Optional.of(
                             "initdead (%s) leaves no time for it"
-                                    .formatted(Words.seconds(policy.timing().initdead()))));
+                                    .formatted(Formats.seconds(policy.timing().initdead()))));
             return;
         }
         Duration within = Duration.ofSeconds(bound);
@@ -101,11 +101,11 @@ final class PlannedRestart {
         outbox.decide(
                 INFO,
                 "A restart is announced to the other nodes.",
-                "an operator asked for one; it may take up to " + Words.seconds(within));
+                "an operator asked for one; it may take up to " + Formats.seconds(within));
     }
 
     private boolean alone() {
-        return takeover.listeners().heardBeat() == Listeners.NOBODY;
+        return takeover.listeners().heardBeat() == PeerAcknowledgements.NOBODY;
     }
 
     /** Comes after everything else that follows from an event. */
@@ -156,7 +156,7 @@ final class PlannedRestart {
         if (hasty.isPresent()) {
             return Optional.of(
                     "%s runs Heartbeat 3, which takes over after deadtime (%s)"
-                            .formatted(hasty.get(), Words.seconds(policy.timing().deadtime())));
+                            .formatted(hasty.get(), Formats.seconds(policy.timing().deadtime())));
         }
         if (alone() && !restart.alone()) {
             return Optional.of("the other node has died or left meanwhile");
@@ -170,7 +170,7 @@ final class PlannedRestart {
         return Optional.of(
                 "in %s %s"
                         .formatted(
-                                Words.seconds(PATIENCE),
+                                Formats.seconds(PATIENCE),
                                 heard
                                         ? "its groups did not come to rest"
                                         : "not every other node has said that it heard of it"));
@@ -180,7 +180,7 @@ final class PlannedRestart {
         outbox.decide(
                 INFO,
                 "Leaving all resources running for the next daemon.",
-                "nothing moves if it starts within " + Words.seconds(restart.within()));
+                "nothing moves if it starts within " + Formats.seconds(restart.within()));
         reply(restart.request(), Optional.empty());
         outbox.add(new Action.LeaveRunning(heardAt.plus(restart.within())));
     }
@@ -196,11 +196,11 @@ final class PlannedRestart {
         }
         Duration within = announced.get().within();
         boolean leased = !(policy.lease() instanceof AddressLease.Off);
-        AddressWords said = beat.addresses();
+        AddressReport said = beat.addresses();
         int longer = Math.max((int) within.toSeconds(), said.lease().orElse(0));
         OptionalInt lease = leased ? OptionalInt.of(longer) : OptionalInt.empty();
         return beat.silentFor(AddressLease.gone(within.toSeconds()))
-                .withAddresses(new AddressWords(lease, said.asks()));
+                .withAddresses(new AddressReport(lease, said.asks()));
     }
 
     Moment wakeAt() {

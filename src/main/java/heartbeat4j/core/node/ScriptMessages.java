@@ -3,21 +3,21 @@ package heartbeat4j.core.node;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.Outbox;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Roster;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
 import heartbeat4j.core.ownership.Ipfail;
 import heartbeat4j.core.ownership.Motive;
-import heartbeat4j.core.ownership.Takeover;
+import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ final class ScriptMessages {
     private final Membership membership;
     private final Roster roster;
     private final ResourceTable resources;
-    private final Takeover takeover;
+    private final OwnershipProtocol takeover;
     private final Ipfail ipfail;
 
     ScriptMessages(
@@ -45,7 +45,7 @@ final class ScriptMessages {
             Membership membership,
             Roster roster,
             ResourceTable resources,
-            Takeover takeover,
+            OwnershipProtocol takeover,
             Ipfail ipfail) {
         this.self = self;
         this.transmitter = transmitter;

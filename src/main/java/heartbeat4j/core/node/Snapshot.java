@@ -3,10 +3,6 @@ package heartbeat4j.core.node;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.PingNodes;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Status;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.groups.StopFailures;
 import heartbeat4j.core.membership.LocalHealth;
@@ -17,7 +13,11 @@ import heartbeat4j.core.membership.SilentNodes;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.ownership.Ipfail;
 import heartbeat4j.core.ownership.OwnCondition;
-import heartbeat4j.core.ownership.Takeover;
+import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.policy.PingNodes;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Outbox;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ final class Snapshot {
             Ipfail ipfail,
             ResourceTable resources,
             StopFailures stopFailures,
-            Takeover takeover,
+            OwnershipProtocol takeover,
             Transmitter transmitter,
             OwnCondition condition,
             List<String> waits,
@@ -104,7 +104,7 @@ final class Snapshot {
     }
 
     private static Status.Node self(
-            Policy policy, String state, Takeover takeover, Transmitter transmitter) {
+            Policy policy, String state, OwnershipProtocol takeover, Transmitter transmitter) {
         return new Status.Node(
                 policy.self(),
                 Status.Kind.NORMAL,
@@ -116,7 +116,8 @@ final class Snapshot {
                 policy.links().stream().map(link -> new Status.Link(link, "up")).toList());
     }
 
-    private static Status.Node peer(Moment now, Policy policy, Peer peer, Takeover takeover) {
+    private static Status.Node peer(
+            Moment now, Policy policy, Peer peer, OwnershipProtocol takeover) {
         List<Status.Link> links = new ArrayList<>();
         for (LinkName link : policy.links()) {
             Peer.LinkHearing hearing = peer.links().get(link);

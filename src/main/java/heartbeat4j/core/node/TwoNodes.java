@@ -2,21 +2,21 @@ package heartbeat4j.core.node;
 
 import static heartbeat4j.core.Notice.Level.INFO;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.GroupMoves;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.groups.Accord;
+import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.heartbeat3.Translator;
 import heartbeat4j.core.membership.Membership.LifeChange;
-import heartbeat4j.core.membership.OwnPulse;
 import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.ownership.Forwarding;
-import heartbeat4j.core.ownership.RuleBook;
+import heartbeat4j.core.membership.StallDetector;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.ownership.ForwardingOwnership;
+import heartbeat4j.core.ownership.OwnershipProtocol;
 import heartbeat4j.core.ownership.RuleContext;
-import heartbeat4j.core.ownership.Takeover;
+import heartbeat4j.core.ownership.VotingOwnership;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.step.Event;
 
 import java.util.List;
 import java.util.Optional;
@@ -26,37 +26,37 @@ import java.util.Optional;
  * older program of ours. The other node's heartbeats tell what it is and what its ha.cf wants. What
  * runs here when that changes runs on, and is found as after a restart.
  */
-final class TwoNodes extends Forwarding {
+final class TwoNodes extends ForwardingOwnership {
     private final RuleContext context;
     private final Peer peer;
-    private final Accord accord;
+    private final ConfigConsistency consistency;
     private Policy policy;
-    private Takeover rules;
+    private OwnershipProtocol rules;
     private GroupMoves wanted;
     private GroupMoves moves;
     private Moment now;
-    private Optional<OwnPulse> pulse = Optional.empty();
+    private Optional<StallDetector> pulse = Optional.empty();
     private Event event = new Event.TimePassed();
 
     TwoNodes(Policy policy, Peer peer, RuleContext context, Moment now) {
         this.policy = policy;
         this.peer = peer;
         this.context = context;
-        this.accord = context.accord();
+        this.consistency = context.accord();
         this.now = now;
         this.wanted = policy.moves();
         this.moves = wanted;
         this.rules = newRules();
     }
 
-    private Takeover newRules() {
+    private OwnershipProtocol newRules() {
         return moves == GroupMoves.AS_HEARTBEAT
                 ? new Translator(policy, peer, context, now)
-                : new RuleBook(policy, List.of(peer), Optional.empty(), context, now);
+                : new VotingOwnership(policy, List.of(peer), Optional.empty(), context, now);
     }
 
     @Override
-    protected Takeover rules() {
+    protected OwnershipProtocol rules() {
         return rules;
     }
 
@@ -135,12 +135,12 @@ final class TwoNodes extends Forwarding {
     @Override
     public void peerChangedLife(Peer changed, LifeChange change) {
         rules.peerChangedLife(changed, change);
-        choose(accord.moves(peer).orElse(moves));
+        choose(consistency.moves(peer).orElse(moves));
     }
 
     @Override
     public void arrived(Message message) {
-        if (accord.moves(peer).isEmpty() && speaksOfSides(message.body())) {
+        if (consistency.moves(peer).isEmpty() && speaksOfSides(message.body())) {
             choose(GroupMoves.AS_HEARTBEAT);
         }
         rules.arrived(message);
@@ -162,7 +162,7 @@ final class TwoNodes extends Forwarding {
     }
 
     @Override
-    public void beginStep(Moment moment, OwnPulse own, Event about) {
+    public void beginStep(Moment moment, StallDetector own, Event about) {
         now = moment;
         pulse = Optional.of(own);
         event = about;
@@ -171,7 +171,7 @@ final class TwoNodes extends Forwarding {
 
     @Override
     public void settle(boolean communicationUp) {
-        choose(accord.moves(peer).orElse(moves));
+        choose(consistency.moves(peer).orElse(moves));
         rules.settle(communicationUp);
     }
 }

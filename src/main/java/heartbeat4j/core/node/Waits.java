@@ -3,8 +3,8 @@ package heartbeat4j.core.node;
 import static heartbeat4j.core.Notice.Level.INFO;
 
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Wait;
+import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.Wait;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,2 +1,2 @@
-/** Puts the rooms of the core together into one life of a node. */
+/** Combines the parts of the core into one node. */
 package heartbeat4j.core.node;

@@ -1,11 +1,11 @@
 package heartbeat4j.core.observer;
 
-import heartbeat4j.core.Failback;
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Words;
 import heartbeat4j.core.ownership.Placement;
+import heartbeat4j.core.policy.Failback;
 
 import java.util.List;
 import java.util.Optional;
@@ -89,7 +89,8 @@ final class Expectations {
                         : lost.peer().heard()
                                 ? "%s is dead: silent for its deadtime of %s"
                                         .formatted(
-                                                lost.name(), Words.seconds(lost.peer().deadtime()))
+                                                lost.name(),
+                                                Formats.seconds(lost.peer().deadtime()))
                                 : lost.name() + " was never heard";
         if (survivor.since().compareTo(lost.since()) > 0 || !lost.peer().heard()) {
             return Expected.of(

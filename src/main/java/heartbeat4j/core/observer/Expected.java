@@ -1,8 +1,8 @@
 package heartbeat4j.core.observer;
 
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Words;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -30,7 +30,7 @@ record Expected(Optional<NodeName> owner, String because, String event, Moment f
     /** How long after the event a node of ours would begin. */
     String ours() {
         Duration wait = due.since(from);
-        return wait.isZero() ? "at once" : "after " + Words.tenths(wait);
+        return wait.isZero() ? "at once" : "after " + Formats.tenths(wait);
     }
 
     boolean sameOwner(Expected other) {

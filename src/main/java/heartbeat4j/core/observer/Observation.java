@@ -1,9 +1,9 @@
 package heartbeat4j.core.observer;
 
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Status;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.Status;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package heartbeat4j.core.observer;
 
-import heartbeat4j.core.Body;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.LinkName;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.membership.Jitter;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
 
 import java.time.Duration;
 import java.util.Optional;

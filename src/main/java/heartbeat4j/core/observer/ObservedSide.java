@@ -3,11 +3,11 @@ package heartbeat4j.core.observer;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Words;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
 import java.util.List;
@@ -99,7 +99,7 @@ final class ObservedSide {
                     "Difference: %s %s after %s; heartbeat4j: on %s %s"
                             .formatted(
                                     actual(),
-                                    Words.tenths(now.since(expected.from())),
+                                    Formats.tenths(now.since(expected.from())),
                                     expected.event(),
                                     expected.owner().get(),
                                     expected.ours()),
@@ -135,7 +135,7 @@ final class ObservedSide {
                                 told ? "Difference: " : "",
                                 expected.owner().get(),
                                 what(),
-                                Words.tenths(now.since(expected.from())),
+                                Formats.tenths(now.since(expected.from())),
                                 expected.event(),
                                 expected.ours()),
                 expected.because());

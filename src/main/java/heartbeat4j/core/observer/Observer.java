@@ -4,20 +4,20 @@ import static heartbeat4j.core.Invariants.check;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.LinkName;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.Notice;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Words;
-import heartbeat4j.core.membership.OwnPulse;
+import heartbeat4j.core.membership.StallDetector;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ public final class Observer {
     private final List<ObservedSide> sides = new ArrayList<>();
     private final TreeSet<NodeName> owedFailbacks = new TreeSet<>();
     private final TreeSet<NodeName> otherDeadtimes = new TreeSet<>();
-    private final OwnPulse pulse;
+    private final StallDetector pulse;
     private Moment healedAt = Moment.NEVER;
     private Moment judgeAgain;
     private boolean deaf;
@@ -56,7 +56,7 @@ public final class Observer {
         check(policy.nodes().size() == 2, "not two nodes: %s", policy.nodes());
         this.policy = policy;
         this.expectations = new Expectations(policy.failback(), handOver);
-        this.pulse = new OwnPulse(now);
+        this.pulse = new StallDetector(now);
         this.judgeAgain = now;
         for (NodeName name : policy.nodes()) {
             nodes.put(name, new ObservedPeer(name, now, policy.timing().deadtime()));
@@ -97,11 +97,11 @@ public final class Observer {
 
     private void begin(Moment now) {
         outbox.beginStep(now);
-        if (pulse.observe(now, policy) != OwnPulse.Lateness.PUNCTUAL) {
+        if (pulse.observe(now, policy) != StallDetector.Lateness.PUNCTUAL) {
             outbox.announce(
                     WARN,
                     "The observer was stalled (%s late): hearing the backlog first."
-                            .formatted(Words.tenths(pulse.late())));
+                            .formatted(Formats.tenths(pulse.late())));
         }
     }
 
@@ -228,8 +228,8 @@ public final class Observer {
                     "%s wants to be judged dead after %s; ha.cf here says %s"
                             .formatted(
                                     node.name(),
-                                    Words.seconds(Duration.ofMillis(announced.getAsLong())),
-                                    Words.seconds(policy.timing().deadtime())),
+                                    Formats.seconds(Duration.ofMillis(announced.getAsLong())),
+                                    Formats.seconds(policy.timing().deadtime())),
                     "its heartbeats say so; ha.cf should be the same on all nodes");
         }
     }
@@ -295,7 +295,7 @@ public final class Observer {
 
     private void handOverEnded(ObservedHandOver.Ended ended) {
         String what = "%s handing over [%s]".formatted(ended.releaser(), ended.scope().word());
-        String took = Words.tenths(ended.took());
+        String took = Formats.tenths(ended.took());
         switch (ended.how()) {
             case COMPLETED -> {
                 nodes.keySet().stream()
@@ -338,7 +338,7 @@ public final class Observer {
         outbox.decide(
                 WARN,
                 "node %s: is dead".formatted(node.name()),
-                "no heartbeat for " + Words.tenths(now.since(node.peer().lastStatus())));
+                "no heartbeat for " + Formats.tenths(now.since(node.peer().lastStatus())));
         node.die(now);
         if (heard) {
             mayOweFailback(node);

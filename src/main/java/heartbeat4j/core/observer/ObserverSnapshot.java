@@ -1,12 +1,12 @@
 package heartbeat4j.core.observer;
 
-import heartbeat4j.core.Group;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Status;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.status.Status;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,2 +1,2 @@
-/** Listens to a cluster without taking part, and tells where the rule book would differ. */
+/** Follows a cluster passively and reports where heartbeat4j would decide differently. */
 package heartbeat4j.core.observer;

@@ -1,12 +1,12 @@
 package heartbeat4j.core.ownership;
 
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Wait;
 import heartbeat4j.core.admin.Administration;
 import heartbeat4j.core.admin.Restrictions;
 import heartbeat4j.core.groups.Wish;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Wait;
 
 import java.util.List;
 import java.util.Optional;

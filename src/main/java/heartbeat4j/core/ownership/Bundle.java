@@ -1,12 +1,12 @@
 package heartbeat4j.core.ownership;
 
-import heartbeat4j.core.AddressArgument;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupMoves;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Resource;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.AddressArgument;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
 
 import java.util.ArrayList;
 import java.util.Collections;

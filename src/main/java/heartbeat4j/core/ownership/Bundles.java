@@ -1,14 +1,14 @@
 package heartbeat4j.core.ownership;
 
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupMoves;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.ResourceIdentity;
-import heartbeat4j.core.Voice;
-import heartbeat4j.core.Voice.Handing;
-import heartbeat4j.core.Voice.Stance;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.message.OwnershipReport.Handing;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.ResourceIdentity;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -119,11 +119,11 @@ final class Bundles {
     }
 
     /** The groups in the bundles for which such a stance is reported. */
-    List<GroupName> groupsOf(List<Voice.Word> words, Predicate<Stance> stance) {
+    List<GroupName> groupsOf(List<OwnershipReport.Word> words, Predicate<Stance> stance) {
         return groupsOf(
                 words.stream()
                         .filter(it -> stance.test(it.stance()))
-                        .map(Voice.Word::group)
+                        .map(OwnershipReport.Word::group)
                         .toList());
     }
 
@@ -138,28 +138,28 @@ final class Bundles {
     }
 
     /** Summarizes a peer's reports on the parts of each merged bundle under the bundle's name. */
-    Voice summarize(Voice voice) {
+    OwnershipReport summarize(OwnershipReport voice) {
         if (merged.isEmpty()) {
             return voice;
         }
-        Map<GroupName, Voice.Word> words = index(voice);
+        Map<GroupName, OwnershipReport.Word> words = index(voice);
         for (Bundle bundle : merged) {
-            List<Voice.Word> parts = reports(bundle, words);
+            List<OwnershipReport.Word> parts = reports(bundle, words);
             if (!parts.isEmpty()) {
                 words.put(bundle.name(), summary(bundle.name(), parts));
             }
         }
-        return voice.saying(words.values().stream().limit(Voice.WORDS_MAX).toList());
+        return voice.saying(words.values().stream().limit(OwnershipReport.WORDS_MAX).toList());
     }
 
-    private static Voice.Word summary(GroupName name, List<Voice.Word> parts) {
+    private static OwnershipReport.Word summary(GroupName name, List<OwnershipReport.Word> parts) {
         List<NodeName> votes = parts.stream().flatMap(it -> it.vote().stream()).distinct().toList();
         // A part without a vote is no objection: a reload may just have added it.
         boolean agreed = votes.size() == 1 && parts.getFirst().group().equals(name);
-        return new Voice.Word(
+        return new OwnershipReport.Word(
                 name,
                 parts.stream()
-                        .map(Voice.Word::stance)
+                        .map(OwnershipReport.Word::stance)
                         .min(Comparator.comparingInt(PRECEDENCE::indexOf))
                         .orElseThrow(),
                 agreed ? parts.getFirst().vote() : Optional.empty(),
@@ -167,23 +167,23 @@ final class Bundles {
     }
 
     /** An automatic move counts first: the other parts may only have been requested to follow. */
-    private static Optional<Handing> handing(List<Voice.Word> parts) {
+    private static Optional<Handing> handing(List<OwnershipReport.Word> parts) {
         return parts.stream()
                 .flatMap(it -> it.handing().stream())
                 .min(Comparator.comparing(Handing::moved));
     }
 
     /** The parts that a peer leaves out of a hand-over to this node, each with that hand-over. */
-    Map<GroupName, Handing> leftBehind(Voice voice, NodeName self) {
+    Map<GroupName, Handing> leftBehind(OwnershipReport voice, NodeName self) {
         Map<GroupName, Handing> missing = new TreeMap<>();
         if (merged.isEmpty()) {
             return missing;
         }
-        Map<GroupName, Voice.Word> words = index(voice);
+        Map<GroupName, OwnershipReport.Word> words = index(voice);
         for (Bundle bundle : merged) {
-            List<Voice.Word> parts = reports(bundle, words);
+            List<OwnershipReport.Word> parts = reports(bundle, words);
             Optional<Handing> handing = handing(parts).filter(it -> it.to().equals(self));
-            for (Voice.Word part : parts) {
+            for (OwnershipReport.Word part : parts) {
                 if (handing.isPresent() && part.handing().isEmpty()) {
                     missing.put(part.group(), handing.get());
                 }
@@ -192,13 +192,14 @@ final class Bundles {
         return missing;
     }
 
-    private static Map<GroupName, Voice.Word> index(Voice voice) {
-        Map<GroupName, Voice.Word> words = new LinkedHashMap<>();
+    private static Map<GroupName, OwnershipReport.Word> index(OwnershipReport voice) {
+        Map<GroupName, OwnershipReport.Word> words = new LinkedHashMap<>();
         voice.words().forEach(word -> words.putIfAbsent(word.group(), word));
         return words;
     }
 
-    private static List<Voice.Word> reports(Bundle bundle, Map<GroupName, Voice.Word> words) {
+    private static List<OwnershipReport.Word> reports(
+            Bundle bundle, Map<GroupName, OwnershipReport.Word> words) {
         return bundle.parts().stream().map(words::get).filter(Objects::nonNull).toList();
     }
 }

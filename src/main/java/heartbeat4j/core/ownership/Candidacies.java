@@ -1,13 +1,13 @@
 package heartbeat4j.core.ownership;
 
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Status;
-import heartbeat4j.core.Voice;
-import heartbeat4j.core.Voice.Stance;
 import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Outbox;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -95,18 +95,18 @@ final class Candidacies {
     }
 
     /** This node's stance and vote for each name, as its heartbeats report them. */
-    List<Voice.Word> words(Voter voter, Phase phase, boolean together) {
-        List<Voice.Word> words = new ArrayList<>();
+    List<OwnershipReport.Word> words(Voter voter, Phase phase, boolean together) {
+        List<OwnershipReport.Word> words = new ArrayList<>();
         Map<GroupName, Candidacy> byPart = byPart();
         for (GroupName group : voter.named(byPart)) {
             Optional<Candidacy> own = Optional.ofNullable(byPart.get(group));
-            Voice.Word word =
-                    new Voice.Word(
+            OwnershipReport.Word word =
+                    new OwnershipReport.Word(
                             group,
                             own.map(it -> it.told(phase, together)).orElse(Stance.IDLE),
                             voter.vote(group),
                             own.flatMap(Candidacy::handing));
-            if (!word.empty() && words.size() < Voice.WORDS_MAX) {
+            if (!word.empty() && words.size() < OwnershipReport.WORDS_MAX) {
                 words.add(word);
             }
         }

@@ -5,18 +5,18 @@ import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
 import heartbeat4j.core.Durations;
-import heartbeat4j.core.Fitness;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.Status;
-import heartbeat4j.core.Voice.Handing;
-import heartbeat4j.core.Voice.Stance;
 import heartbeat4j.core.groups.GroupRunner;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.groups.Wish;
+import heartbeat4j.core.message.HealthReport;
+import heartbeat4j.core.message.OwnershipReport.Handing;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
 import java.util.List;
@@ -185,7 +185,7 @@ final class Candidacy {
     // ---- votes ----
 
     /** A member has told that it votes for this node, after it had heard that this one asks. */
-    private boolean promised(PeerVoice voter) {
+    private boolean promised(PeerOwnershipState voter) {
         long life = countsFrom.getOrDefault(voter.name(), 0L);
         return stance.inTheRace() && voter.promised(name(), electorate.self(), askedFrom, life);
     }
@@ -194,7 +194,7 @@ final class Candidacy {
      * A voter began a new life, and may vote for somebody else as soon as it has heard that this
      * node only asks. What it promised to an owner it keeps: it hears of the owner first.
      */
-    void voterRestarted(PeerVoice voter) {
+    void voterRestarted(PeerOwnershipState voter) {
         if (stance != Stance.OWNING) {
             countsFrom.put(voter.name(), voter.life());
         }
@@ -237,7 +237,7 @@ final class Candidacy {
             case RELEASING -> settleReleasing(now, majority && !ends);
             case UNFIT -> {
                 boolean last = !electorate.otherEligible(now, this);
-                Moment until = since.plus(last ? GroupRunner.RETRY : Fitness.UNFIT_FOR);
+                Moment until = since.plus(last ? GroupRunner.RETRY : HealthReport.UNFIT_FOR);
                 boolean ordered = electorate.handedToUs(name()).filter(Handing::moved).isPresent();
                 boolean again = now.reached(until) || ordered || !electorate.otherPresent(this);
                 if (again || bundle.any(resources::cleared)) {
@@ -601,7 +601,9 @@ final class Candidacy {
         }
         // An owner retries a failed start without a new vote, so with fencing it keeps its claim.
         boolean withdrawn =
-                unstarted() && !electorate.any(PeerVoice::present) && !electorate.reliesOnFences();
+                unstarted()
+                        && !electorate.any(PeerOwnershipState::present)
+                        && !electorate.reliesOnFences();
         return withdrawn ? Stance.UNFIT : stance;
     }
 
@@ -665,7 +667,7 @@ final class Candidacy {
 
     private Moment unfitUntil(Moment now) {
         Moment retry = since.plus(GroupRunner.RETRY);
-        return now.reached(retry) ? since.plus(Fitness.UNFIT_FOR) : retry;
+        return now.reached(retry) ? since.plus(HealthReport.UNFIT_FOR) : retry;
     }
 
     private Moment idleUntil(Moment now) {

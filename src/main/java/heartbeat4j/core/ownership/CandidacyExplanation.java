@@ -1,9 +1,9 @@
 package heartbeat4j.core.ownership;
 
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Status;
-import heartbeat4j.core.Words;
+import heartbeat4j.core.status.Status;
 
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -18,7 +18,7 @@ record CandidacyExplanation(Candidacy candidacy, Electorate electorate, Preempti
         Optional<Status.Wanted> wanted = wanted(now);
         return view ->
                 view.because(
-                                Words.clauses(
+                                Formats.clauses(
                                         electorate.admin().explain(view.name(), candidacy),
                                         view.reason(),
                                         text))
@@ -51,14 +51,14 @@ record CandidacyExplanation(Candidacy candidacy, Electorate electorate, Preempti
     String text(Moment now) {
         return switch (candidacy.stance()) {
             case IDLE ->
-                    Words.clauses(
+                    Formats.clauses(
                             electorate.selfFence().unarmed().orElse(""),
                             electorate.against(candidacy),
                             electorate.votesInTheWay(now, candidacy),
                             preemption.heldWords(now));
             case OWNING -> preemption.words(now);
             case ASKING ->
-                    Words.clauses(
+                    Formats.clauses(
                             "asks for it: %d of %d votes"
                                     .formatted(
                                             candidacy.promises() + 1,

@@ -2,10 +2,10 @@ package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Resource;
-import heartbeat4j.core.ResourceIdentity;
-import heartbeat4j.core.Voice.Stance;
-import heartbeat4j.core.groups.Accord;
+import heartbeat4j.core.groups.ConfigConsistency;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceIdentity;
 
 import java.util.Collection;
 import java.util.List;
@@ -23,36 +23,36 @@ final class DualOwnership {
     record Loss(NodeName to, String because) {}
 
     private final Electorate electorate;
-    private final Accord accord;
+    private final ConfigConsistency consistency;
     private final SortedSet<NodeName> declaredDead = new TreeSet<>();
 
-    DualOwnership(Electorate electorate, Accord accord) {
+    DualOwnership(Electorate electorate, ConfigConsistency consistency) {
         this.electorate = electorate;
-        this.accord = accord;
+        this.consistency = consistency;
     }
 
     /** Remembers a peer's death until it is back and shares nothing with this node. */
     void settle(Moment now, Collection<Candidacy> candidacies) {
-        for (PeerVoice member : electorate.members()) {
+        for (PeerOwnershipState member : electorate.members()) {
             if (member.peer().dead()) {
                 declaredDead.add(member.name());
             } else if (declaredDead.contains(member.name())
                     && member.informed()
-                    && !accord.owesResources(member.peer())
+                    && !consistency.owesResources(member.peer())
                     && candidacies.stream().noneMatch(it -> shares(now, member, it))) {
                 declaredDead.remove(member.name());
             }
         }
     }
 
-    private boolean shares(Moment now, PeerVoice member, Candidacy candidacy) {
+    private boolean shares(Moment now, PeerOwnershipState member, Candidacy candidacy) {
         return (candidacy.stance() == Stance.OWNING && owns(now, member, candidacy))
                 || !sharedResources(member, candidacy).isEmpty();
     }
 
-    private List<Resource> sharedResources(PeerVoice member, Candidacy candidacy) {
-        return member.informed() && accord.differs(member.peer())
-                ? accord.alsoActiveOn(member.peer(), candidacy.activeResources())
+    private List<Resource> sharedResources(PeerOwnershipState member, Candidacy candidacy) {
+        return member.informed() && consistency.differs(member.peer())
+                ? consistency.alsoActiveOn(member.peer(), candidacy.activeResources())
                 : List.of();
     }
 
@@ -62,7 +62,7 @@ final class DualOwnership {
 
     /** Present when this node, an owner of the group, has to give it up. */
     Optional<Loss> loss(Moment now, Candidacy candidacy) {
-        for (PeerVoice member : electorate.members()) {
+        for (PeerOwnershipState member : electorate.members()) {
             Optional<String> because =
                     owns(now, member, candidacy) ? wins(now, member, candidacy) : Optional.empty();
             if (because.isPresent()) {
@@ -77,7 +77,7 @@ final class DualOwnership {
      * by the peer's file, so it counts only after a takeover.
      */
     Optional<Loss> resourceLoss(Candidacy candidacy) {
-        for (PeerVoice member : electorate.members()) {
+        for (PeerOwnershipState member : electorate.members()) {
             for (Resource resource : sharedResources(member, candidacy)) {
                 boolean service =
                         ResourceIdentity.of(resource).kind() == ResourceIdentity.Kind.SERVICE;
@@ -94,22 +94,22 @@ final class DualOwnership {
     }
 
     /** If each node declared the other dead, the one with the lower name goes on. */
-    private boolean tookOver(PeerVoice other) {
+    private boolean tookOver(PeerOwnershipState other) {
         return missedBy(other).orElse(false)
                 && (!declaredDead.contains(other.name())
                         || other.name().compareTo(electorate.self()) < 0);
     }
 
     /** Whether that peer has declared this node dead; an earlier release does not report it. */
-    private Optional<Boolean> missedBy(PeerVoice other) {
+    private Optional<Boolean> missedBy(PeerOwnershipState other) {
         return other.connectivity().map(it -> it.declaredDead().contains(electorate.self()));
     }
 
-    private static boolean owns(Moment now, PeerVoice member, Candidacy candidacy) {
+    private static boolean owns(Moment now, PeerOwnershipState member, Candidacy candidacy) {
         return member.stance(now, candidacy.name()) == Stance.OWNING;
     }
 
-    private Optional<String> wins(Moment now, PeerVoice other, Candidacy candidacy) {
+    private Optional<String> wins(Moment now, PeerOwnershipState other, Candidacy candidacy) {
         boolean missedHere = declaredDead.contains(other.name());
         boolean missedThere = missedBy(other).orElse(missedHere);
         // A paused VM sees no gap, as its clock stopped too. The other node has the newer data.

@@ -1,25 +1,25 @@
 package heartbeat4j.core.ownership;
 
-import heartbeat4j.core.AddressLease;
-import heartbeat4j.core.Connectivity;
 import heartbeat4j.core.Durations;
-import heartbeat4j.core.Failback;
-import heartbeat4j.core.FlapLimit;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Points;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Voice;
-import heartbeat4j.core.Voice.Handing;
-import heartbeat4j.core.Voice.Stance;
-import heartbeat4j.core.VoteTerm;
-import heartbeat4j.core.groups.Accord;
-import heartbeat4j.core.groups.Homecoming;
+import heartbeat4j.core.groups.ConfigConsistency;
+import heartbeat4j.core.groups.FailbackSchedule;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Connectivity;
+import heartbeat4j.core.message.HealthPenalty;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.message.OwnershipReport.Handing;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.FlapLimit;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.VoteLease;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,10 +37,10 @@ import java.util.stream.Stream;
 /** All members of the cluster, as this node sees them now. */
 final class Electorate {
 
-    private final Map<NodeName, PeerVoice> members = new LinkedHashMap<>();
+    private final Map<NodeName, PeerOwnershipState> members = new LinkedHashMap<>();
     private final Transmitter transmitter;
-    private final Accord accord;
-    private final VoteTerm term;
+    private final ConfigConsistency consistency;
+    private final VoteLease term;
     private final Majority majority;
     private final ReportRelay relay;
     private final DualOwnership dualOwnership;
@@ -51,7 +51,7 @@ final class Electorate {
     private boolean willing;
     private boolean spreads;
     private boolean agreed;
-    private Points own = Points.NONE;
+    private HealthPenalty own = HealthPenalty.NONE;
     private boolean homeAllowed = true;
     private boolean awayAllowed = true;
     private final OwnCondition condition;
@@ -59,21 +59,21 @@ final class Electorate {
     Electorate(
             Policy policy,
             Collection<Peer> peers,
-            Accord accord,
+            ConfigConsistency consistency,
             Transmitter transmitter,
             OwnCondition condition) {
         this.condition = condition;
-        this.accord = accord;
-        this.relay = new ReportRelay(this, accord);
-        this.dualOwnership = new DualOwnership(this, accord);
+        this.consistency = consistency;
+        this.relay = new ReportRelay(this, consistency);
+        this.dualOwnership = new DualOwnership(this, consistency);
         this.admin = new AdminRules(this, condition.admin());
         this.policy = policy;
         this.transmitter = transmitter;
-        this.term = new VoteTerm(policy);
+        this.term = new VoteLease(policy);
         this.majority = new Majority(policy, members.values(), term);
         for (Peer peer : peers) {
             Duration wait = Durations.longer(untold(peer, policy), selfFence().initialWait());
-            members.put(peer.name(), new PeerVoice(peer, policy, wait));
+            members.put(peer.name(), new PeerOwnershipState(peer, policy, wait));
         }
     }
 
@@ -87,7 +87,7 @@ final class Electorate {
         if (!peer.known() && !policy.asks() && lease.isPresent()) {
             silence = Durations.longer(silence, AddressLease.gone(lease.getAsInt()));
         }
-        return Durations.longer(VoteTerm.waitOf(policy), silence);
+        return Durations.longer(VoteLease.waitOf(policy), silence);
     }
 
     void setPolicy(Policy changed) {
@@ -101,8 +101,8 @@ final class Electorate {
     void lookAtSelf(boolean isWilling) {
         willing = isWilling;
         own = condition.checks().points();
-        spreads = accord.alike();
-        agreed = accord.agreed();
+        spreads = consistency.alike();
+        agreed = consistency.agreed();
     }
 
     /** Updates what follows from the state of the links; comes before the groups are evaluated. */
@@ -137,7 +137,7 @@ final class Electorate {
         return renewal;
     }
 
-    /** What the ping nodes allow; see {@link Takeover#heedPings}. */
+    /** What the ping nodes allow; see {@link OwnershipProtocol#heedPings}. */
     void heedPings(boolean home, boolean away) {
         homeAllowed = home;
         awayAllowed = away;
@@ -151,7 +151,7 @@ final class Electorate {
     }
 
     /** The only other member, where there is but one. */
-    Optional<PeerVoice> onlyPeer() {
+    Optional<PeerOwnershipState> onlyPeer() {
         return members.size() == 1
                 ? Optional.of(members.values().iterator().next())
                 : Optional.empty();
@@ -159,12 +159,12 @@ final class Electorate {
 
     /** The only peer knows only sides: it waits for no turn, and takes only what it agreed to. */
     boolean translated() {
-        return members.size() == 1 && any(PeerVoice::translated);
+        return members.size() == 1 && any(PeerOwnershipState::translated);
     }
 
-    Review.Circumstances circumstances(
+    DirtyGroups.Circumstances circumstances(
             Moment now, Phase phase, boolean isWilling, boolean chooses) {
-        return new Review.Circumstances(
+        return new DirtyGroups.Circumstances(
                 phase,
                 isWilling,
                 quorate(now),
@@ -191,11 +191,11 @@ final class Electorate {
         return policy.groups().stream().map(Group::name).toList();
     }
 
-    Optional<PeerVoice> member(NodeName name) {
+    Optional<PeerOwnershipState> member(NodeName name) {
         return Optional.ofNullable(members.get(name));
     }
 
-    Collection<PeerVoice> members() {
+    Collection<PeerOwnershipState> members() {
         return members.values();
     }
 
@@ -211,35 +211,40 @@ final class Electorate {
     /** Of all members. */
     Duration longestPatience() {
         Duration longest = patience();
-        for (PeerVoice member : members.values()) {
+        for (PeerOwnershipState member : members.values()) {
             longest = Durations.longer(longest, member.patience());
         }
         return longest;
     }
 
     /** Members that live and have not left; others have nothing to hear. */
-    Listeners listeners() {
-        List<PeerVoice> living = members.values().stream().filter(PeerVoice::present).toList();
-        return new Listeners(
+    PeerAcknowledgements listeners() {
+        List<PeerOwnershipState> living =
+                members.values().stream().filter(PeerOwnershipState::present).toList();
+        return new PeerAcknowledgements(
                 living.stream()
                         .mapToLong(member -> member.informed() ? member.heardBeat() : 0)
                         .min()
-                        .orElse(Listeners.NOBODY),
-                living.stream().filter(PeerVoice::plain).map(PeerVoice::name).findFirst());
+                        .orElse(PeerAcknowledgements.NOBODY),
+                living.stream()
+                        .filter(PeerOwnershipState::plain)
+                        .map(PeerOwnershipState::name)
+                        .findFirst());
     }
 
     /** What this node says, with these words on the groups. */
-    Voice voice(Moment now, List<Voice.Word> said) {
-        List<Voice.Echo> heard = new ArrayList<>();
-        for (PeerVoice member : members()) {
+    OwnershipReport voice(Moment now, List<OwnershipReport.Word> said) {
+        List<OwnershipReport.Echo> heard = new ArrayList<>();
+        for (PeerOwnershipState member : members()) {
             Peer peer = member.peer();
             if (peer.alive()) {
                 heard.add(
-                        new Voice.Echo(peer.name(), peer.generation(), peer.lastStatusSequence()));
+                        new OwnershipReport.Echo(
+                                peer.name(), peer.generation(), peer.lastStatusSequence()));
             }
         }
         Duration wait = Durations.longer(patience(), selfFence().advertisedWait());
-        return new Voice(willing, quorate(now) && !tiebreakLost, wait, heard, said)
+        return new OwnershipReport(willing, quorate(now) && !tiebreakLost, wait, heard, said)
                 .with(
                         new Connectivity(
                                 renewal.retrying(now),
@@ -261,7 +266,7 @@ final class Electorate {
 
     Moment wakeAt(Moment now) {
         Moment wake = quorate(now) ? majority.quorateUntil() : Moment.NEVER;
-        for (PeerVoice member : members.values()) {
+        for (PeerOwnershipState member : members.values()) {
             if (member.peer().dead() && !member.gone(now)) {
                 wake = Moment.earlier(wake, member.goneAt());
             }
@@ -284,7 +289,7 @@ final class Electorate {
                                 .isPresent());
     }
 
-    private Stream<PeerVoice> votersElsewhere(GroupName group) {
+    private Stream<PeerOwnershipState> votersElsewhere(GroupName group) {
         return members.values().stream()
                 .filter(each -> each.vote(group).filter(to -> !to.equals(self())).isPresent());
     }
@@ -306,13 +311,13 @@ final class Electorate {
     // ---- who resets a member ----
 
     /** Somebody who hears us has heard more of it: it is not silent, only out of our reach. */
-    boolean heardElsewhere(PeerVoice silent) {
+    boolean heardElsewhere(PeerOwnershipState silent) {
         return echoes(silent)
                 .anyMatch(echo -> silent.peer().isNews(echo.generation(), echo.beat()));
     }
 
     /** It is not fenced, so only the votes of those who hear it protect what it runs. */
-    boolean heardOnlyElsewhere(PeerVoice member) {
+    boolean heardOnlyElsewhere(PeerOwnershipState member) {
         return member.peer().dead() && heardElsewhere(member);
     }
 
@@ -322,14 +327,14 @@ final class Electorate {
     }
 
     /** Somebody hears a later life of it than any that is known here to be over. */
-    boolean backElsewhere(PeerVoice silent) {
+    boolean backElsewhere(PeerOwnershipState silent) {
         Generation over = silent.off() ? silent.offUpTo() : silent.peer().generation();
         return reliesOnFences()
                 && silent.peer().dead()
                 && echoes(silent).anyMatch(echo -> echo.generation().compareTo(over) > 0);
     }
 
-    private Stream<Voice.Echo> echoes(PeerVoice silent) {
+    private Stream<OwnershipReport.Echo> echoes(PeerOwnershipState silent) {
         return members.values().stream()
                 .filter(each -> each != silent)
                 .flatMap(each -> each.voice().stream())
@@ -354,8 +359,8 @@ final class Electorate {
     }
 
     /** Asked for each group in a step, which is too often for a stream. */
-    boolean any(Predicate<PeerVoice> rule) {
-        for (PeerVoice member : members.values()) {
+    boolean any(Predicate<PeerOwnershipState> rule) {
+        for (PeerOwnershipState member : members.values()) {
             if (rule.test(member)) {
                 return true;
             }
@@ -395,7 +400,7 @@ final class Electorate {
         }
         Optional<String> unready =
                 node.equals(self())
-                        ? PeerVoice.unready(willing, quorate(now))
+                        ? PeerOwnershipState.unready(willing, quorate(now))
                         : members.get(node).unready();
         if (unready.isPresent()) {
             return unready;
@@ -438,7 +443,8 @@ final class Electorate {
 
     /** What speaks against that node; the worst of the groups counts. */
     int points(NodeName node, Candidacy candidacy) {
-        Points points = node.equals(self()) ? own : members.get(node).peer().fitness().points();
+        HealthPenalty points =
+                node.equals(self()) ? own : members.get(node).peer().fitness().points();
         return points.none()
                 ? 0
                 : candidacy.bundle().names().stream().mapToInt(points::of).max().orElse(0);
@@ -446,7 +452,7 @@ final class Electorate {
 
     /** By how much that node is a better place for the group than this one. */
     int lead(NodeName node, Candidacy candidacy) {
-        return Points.lead(points(self(), candidacy), points(node, candidacy));
+        return HealthPenalty.lead(points(self(), candidacy), points(node, candidacy));
     }
 
     /** What speaks against this node, a clause; may be empty. */
@@ -464,14 +470,14 @@ final class Electorate {
     /** What speaks for that node, a clause. */
     String because(NodeName node, Candidacy candidacy) {
         return "%s; %s is %s"
-                .formatted(against(candidacy), node, Points.words(points(node, candidacy)));
+                .formatted(against(candidacy), node, HealthPenalty.words(points(node, candidacy)));
     }
 
     SelfFence selfFence() {
         return condition.selfFence();
     }
 
-    Homecoming homecoming() {
+    FailbackSchedule homecoming() {
         return condition.homecoming();
     }
 
@@ -485,7 +491,7 @@ final class Electorate {
 
     /** By this node, or by another one. */
     Optional<Handing> handing(Candidacy candidacy) {
-        if (!any(PeerVoice::handsOver)) {
+        if (!any(PeerOwnershipState::handsOver)) {
             return candidacy.handing();
         }
         return candidacy
@@ -577,8 +583,8 @@ final class Electorate {
     /** The only other node, whatever it could not start lately: an order outranks that. */
     Optional<NodeName> readyOther(Candidacy candidacy) {
         return onlyPeer()
-                .filter(PeerVoice::ready)
-                .map(PeerVoice::name)
+                .filter(PeerOwnershipState::ready)
+                .map(PeerOwnershipState::name)
                 .filter(
                         node ->
                                 mayOwn(node, candidacy)

@@ -3,17 +3,17 @@ package heartbeat4j.core.ownership;
 import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 
-import heartbeat4j.core.Action;
 import heartbeat4j.core.Durations;
-import heartbeat4j.core.FenceDevice;
-import heartbeat4j.core.FenceId;
-import heartbeat4j.core.FenceResult;
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Status;
-import heartbeat4j.core.Wait;
-import heartbeat4j.core.Words;
+import heartbeat4j.core.policy.FenceDevice;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.FenceId;
+import heartbeat4j.core.step.FenceResult;
+import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.Wait;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -164,7 +164,7 @@ public final class Fence {
                         "STONITH of %s failed.  Retrying...".formatted(victim),
                         ("%s; again in %s; nothing of it is taken; if it is off for sure:"
                                         + " ha fence-confirm %s")
-                                .formatted(result.reason(), Words.seconds(pause), victim));
+                                .formatted(result.reason(), Formats.seconds(pause), victim));
                 enter(new State.Due(now.plus(pause)));
             }
         }

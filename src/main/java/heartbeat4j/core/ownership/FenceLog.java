@@ -3,17 +3,17 @@ package heartbeat4j.core.ownership;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.FenceDevice;
-import heartbeat4j.core.Message;
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Words;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.FenceDevice;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -42,7 +42,7 @@ public final class FenceLog {
     /** It is dead, and is to be reset after that time. */
     public static void beginsAfter(
             Outbox outbox, FenceDevice device, NodeName node, Duration wait) {
-        String later = wait.isZero() ? "" : ", %s from now".formatted(Words.seconds(wait));
+        String later = wait.isZero() ? "" : ", %s from now".formatted(Formats.seconds(wait));
         begins(outbox, device, node, later, DEAD);
     }
 
@@ -78,7 +78,7 @@ public final class FenceLog {
         return now.reached(evidence)
                 ? "yes, if it may still run something"
                 : "not yet: this node was late itself, and listens for %s more first"
-                        .formatted(Words.tenths(evidence.since(now)));
+                        .formatted(Formats.tenths(evidence.since(now)));
     }
 
     /** A dead node may run on: there is nothing that could reset it. */

@@ -1,9 +1,9 @@
 package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.Durations;
-import heartbeat4j.core.FenceDevice;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.membership.LocalHealth;
+import heartbeat4j.core.policy.FenceDevice;
 
 import java.time.Duration;
 

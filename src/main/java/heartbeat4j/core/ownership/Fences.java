@@ -2,23 +2,23 @@ package heartbeat4j.core.ownership;
 
 import static heartbeat4j.core.Notice.Level.INFO;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.FenceDevice;
-import heartbeat4j.core.FenceId;
-import heartbeat4j.core.FenceResult;
-import heartbeat4j.core.FenceWords;
 import heartbeat4j.core.Generation;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Status;
-import heartbeat4j.core.Voice;
-import heartbeat4j.core.Wait;
 import heartbeat4j.core.membership.LocalHealth;
-import heartbeat4j.core.membership.OwnPulse;
+import heartbeat4j.core.membership.StallDetector;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.FencingState;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.policy.FenceDevice;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.FenceId;
+import heartbeat4j.core.step.FenceResult;
+import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.Wait;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  */
 public final class Fences {
     private final Electorate electorate;
-    private final ToIntFunction<PeerVoice> groupsHeldBy;
+    private final ToIntFunction<PeerOwnershipState> groupsHeldBy;
     private final Transmitter transmitter;
     private final Outbox outbox;
     private final Map<NodeName, Fence> fences = new TreeMap<>();
@@ -56,7 +56,7 @@ public final class Fences {
     Fences(
             Policy policy,
             Electorate electorate,
-            ToIntFunction<PeerVoice> groupsHeldBy,
+            ToIntFunction<PeerOwnershipState> groupsHeldBy,
             LocalHealth health,
             Transmitter transmitter,
             Outbox outbox,
@@ -92,7 +92,7 @@ public final class Fences {
     }
 
     /** The other one of two nodes has died; a reset that follows tells its own result. */
-    void died(PeerVoice member) {
+    void died(PeerOwnershipState member) {
         if (member.off()) {
             // It was heard when its reset began; its silence is what was to be expected.
             return;
@@ -109,7 +109,7 @@ public final class Fences {
         fences.values().forEach(Fence::end);
     }
 
-    void beginStep(OwnPulse pulse) {
+    void beginStep(StallDetector pulse) {
         punctualSince = pulse.punctualSince();
     }
 
@@ -138,7 +138,7 @@ public final class Fences {
     }
 
     /** Whatever its silence means, it runs nothing: it was reset, or had told so. */
-    boolean certain(PeerVoice member) {
+    boolean certain(PeerOwnershipState member) {
         return member.off() || (holdsAll && !delays() && !member.asHeard().mayHold());
     }
 
@@ -148,7 +148,7 @@ public final class Fences {
      * @param undecided this node may be the one that is cut off: it resets nobody
      */
     void settle(Moment now, boolean undecided) {
-        for (PeerVoice member : electorate.members()) {
+        for (PeerOwnershipState member : electorate.members()) {
             learn(member);
             if (turn.isPresent() && member.peer().alive()) {
                 turn.get().setSameFiles(electorate.sameFiles());
@@ -171,7 +171,7 @@ public final class Fences {
     }
 
     /** The first in ha.cf that is ready, has quorum and a device. */
-    private Optional<NodeName> fencer(Moment now, PeerVoice victim) {
+    private Optional<NodeName> fencer(Moment now, PeerOwnershipState victim) {
         return policy.nodes().stream()
                 .filter(node -> !node.equals(victim.name()) && mayFence(now, node))
                 // A node that does not receive the victim's request does not act on it.
@@ -189,11 +189,11 @@ public final class Fences {
         if (node.equals(policy.self())) {
             return electorate.willing() && electorate.quorate(now) && policy.fence().isPresent();
         }
-        PeerVoice member = electorate.member(node).orElseThrow();
+        PeerOwnershipState member = electorate.member(node).orElseThrow();
         return member.ready() && member.peer().fence().able() && !member.asksForFence();
     }
 
-    private void store(PeerVoice member) {
+    private void store(PeerOwnershipState member) {
         Generation known = member.generation();
         if (!known.equals(stored.getOrDefault(member.name(), Generation.UNKNOWN))) {
             stored.put(member.name(), known);
@@ -202,7 +202,7 @@ public final class Fences {
     }
 
     /** A node without a device, such as a witness, waits for the peers that have one. */
-    private boolean fenceable(PeerVoice member) {
+    private boolean fenceable(PeerOwnershipState member) {
         return !policy.quorum().witnesses().contains(member.name())
                 && (policy.fence().isPresent()
                         || electorate.any(
@@ -216,7 +216,7 @@ public final class Fences {
      * Without quorum, only fencing that is newer than this generation counts. Otherwise two nodes
      * that have restarted behind a cut could each trust a report that the other is off.
      */
-    private boolean needsOwnProof(PeerVoice member) {
+    private boolean needsOwnProof(PeerOwnershipState member) {
         return electorate.reliesOnFences() && !member.peer().heard();
     }
 
@@ -225,7 +225,7 @@ public final class Fences {
     }
 
     /** What a member says counts for the life that it speaks of, and for those before it. */
-    private void learn(PeerVoice member) {
+    private void learn(PeerOwnershipState member) {
         if (electorate.backElsewhere(member)) {
             member.returnedElsewhere();
             return;
@@ -244,11 +244,11 @@ public final class Fences {
     }
 
     /** The newest generation of it that another node reports as fenced or shut down. */
-    private Optional<Generation> reportedOff(PeerVoice member) {
+    private Optional<Generation> reportedOff(PeerOwnershipState member) {
         return electorate.members().stream()
                 .flatMap(teller -> teller.silent(member.name()).stream())
-                .filter(FenceWords.Silent::off)
-                .map(FenceWords.Silent::generation)
+                .filter(FencingState.Silent::off)
+                .map(FencingState.Silent::generation)
                 .max(Comparator.naturalOrder());
     }
 
@@ -256,7 +256,7 @@ public final class Fences {
         return one.compareTo(other) > 0;
     }
 
-    private boolean needsFence(PeerVoice member) {
+    private boolean needsFence(PeerOwnershipState member) {
         if (settled(member)) {
             return false;
         }
@@ -277,30 +277,30 @@ public final class Fences {
     }
 
     /** It was reset or has left, and nobody knows of a later life of it. */
-    private boolean settled(PeerVoice member) {
+    private boolean settled(PeerOwnershipState member) {
         Generation life = member.off() ? member.offUpTo() : member.peer().generation();
         return (member.off() || member.left()) && !beyond(lastLife(member), life);
     }
 
     /** The last life of it of which this node has heard or been told. */
-    private Generation lastLife(PeerVoice member) {
+    private Generation lastLife(PeerOwnershipState member) {
         Stream<Generation> told =
                 electorate.members().stream()
                         .flatMap(teller -> teller.silent(member.name()).stream())
-                        .map(FenceWords.Silent::generation);
+                        .map(FencingState.Silent::generation);
         return Stream.concat(Stream.of(member.generation()), told)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
     }
 
     /** Also by one that knows only an older life of it, or none at all. */
-    private boolean wantedElsewhere(PeerVoice member) {
+    private boolean wantedElsewhere(PeerOwnershipState member) {
         return electorate.members().stream()
                 .flatMap(teller -> teller.silent(member.name()).stream())
                 .anyMatch(word -> !word.off());
     }
 
-    private void settle(Moment now, PeerVoice member, boolean ours, boolean undecided) {
+    private void settle(Moment now, PeerOwnershipState member, boolean ours, boolean undecided) {
         Fence fence = fences.get(member.name());
         boolean pending = fence != null && fence.pending();
         // A node that returns and asks to be fenced is fenced for that reason, without a delay.
@@ -327,11 +327,11 @@ public final class Fences {
     }
 
     /** What has begun is not broken off for another node's sake. */
-    private static boolean goesOn(PeerVoice member, Fence fence) {
+    private static boolean goesOn(PeerOwnershipState member, Fence fence) {
         return fence.ordered() || (fence.running() && !member.peer().alive());
     }
 
-    private void begin(Moment now, PeerVoice member, Fence fence) {
+    private void begin(Moment now, PeerOwnershipState member, Fence fence) {
         FenceDevice device = policy.fence().orElseThrow();
         if (!member.peer().dead()) {
             FenceLog.begins(outbox, device, member.name(), "", FenceLog.ASKS);
@@ -347,7 +347,7 @@ public final class Fences {
     }
 
     /** Nobody is reset for a silence in which this node may have been deaf itself. */
-    private Moment evidence(PeerVoice member) {
+    private Moment evidence(PeerOwnershipState member) {
         return punctualSince.plus(member.peer().deadtime());
     }
 
@@ -389,7 +389,7 @@ public final class Fences {
 
     /** An operator vouches for the node being off; returns why that changes nothing, if so. */
     public Optional<String> confirm(NodeName node) {
-        Optional<PeerVoice> member =
+        Optional<PeerOwnershipState> member =
                 electorate
                         .member(node)
                         .filter(
@@ -418,7 +418,7 @@ public final class Fences {
 
     /** Whether that node would be reset without an order now, and why not; a sentence. */
     public String advice(Moment now, NodeName node) {
-        PeerVoice member = electorate.member(node).orElseThrow();
+        PeerOwnershipState member = electorate.member(node).orElseThrow();
         if (member.off()) {
             return "no: it was reset and has not been heard since";
         }
@@ -460,13 +460,13 @@ public final class Fences {
     // ---- what others may know ----
 
     /** Of the members that this node does not hear, that are reset, or that have left. */
-    public List<FenceWords.Silent> words() {
-        List<FenceWords.Silent> words = new ArrayList<>();
-        for (PeerVoice member : electorate.members()) {
+    public List<FencingState.Silent> words() {
+        List<FencingState.Silent> words = new ArrayList<>();
+        for (PeerOwnershipState member : electorate.members()) {
             boolean nothing = member.off() || member.left();
             if (nothing || member.awaitsFence()) {
                 Generation life = member.off() ? member.offUpTo() : member.generation();
-                words.add(new FenceWords.Silent(member.name(), life, nothing));
+                words.add(new FencingState.Silent(member.name(), life, nothing));
             }
         }
         return words;
@@ -477,20 +477,20 @@ public final class Fences {
      * node. A peer that was restored from a backup must rejoin above them: otherwise a report that
      * such a generation is off would pass for the fencing of the present one.
      */
-    public List<Voice.Echo> usedGenerations() {
-        List<Voice.Echo> used = new ArrayList<>();
-        for (PeerVoice member : electorate.members()) {
+    public List<OwnershipReport.Echo> usedGenerations() {
+        List<OwnershipReport.Echo> used = new ArrayList<>();
+        for (PeerOwnershipState member : electorate.members()) {
             if (turn.isEmpty() && member.present()) {
                 Generation current = member.peer().generation();
                 if (beyond(member.generation(), current)) {
-                    used.add(new Voice.Echo(member.name(), member.generation(), 0));
+                    used.add(new OwnershipReport.Echo(member.name(), member.generation(), 0));
                 }
                 reportedOff(member)
                         .filter(off -> !beyond(current, off))
                         .ifPresent(
                                 off ->
                                         used.add(
-                                                new Voice.Echo(
+                                                new OwnershipReport.Echo(
                                                         member.name(), off, Long.MAX_VALUE)));
             }
         }
@@ -500,7 +500,7 @@ public final class Fences {
     /** Those that are waited for. */
     public List<Status.Fence> view(Moment now) {
         List<Status.Fence> views = new ArrayList<>();
-        for (PeerVoice member : electorate.members()) {
+        for (PeerOwnershipState member : electorate.members()) {
             Optional<Fence> own = Optional.ofNullable(fences.get(member.name()));
             if (own.filter(Fence::pending).isPresent()) {
                 policy.fence().flatMap(by -> own.get().view(now, by)).ifPresent(views::add);
@@ -511,7 +511,7 @@ public final class Fences {
         return views;
     }
 
-    private Status.Fence waiting(Moment now, PeerVoice member) {
+    private Status.Fence waiting(Moment now, PeerOwnershipState member) {
         Optional<NodeName> by = fencer(now, member);
         return new Status.Fence(
                 member.name(),

@@ -2,7 +2,7 @@ package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Wait;
+import heartbeat4j.core.step.Wait;
 
 import java.util.Collection;
 import java.util.Comparator;
@@ -70,7 +70,7 @@ final class GroupWaits {
     private Optional<Wait> awaitedDead(Candidacy candidacy, String what) {
         return electorate.members().stream()
                 .filter(each -> each.missed(now) && each.mayRun(now, candidacy.name()))
-                .max(Comparator.comparing(PeerVoice::goneAt))
+                .max(Comparator.comparing(PeerOwnershipState::goneAt))
                 .map(
                         dead ->
                                 Wait.until(

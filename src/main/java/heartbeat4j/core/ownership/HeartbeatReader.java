@@ -2,27 +2,32 @@ package heartbeat4j.core.ownership;
 
 import static heartbeat4j.core.Notice.Level.ERROR;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Connectivity;
-import heartbeat4j.core.GroupName;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Voice;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Connectivity;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.GroupName;
 
 import java.util.Collection;
 
 /** Applies the ownership part of a peer's heartbeat, and marks the groups to be evaluated again. */
 record HeartbeatReader(
-        Electorate electorate, Sides sides, Moves moves, Review review, RuleContext context) {
+        Electorate electorate, Sides sides, Moves moves, DirtyGroups review, RuleContext context) {
 
-    void read(Policy policy, Bundles bundles, PeerVoice member, long sequence, Body.Status status) {
+    void read(
+            Policy policy,
+            Bundles bundles,
+            PeerOwnershipState member,
+            long sequence,
+            Body.Status status) {
         if (status.voice().isEmpty()) {
             if (status.state().equals(Peer.ACTIVE) && policy.nodes().size() > 2) {
                 reportIncompatible(member);
             }
             return;
         }
-        Voice voice = status.voice().get();
+        OwnershipReport voice = status.voice().get();
         // The peer may not know yet that the groups, or the way they move, have changed.
         boolean readable =
                 voice.runs().isEmpty()
@@ -51,7 +56,7 @@ record HeartbeatReader(
         }
     }
 
-    private void reportIncompatible(PeerVoice member) {
+    private void reportIncompatible(PeerOwnershipState member) {
         if (!member.plain()) {
             context.outbox()
                     .announce(

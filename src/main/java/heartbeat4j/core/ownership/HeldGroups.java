@@ -1,11 +1,11 @@
 package heartbeat4j.core.ownership;
 
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Quorum;
-import heartbeat4j.core.Voice.Stance;
 import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.policy.Quorum;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -88,7 +88,7 @@ final class HeldGroups {
      */
     static Moment votedAt(Electorate electorate, Candidacy candidacy) {
         List<Moment> votes = new ArrayList<>(List.of(Moment.NEVER));
-        for (PeerVoice member : electorate.members()) {
+        for (PeerOwnershipState member : electorate.members()) {
             if (member.promised(candidacy.name(), electorate.self(), 0, 0)) {
                 votes.add(member.heardUsAt());
             }

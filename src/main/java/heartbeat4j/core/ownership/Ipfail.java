@@ -3,22 +3,22 @@ package heartbeat4j.core.ownership;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
 import heartbeat4j.core.Durations;
-import heartbeat4j.core.Failback;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
 import heartbeat4j.core.membership.ClientPrograms;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.PingWatch;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -53,7 +53,7 @@ public final class Ipfail {
     private final Transmitter transmitter;
     private final Outbox outbox;
     private final PingWatch pings;
-    private final Takeover takeover;
+    private final OwnershipProtocol takeover;
     private final Optional<Peer> other;
     private Policy policy;
     private Moment now = new Moment(0);
@@ -75,7 +75,7 @@ public final class Ipfail {
             Transmitter transmitter,
             Outbox outbox,
             PingWatch pings,
-            Takeover takeover) {
+            OwnershipProtocol takeover) {
         this.policy = policy;
         this.transmitter = transmitter;
         this.outbox = outbox;

@@ -1,7 +1,7 @@
 package heartbeat4j.core.ownership;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Message;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Quorum;
-import heartbeat4j.core.VoteTerm;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.Quorum;
+import heartbeat4j.core.policy.VoteLease;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,12 +17,12 @@ import java.util.function.Predicate;
  * needed to keep it.
  */
 final class Majority {
-    private final Collection<PeerVoice> members;
-    private final VoteTerm term;
+    private final Collection<PeerOwnershipState> members;
+    private final VoteLease term;
     private Policy policy;
     private Moment lastQuorumUntil = Moment.NEVER;
 
-    Majority(Policy policy, Collection<PeerVoice> members, VoteTerm term) {
+    Majority(Policy policy, Collection<PeerOwnershipState> members, VoteLease term) {
         this.policy = policy;
         this.members = members;
         this.term = term;
@@ -40,7 +40,7 @@ final class Majority {
     int votesNeeded() {
         return decides()
                 ? Quorum.majority(policy.nodes().size())
-                : 1 + (int) members.stream().filter(PeerVoice::mustAgree).count();
+                : 1 + (int) members.stream().filter(PeerOwnershipState::mustAgree).count();
     }
 
     /** So many members may vote for somebody else without preventing a majority. */
@@ -49,14 +49,14 @@ final class Majority {
     }
 
     /** Until when a member's vote, or its hearing, can be relied on. */
-    Moment reliedOnUntil(PeerVoice voter) {
+    Moment reliedOnUntil(PeerOwnershipState voter) {
         return term.reliedOnUntil(voter.heardBeat(), voter.heardUsAt());
     }
 
     /** Until when the votes that were promised, and perhaps our own, suffice. */
-    Moment supportedUntil(Predicate<PeerVoice> promised, boolean ownVote) {
+    Moment supportedUntil(Predicate<PeerOwnershipState> promised, boolean ownVote) {
         List<Moment> votes = new ArrayList<>();
-        for (PeerVoice member : members) {
+        for (PeerOwnershipState member : members) {
             if ((decides() || member.mustAgree()) && promised.test(member)) {
                 votes.add(reliedOnUntil(member));
             }
@@ -73,7 +73,7 @@ final class Majority {
             return Moment.NEVER;
         }
         List<Moment> hearing = new ArrayList<>(List.of(Moment.NEVER));
-        for (PeerVoice member : members) {
+        for (PeerOwnershipState member : members) {
             if (member.informed()) {
                 hearing.add(reliedOnUntil(member));
             }
@@ -107,7 +107,7 @@ final class Majority {
 
     private int hearing(Moment now) {
         int hearing = 0;
-        for (PeerVoice member : members) {
+        for (PeerOwnershipState member : members) {
             if (member.informed() && !now.reached(reliedOnUntil(member))) {
                 hearing++;
             }

@@ -2,19 +2,19 @@ package heartbeat4j.core.ownership;
 
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
-import heartbeat4j.core.Message;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Voice.Handing;
-import heartbeat4j.core.Voice.Stance;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.message.OwnershipReport.Handing;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ public final class Moves {
         if (!phase.stable()) {
             return Optional.of("this node is " + phase.word());
         }
-        Optional<PeerVoice> other = electorate.onlyPeer();
+        Optional<PeerOwnershipState> other = electorate.onlyPeer();
         if (electorate.members().isEmpty()) {
             return Optional.of("there is no other node to take over");
         }
@@ -81,7 +81,8 @@ public final class Moves {
                 movable.add(candidacy);
             }
         }
-        Optional<String> barred = electorate.admin().refusal(owned, other.map(PeerVoice::name));
+        Optional<String> barred =
+                electorate.admin().refusal(owned, other.map(PeerOwnershipState::name));
         if (barred.isPresent() && (ordered || movable.isEmpty())) {
             return barred;
         }
@@ -98,7 +99,7 @@ public final class Moves {
      * @param scope as the other node reads it
      */
     Optional<String> fetch(Moment now, Phase phase, String scope, List<Candidacy> groups) {
-        if (electorate.onlyPeer().filter(PeerVoice::present).isEmpty()) {
+        if (electorate.onlyPeer().filter(PeerOwnershipState::present).isEmpty()) {
             return Optional.of("there is no other node to take over from");
         }
         if (!phase.stable()) {
@@ -121,7 +122,7 @@ public final class Moves {
 
     /** The only other node asks for these groups. */
     void otherWants(Moment now, Phase phase, List<Candidacy> groups) {
-        PeerVoice asker = electorate.onlyPeer().orElseThrow();
+        PeerOwnershipState asker = electorate.onlyPeer().orElseThrow();
         groups.forEach(each -> asker.wants(each.name()));
         NodeName other = asker.name();
         giveAway(now, phase, groups, true, other + " asked for them with hb_takeover")

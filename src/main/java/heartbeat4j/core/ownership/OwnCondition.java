@@ -1,15 +1,15 @@
 package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
 import heartbeat4j.core.admin.Administration;
 import heartbeat4j.core.groups.Checks;
-import heartbeat4j.core.groups.Homecoming;
+import heartbeat4j.core.groups.FailbackSchedule;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.LocalHealth;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.TiebreakerWatch;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.step.Outbox;
 
 import java.util.List;
 
@@ -18,7 +18,7 @@ public record OwnCondition(
         LocalHealth health,
         TiebreakerWatch tiebreaker,
         Checks checks,
-        Homecoming homecoming,
+        FailbackSchedule homecoming,
         SelfFence selfFence,
         Administration admin) {
     public static OwnCondition of(
@@ -32,7 +32,7 @@ public record OwnCondition(
                 health,
                 new TiebreakerWatch(policy, outbox),
                 new Checks(now, policy.health(), resources, outbox),
-                new Homecoming(policy.health()),
+                new FailbackSchedule(policy.health()),
                 new SelfFence(now, policy, resources, outbox),
                 new Administration(policy, peers, resources, outbox));
     }

@@ -2,14 +2,14 @@ package heartbeat4j.core.ownership;
 
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Action;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.SelfFenceState;
-import heartbeat4j.core.WatchdogTerm;
+import heartbeat4j.core.message.SelfFenceState;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.WatchdogTiming;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
 import java.util.Map;
@@ -53,14 +53,14 @@ final class PeerWatchdogs {
     /** The wait for a peer that has not been heard: it may still rely on a forgotten vote. */
     Duration initialWait(Policy policy) {
         return policy.quorum().selfFence()
-                ? Durations.longer(inherited, WatchdogTerm.of(policy.timing()).takeoverWait())
+                ? Durations.longer(inherited, WatchdogTiming.of(policy.timing()).takeoverWait())
                 : inherited;
     }
 
     /** Stores a changed wait before the heartbeat that promises it is sent. */
     void settle(Moment now, Policy policy, Electorate electorate, Duration ownWait) {
         Duration longest = ownWait;
-        for (PeerVoice member : electorate.members()) {
+        for (PeerOwnershipState member : electorate.members()) {
             if (state(member) != SelfFenceState.OFF) {
                 longest = Durations.longer(longest, member.patience());
                 unconfigured.remove(member.name());
@@ -77,7 +77,7 @@ final class PeerWatchdogs {
         }
     }
 
-    private void noteUnconfigured(Moment now, PeerVoice member) {
+    private void noteUnconfigured(Moment now, PeerOwnershipState member) {
         Unconfigured known = unconfigured.get(member.name());
         if (known == null || known.generation() != member.life()) {
             unconfigured.put(member.name(), new Unconfigured(member.life(), now));
@@ -91,7 +91,7 @@ final class PeerWatchdogs {
     /** Why the votes of a majority do not prove that the group has stopped everywhere. */
     Optional<String> objection(Moment now, Electorate electorate, Candidacy candidacy) {
         boolean doubt = false;
-        for (PeerVoice member : electorate.members()) {
+        for (PeerOwnershipState member : electorate.members()) {
             if (electorate.mayOwn(member.name(), candidacy)) {
                 if (unguarded(member)) {
                     return Optional.of(
@@ -114,7 +114,7 @@ final class PeerWatchdogs {
     }
 
     /** It is silent, may run resources, and nothing will reset it. */
-    static boolean unguarded(PeerVoice member) {
+    static boolean unguarded(PeerOwnershipState member) {
         if (!member.peer().heard() || !member.peer().dead() || member.left() || member.off()) {
             return false;
         }
@@ -125,7 +125,7 @@ final class PeerWatchdogs {
         };
     }
 
-    private static SelfFenceState state(PeerVoice member) {
+    private static SelfFenceState state(PeerOwnershipState member) {
         return member.peer().fence().selfFence();
     }
 }

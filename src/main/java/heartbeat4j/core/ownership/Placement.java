@@ -1,9 +1,9 @@
 package heartbeat4j.core.ownership;
 
-import heartbeat4j.core.Failback;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Points;
-import heartbeat4j.core.Status;
+import heartbeat4j.core.message.HealthPenalty;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.status.Status;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -77,7 +77,7 @@ public record Placement(List<Place> places) {
     Optional<NodeName> keeper() {
         return places.stream()
                 .filter(Place::owns)
-                .min(Comparator.comparing(place -> place.points() == Points.UNFIT))
+                .min(Comparator.comparing(place -> place.points() == HealthPenalty.UNFIT))
                 .map(Place::node);
     }
 
@@ -88,13 +88,13 @@ public record Placement(List<Place> places) {
                         .filter(it -> it.node().equals(owner))
                         .mapToInt(Place::points)
                         .findFirst()
-                        .orElse(Points.UNFIT);
+                        .orElse(HealthPenalty.UNFIT);
         return places.stream()
                 .takeWhile(place -> !place.node().equals(owner))
                 .filter(
                         place ->
                                 place.able()
-                                        && place.points() < Points.UNFIT
+                                        && place.points() < HealthPenalty.UNFIT
                                         && place.points() <= now)
                 .map(Place::node)
                 .findFirst();
@@ -145,7 +145,8 @@ public record Placement(List<Place> places) {
         }
         return first.node()
                 + " "
-                + first.unable().orElseGet(() -> "is " + Points.words(first.points()) + " for it");
+                + first.unable()
+                        .orElseGet(() -> "is " + HealthPenalty.words(first.points()) + " for it");
     }
 
     /** Why a group stays away from a home that could have it, as far as any node can tell. */

@@ -2,10 +2,10 @@ package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Points;
-import heartbeat4j.core.Voice.Handing;
 import heartbeat4j.core.groups.FlapDamping;
 import heartbeat4j.core.groups.GroupRunner;
+import heartbeat4j.core.message.HealthPenalty;
+import heartbeat4j.core.message.OwnershipReport.Handing;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -133,7 +133,7 @@ final class Preemption {
     private Optional<Move> toTheFittest(Moment now, int lead) {
         NodeName other = electorate.bestOther(now, candidacy).orElseThrow();
         // Away from a node that is unfit is the one move that is needed.
-        String held = lead == Points.UNFIT ? "" : damping.words(now, electorate.flaps());
+        String held = lead == HealthPenalty.UNFIT ? "" : damping.words(now, electorate.flaps());
         keptFor =
                 held.isEmpty()
                         ? electorate

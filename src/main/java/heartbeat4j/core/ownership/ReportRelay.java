@@ -1,12 +1,12 @@
 package heartbeat4j.core.ownership;
 
-import heartbeat4j.core.Connectivity;
-import heartbeat4j.core.Connectivity.Holder;
-import heartbeat4j.core.Connectivity.Report;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.Accord;
+import heartbeat4j.core.groups.ConfigConsistency;
+import heartbeat4j.core.message.Connectivity;
+import heartbeat4j.core.message.Connectivity.Holder;
+import heartbeat4j.core.message.Connectivity.Report;
+import heartbeat4j.core.resource.GroupName;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 final class ReportRelay {
     private final Electorate electorate;
-    private final Accord accord;
+    private final ConfigConsistency consistency;
     private String haresources;
 
     /** Since a reload, or since a holder was known, no majority has vouched for absent peers. */
@@ -31,14 +31,14 @@ final class ReportRelay {
     /** The first heartbeat with the present haresources. */
     private long reloadedFrom;
 
-    ReportRelay(Electorate electorate, Accord accord) {
+    ReportRelay(Electorate electorate, ConfigConsistency consistency) {
         this.electorate = electorate;
-        this.accord = accord;
-        this.haresources = accord.haresources();
+        this.consistency = consistency;
+        this.haresources = consistency.haresources();
     }
 
     /** Applies the reports in a peer's newest heartbeat; returns the groups that they change. */
-    List<GroupName> receive(PeerVoice sender) {
+    List<GroupName> receive(PeerOwnershipState sender) {
         List<GroupName> changed = new ArrayList<>();
         if (sender.informed()) {
             for (Report report :
@@ -57,7 +57,7 @@ final class ReportRelay {
     /** The reports that some peer lacks. */
     List<Report> reports() {
         List<Report> reports = new ArrayList<>();
-        for (PeerVoice member : electorate.members()) {
+        for (PeerOwnershipState member : electorate.members()) {
             if (member.fenceable()
                     && electorate.any(each -> each != member && each.misses(member.name()))
                     && (member.present() || electorate.heardElsewhere(member))) {
@@ -70,7 +70,7 @@ final class ReportRelay {
     /** The peers that may run resources by another haresources than some other peer has. */
     List<Holder> holders(Moment now) {
         List<Holder> holders = new ArrayList<>();
-        for (PeerVoice member : electorate.members()) {
+        for (PeerOwnershipState member : electorate.members()) {
             if (electorate.any(
                             each ->
                                     each != member
@@ -85,8 +85,8 @@ final class ReportRelay {
 
     /** Comes after {@link Fences#settle}: until then, a peer that has just died counts as gone. */
     void settle(Moment now) {
-        if (!haresources.equals(accord.haresources())) {
-            haresources = accord.haresources();
+        if (!haresources.equals(consistency.haresources())) {
+            haresources = consistency.haresources();
             reloadedFrom = electorate.nextBeat();
             unverified = true;
         }
@@ -106,17 +106,18 @@ final class ReportRelay {
      * A peer lists holders only once it knows this node's file. After a restart it cannot list an
      * owner that still relies on its previous generation's vote.
      */
-    private boolean listsAll(Moment now, PeerVoice peer) {
+    private boolean listsAll(Moment now, PeerOwnershipState peer) {
         return peer.heardBeat() >= reloadedFrom
                 && peer.reportsFor(now, electorate.longestPatience());
     }
 
     /**
      * A node that may run any resource under another group name and cannot be asked; nothing new
-     * starts here meanwhile. With a peer that can be asked, {@link Accord} compares each resource.
+     * starts here meanwhile. With a peer that can be asked, {@link ConfigConsistency} compares each
+     * resource.
      */
     Optional<NodeName> unreachableHolder(Moment now) {
-        for (PeerVoice member : electorate.members()) {
+        for (PeerOwnershipState member : electorate.members()) {
             if (member.unreported(now) || (unverified && holdsByOtherFile(now, member))) {
                 return Optional.of(member.name());
             }
@@ -124,18 +125,18 @@ final class ReportRelay {
         return unverified
                 ? electorate.members().stream()
                         .filter(each -> !each.informed())
-                        .map(PeerVoice::name)
+                        .map(PeerOwnershipState::name)
                         .findFirst()
                 : Optional.empty();
     }
 
-    private boolean holdsByOtherFile(Moment now, PeerVoice member) {
+    private boolean holdsByOtherFile(Moment now, PeerOwnershipState member) {
         return !member.informed()
                 && ((member.holdsByOtherFile(haresources) && !member.gone(now))
                         || electorate.any(each -> listsAsHolder(each, member.name())));
     }
 
-    private boolean listsAsHolder(PeerVoice sender, NodeName node) {
+    private boolean listsAsHolder(PeerOwnershipState sender, NodeName node) {
         return sender.informed()
                 && sender.connectivity().map(Connectivity::holders).orElse(List.of()).stream()
                         .anyMatch(

@@ -4,17 +4,17 @@ import static heartbeat4j.core.Notice.Level.CRIT;
 import static heartbeat4j.core.Notice.Level.ERROR;
 import static heartbeat4j.core.Notice.Level.INFO;
 
-import heartbeat4j.core.Action;
 import heartbeat4j.core.Durations;
-import heartbeat4j.core.Event;
-import heartbeat4j.core.Group;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.SelfFenceState;
-import heartbeat4j.core.Voice.Stance;
-import heartbeat4j.core.WatchdogTerm;
 import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.message.SelfFenceState;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.WatchdogTiming;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
 import java.util.Collection;
@@ -44,7 +44,7 @@ public final class SelfFence {
      *
      * @param enabled false once the directive has been removed
      */
-    private record Advertised(WatchdogTerm term, boolean enabled, Moment since) {}
+    private record Advertised(WatchdogTiming term, boolean enabled, Moment since) {}
 
     private final ResourceTable resources;
     private final Outbox outbox;
@@ -141,13 +141,13 @@ public final class SelfFence {
         peers.settle(now, policy, electorate, advertisedWait());
     }
 
-    private WatchdogTerm wantedTerm() {
-        WatchdogTerm term = WatchdogTerm.of(policy.timing());
+    private WatchdogTiming wantedTerm() {
+        WatchdogTiming term = WatchdogTiming.of(policy.timing());
         return held.any() ? term.atLeast(term.timeoutSeconds() + restartSeconds) : term;
     }
 
     private void advertise(Moment now) {
-        WatchdogTerm term = wantedTerm();
+        WatchdogTiming term = wantedTerm();
         boolean same =
                 wanted.filter(it -> it.term().equals(term) && it.enabled() == enabled())
                         .isPresent();
@@ -179,7 +179,7 @@ public final class SelfFence {
             deactivate();
             return;
         }
-        WatchdogTerm term = applied.map(Advertised::term).orElseGet(this::wantedTerm);
+        WatchdogTiming term = applied.map(Advertised::term).orElseGet(this::wantedTerm);
         fedAt = now;
         outbox.addBeforeEnd(
                 new Action.FeedWatchdog(term.timeoutSeconds(), renewed.plus(term.feedWindow())));
@@ -236,7 +236,7 @@ public final class SelfFence {
         if (starved()) {
             return Moment.LONG_AGO;
         }
-        int usual = WatchdogTerm.of(policy.timing()).timeoutSeconds();
+        int usual = WatchdogTiming.of(policy.timing()).timeoutSeconds();
         int seconds = deviceSeconds > 0 ? Math.min(deviceSeconds, usual) : usual;
         return fedAt.plus(Durations.part(Duration.ofSeconds(seconds), FEEDS_PER_TIMEOUT));
     }
@@ -290,7 +290,7 @@ public final class SelfFence {
     }
 
     /** Of that peer, or of this node when there is none. */
-    boolean lacksWatchdog(Optional<PeerVoice> member) {
+    boolean lacksWatchdog(Optional<PeerOwnershipState> member) {
         if (member.isEmpty()) {
             return state() == SelfFenceState.UNARMED;
         }
@@ -299,7 +299,7 @@ public final class SelfFence {
     }
 
     /** Only an operator can tell that this silent peer runs nothing. */
-    boolean awaitsOperator(PeerVoice member) {
+    boolean awaitsOperator(PeerOwnershipState member) {
         return enabled() && PeerWatchdogs.unguarded(member);
     }
 

@@ -3,18 +3,18 @@ package heartbeat4j.core.ownership;
 import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
-import heartbeat4j.core.Body;
-import heartbeat4j.core.Group;
-import heartbeat4j.core.GroupMoves;
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Voice.Handing;
-import heartbeat4j.core.Voice.Stance;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.OwnershipReport.Handing;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -185,7 +185,7 @@ public final class Sides {
         return peer().gone(now);
     }
 
-    private PeerVoice peer() {
+    private PeerOwnershipState peer() {
         return electorate.onlyPeer().orElseThrow();
     }
 
@@ -218,7 +218,7 @@ public final class Sides {
     // ---- the lines of Heartbeat that people watch for ----
 
     /** Comes before the groups are judged. */
-    void tellLoss(Moment now, PeerVoice other) {
+    void tellLoss(Moment now, PeerOwnershipState other) {
         if (!other.present() && giving.plus(taking) != Holdings.NONE) {
             outbox.decide(
                     INFO,
@@ -239,7 +239,7 @@ public final class Sides {
     }
 
     /** Comes after that; the scopes are from the viewpoint of the one who gives. */
-    void tellHandOver(PeerVoice other, BooleanSupplier settled) {
+    void tellHandOver(PeerOwnershipState other, BooleanSupplier settled) {
         Holdings gives = where(each -> each.handing().isPresent());
         if (gives.minus(giving) != Holdings.NONE) {
             tellStandby(electorate.self(), gives);

@@ -2,13 +2,13 @@ package heartbeat4j.core.ownership;
 
 import static heartbeat4j.core.Notice.Level.INFO;
 
-import heartbeat4j.core.Action;
-import heartbeat4j.core.Body;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Outbox;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
 

@@ -4,13 +4,13 @@ import static heartbeat4j.core.Notice.Level.INFO;
 import static heartbeat4j.core.Notice.Level.WARN;
 
 import heartbeat4j.core.Durations;
+import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.Outbox;
-import heartbeat4j.core.Policy;
-import heartbeat4j.core.Wait;
-import heartbeat4j.core.Words;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.TiebreakerWatch;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.Wait;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -90,7 +90,7 @@ final class Tiebreak {
 
     String isolation() {
         return "neither %s nor a tie-breaker was reached for %s"
-                .formatted(other.orElseThrow().name(), Words.seconds(hold()));
+                .formatted(other.orElseThrow().name(), Formats.seconds(hold()));
     }
 
     // ---- the taker ----

@@ -2,7 +2,7 @@ package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.VoteTerm;
+import heartbeat4j.core.policy.VoteLease;
 
 import java.time.Duration;
 
@@ -25,7 +25,7 @@ final class VoteRenewal {
     void expiresAt(Moment moment, Duration patience) {
         expiry = moment;
         // Without loss an acknowledgement is at most two keepalives old: 52 % of the shortest term.
-        window = Durations.part(Durations.times(VoteTerm.holdOf(patience), 2), 5);
+        window = Durations.part(Durations.times(VoteLease.holdOf(patience), 2), 5);
     }
 
     /** A peer waits for the heartbeat of that number. */

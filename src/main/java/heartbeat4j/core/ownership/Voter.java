@@ -1,10 +1,10 @@
 package heartbeat4j.core.ownership;
 
-import heartbeat4j.core.GroupName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.Voice;
-import heartbeat4j.core.Voice.Stance;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.resource.GroupName;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -17,8 +17,8 @@ import java.util.TreeMap;
 
 /**
  * The one vote of this node for each group. It stays with a node until that node has said that it
- * runs nothing of the group and does not ask for it, or is {@link PeerVoice#gone}. So no two nodes
- * have a majority at the same time.
+ * runs nothing of the group and does not ask for it, or is {@link PeerOwnershipState#gone}. So no
+ * two nodes have a majority at the same time.
  */
 final class Voter {
     private final Electorate electorate;
@@ -47,7 +47,7 @@ final class Voter {
             if (before != null && free(now, group, before, own)) {
                 votes.remove(group);
             }
-            if (!votes.containsKey(group) && votes.size() < Voice.WORDS_MAX) {
+            if (!votes.containsKey(group) && votes.size() < OwnershipReport.WORDS_MAX) {
                 choose(now, group, Optional.ofNullable(own.get(group)), free)
                         .ifPresent(node -> votes.put(group, node));
             }
@@ -60,7 +60,7 @@ final class Voter {
     Set<GroupName> named(Map<GroupName, Candidacy> own) {
         Set<GroupName> names = new LinkedHashSet<>(own.keySet());
         names.addAll(votes.keySet());
-        for (PeerVoice member : electorate.members()) {
+        for (PeerOwnershipState member : electorate.members()) {
             member.voice().ifPresent(said -> said.words().forEach(word -> names.add(word.group())));
         }
         return names;
@@ -71,7 +71,7 @@ final class Voter {
         if (node.equals(electorate.self())) {
             return !own.containsKey(group) || !own.get(group).stance().inTheRace();
         }
-        Optional<PeerVoice> member = electorate.member(node);
+        Optional<PeerOwnershipState> member = electorate.member(node);
         return member.isEmpty()
                 || member.get().gone(now)
                 || (member.get().believed() && !member.get().stance(now, group).inTheRace());
@@ -89,7 +89,7 @@ final class Voter {
         return told || (over && !electorate.any(each -> unaccounted(now, each)));
     }
 
-    private static boolean unaccounted(Moment now, PeerVoice member) {
+    private static boolean unaccounted(Moment now, PeerOwnershipState member) {
         return member.awaitsFence()
                 || (member.fenceable() && !member.believed() && !member.gone(now));
     }
@@ -136,7 +136,7 @@ final class Voter {
         if (node.equals(electorate.self())) {
             return own.map(Candidacy::stance).orElse(Stance.IDLE);
         }
-        PeerVoice member = electorate.member(node).orElseThrow();
+        PeerOwnershipState member = electorate.member(node).orElseThrow();
         Stance said = member.stance(now, group);
         boolean asks = said == Stance.ASKING || said == Stance.FOUND;
         boolean early = said == Stance.ASKING && electorate.believedOff(now, node);

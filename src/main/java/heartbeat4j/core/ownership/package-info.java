@@ -1,2 +1,2 @@
-/** The rule book: which node owns a group, for any number of nodes. */
+/** Decides which node owns each group: placement, votes and fencing. */
 package heartbeat4j.core.ownership;

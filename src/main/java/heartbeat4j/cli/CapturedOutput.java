@@ -1,0 +1,65 @@
+package heartbeat4j.cli;
+
+import heartbeat4j.cli.common.ExitCode;
+
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** Keeps what a command prints, line by line and in order, for a process that prints it later. */
+final class CapturedOutput {
+    private final Queue<String> lines = new ConcurrentLinkedQueue<>();
+    private final Lines outLines = new Lines("1");
+    private final Lines errLines = new Lines("2");
+    final PrintStream out = new PrintStream(outLines, true, StandardCharsets.UTF_8);
+    final PrintStream err = new PrintStream(errLines, true, StandardCharsets.UTF_8);
+
+    /** Every line is in its place only if the writer is flushed before another one writes. */
+    static PrintWriter writer(PrintStream to) {
+        return new PrintWriter(to, true, StandardCharsets.UTF_8);
+    }
+
+    /** The exit code, then the lines with the number of the stream before each. */
+    List<String> ended(ExitCode code) {
+        outLines.close();
+        errLines.close();
+        List<String> all = new ArrayList<>();
+        all.add(Integer.toString(code.number()));
+        all.addAll(lines);
+        return all;
+    }
+
+    /** What is written to one of the two streams. */
+    private final class Lines extends OutputStream {
+        private final String mark;
+        private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+
+        private Lines(String mark) {
+            this.mark = mark;
+        }
+
+        @Override
+        public void write(int next) {
+            if (next != '\n') {
+                line.write(next);
+                return;
+            }
+            lines.add(mark + line.toString(StandardCharsets.UTF_8));
+            line.reset();
+        }
+
+        /** A last line without an end gets one. */
+        @Override
+        public void close() {
+            if (line.size() > 0) {
+                write('\n');
+            }
+        }
+    }
+}

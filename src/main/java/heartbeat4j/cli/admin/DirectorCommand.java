@@ -1,0 +1,195 @@
+package heartbeat4j.cli.admin;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+
+import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.common.OperatorRequest;
+import heartbeat4j.cli.common.RequestSender;
+import heartbeat4j.control.ControlClient;
+import heartbeat4j.control.ControlRequest;
+import heartbeat4j.control.DaemonEndpoint;
+import heartbeat4j.control.RuntimePaths;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/** {@code ha director}: the load balancer's services and servers. */
+@Command(
+        name = "director",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Shows the load balancer: services, servers, their weights and the last look at each.",
+            "Each node looks at the servers itself. What drain, weight and ready say counts at all"
+                    + " nodes."
+        },
+        subcommands = {
+            DirectorCommand.Drain.class,
+            DirectorCommand.Weight.class,
+            DirectorCommand.Ready.class
+        },
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            " 0:done; all services have servers",
+            " 1:refused, or no load balancer runs here",
+            " 2:wrong switches",
+            " 6:a service has no server, or another problem is shown",
+            "12:heartbeat runs and gave no answer within 5 s"
+        })
+public final class DirectorCommand implements Callable<Integer> {
+    @Option(names = "--json", description = "The whole view as one line of JSON.")
+    private boolean json;
+
+    @Spec private CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter err = spec.commandLine().getErr();
+        DaemonEndpoint daemon = ControlClient.at(RuntimePaths.of(System.getenv()).controlSocket());
+        ExitCode code =
+                RequestSender.judge(
+                        daemon.ask(new ControlRequest.Balancer()),
+                        answer -> {
+                            String text = String.join("", answer.lines());
+                            JsonObject view = JsonParser.parseString(text).getAsJsonObject();
+                            if (json) {
+                                out.println(text);
+                            } else {
+                                print(view, out);
+                            }
+                            return well(view) ? ExitCode.OK : ExitCode.DEGRADED;
+                        },
+                        why -> err.println("ha: " + why));
+        out.flush();
+        err.flush();
+        return code.number();
+    }
+
+    private static boolean well(JsonObject view) {
+        boolean up = text(view, "trouble").isEmpty() && texts(view, "problems").isEmpty();
+        for (JsonElement service : view.getAsJsonArray("services")) {
+            up &= service.getAsJsonObject().get("up").getAsBoolean();
+        }
+        return up;
+    }
+
+    static void print(JsonObject view, PrintWriter out) {
+        for (JsonElement element : view.getAsJsonArray("files")) {
+            JsonObject file = element.getAsJsonObject();
+            boolean owner = file.get("owner").getAsBoolean();
+            out.println(text(file, "name") + (owner ? ": active here" : ": stands by here"));
+        }
+        if (!text(view, "trouble").isEmpty()) {
+            out.println("the kernel refuses: " + text(view, "trouble"));
+        }
+        texts(view, "problems").forEach(problem -> out.println("problem: " + problem));
+        texts(view, "notes").forEach(note -> out.println("note: " + note));
+        for (JsonElement element : view.getAsJsonArray("services")) {
+            JsonObject service = element.getAsJsonObject();
+            String fallback = text(service, "fallback");
+            String state =
+                    service.get("up").getAsBoolean()
+                            ? ""
+                            : fallback.isEmpty()
+                                    ? "  no server: connections are refused"
+                                    : "  no server: connections go to " + fallback;
+            out.println(text(service, "address") + " " + text(service, "scheduler") + state);
+            for (JsonElement server : service.getAsJsonArray("servers")) {
+                out.println(line(server.getAsJsonObject()));
+            }
+        }
+    }
+
+    private static String line(JsonObject server) {
+        long millis = server.get("checkedMillis").getAsLong();
+        String ago = millis < 0 ? "" : ", %.1f s ago".formatted(millis / 1000.0);
+        return "  -> %-24s %-4s weight %-3d %-11s %s%s"
+                .formatted(
+                        text(server, "address"),
+                        text(server, "forward"),
+                        server.get("weight").getAsInt(),
+                        text(server, "state"),
+                        text(server, "check"),
+                        ago)
+                .stripTrailing();
+    }
+
+    private static String text(JsonObject object, String name) {
+        return object.get(name).getAsString();
+    }
+
+    /** Empty where an older daemon omits the key. */
+    private static List<String> texts(JsonObject object, String name) {
+        return object.has(name)
+                ? object.getAsJsonArray(name).asList().stream()
+                        .map(JsonElement::getAsString)
+                        .toList()
+                : List.of();
+    }
+
+    /** A word on one server. */
+    abstract static class OneServer implements Callable<Integer> {
+        @Parameters(paramLabel = "SERVER", description = "ADDRESS or ADDRESS:PORT.")
+        String server;
+
+        @Spec CommandSpec spec;
+    }
+
+    /** A word that may end by itself. */
+    abstract static class ForSomeTime extends OneServer {
+        @Option(
+                names = "--for",
+                paramLabel = "TIME",
+                description = "As 90s, 30m or 8h; without it until \"ready\" is said.")
+        String time = "";
+    }
+
+    /** {@code ha director drain}: no new connections for a server. */
+    @Command(
+            name = "drain",
+            mixinStandardHelpOptions = true,
+            description = "Gives a server no new connections; those that are open go on.")
+    static final class Drain extends ForSomeTime {
+        @Override
+        public Integer call() {
+            return RequestSender.give(spec, OperatorRequest.weigh(server, 0, time));
+        }
+    }
+
+    /** {@code ha director weight}: another share for a server. */
+    @Command(
+            name = "weight",
+            mixinStandardHelpOptions = true,
+            description = "Gives a server another weight than its file does.")
+    static final class Weight extends ForSomeTime {
+        @Parameters(paramLabel = "WEIGHT", description = "From 0 to 65535.")
+        private int weight;
+
+        @Override
+        public Integer call() {
+            return RequestSender.give(spec, OperatorRequest.weigh(server, weight, time));
+        }
+    }
+
+    /** {@code ha director ready}: what the file says counts again. */
+    @Command(
+            name = "ready",
+            mixinStandardHelpOptions = true,
+            description = "Gives a server the weight that its file says.")
+    static final class Ready extends OneServer {
+        @Override
+        public Integer call() {
+            return RequestSender.give(
+                    spec, OperatorRequest.weigh(server, ControlRequest.Weigh.AS_WRITTEN, ""));
+        }
+    }
+}

@@ -1,0 +1,197 @@
+package heartbeat4j.cli.admin;
+
+import heartbeat4j.cli.admin.WaitGoals.Goal;
+import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.common.RequestSender;
+import heartbeat4j.control.ControlRequest;
+import heartbeat4j.control.DaemonEndpoint;
+import heartbeat4j.control.status.AdminView;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusDocument.GroupView;
+import heartbeat4j.control.status.StatusJson;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** Follows a command through the daemon's status, and prints each step of a group. */
+public final class ProgressReporter {
+    public static final Duration TIMEOUT = Duration.ofMinutes(15);
+
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    /** The cluster must rest so long before a goal counts as missed: a request may be in flight. */
+    private static final Duration GRACE = Duration.ofSeconds(5);
+
+    private final DaemonEndpoint daemon;
+    private final Consumer<String> out;
+    private final Consumer<String> complain;
+
+    /** Waits for the next poll, and returns the monotonic time in nanoseconds. */
+    private final LongSupplier nextPoll;
+
+    private final Map<String, String> shown = new TreeMap<>();
+    private ExitCode failure = ExitCode.FAILURE;
+
+    public ProgressReporter(
+            DaemonEndpoint daemon, Consumer<String> out, Consumer<String> complain) {
+        this(daemon, out, complain, ProgressReporter::sleep);
+    }
+
+    ProgressReporter(
+            DaemonEndpoint daemon,
+            Consumer<String> out,
+            Consumer<String> complain,
+            LongSupplier nextPoll) {
+        this.daemon = daemon;
+        this.out = out;
+        this.complain = complain;
+        this.nextPoll = nextPoll;
+    }
+
+    private static long sleep() {
+        LockSupport.parkNanos(POLL.toNanos());
+        return System.nanoTime();
+    }
+
+    /**
+     * Gives a command and waits for its result. A timeout does not undo the command.
+     *
+     * @param goal derives it from the status before the command
+     */
+    public ExitCode run(
+            Supplier<ExitCode> command, Function<StatusDocument, Goal> goal, Duration limit) {
+        Optional<StatusDocument> before = status();
+        if (before.isEmpty()) {
+            return failure;
+        }
+        before.get().groups().forEach(it -> shown.put(it.name(), state(before.get(), it)));
+        long began = nextPoll.getAsLong();
+        ExitCode code = command.get();
+        return code == ExitCode.OK ? await(goal.apply(before.get()), began, limit) : code;
+    }
+
+    private ExitCode await(Goal goal, long began, Duration limit) {
+        long first = nextPoll.getAsLong();
+        long busyAt = first;
+        for (long now = first; now - began < limit.toNanos(); now = nextPoll.getAsLong()) {
+            Optional<StatusDocument> status = status();
+            if (status.isEmpty()) {
+                return failure;
+            }
+            if (status.get().admin().unconfirmed().isEmpty()) {
+                // Until then a peer's groups would be shown as if it had acted already.
+                show(status.get(), now - began);
+            }
+            Optional<GroupView> missed = goal.missed(status.get());
+            if (busy(status.get())) {
+                busyAt = now;
+            } else if (missed.isEmpty()) {
+                return ExitCode.OK;
+            } else if (now - busyAt >= GRACE.toNanos()) {
+                complain.accept(
+                        "failed: group %1$s is %2$s; see: ha explain %1$s"
+                                .formatted(missed.get().name(), state(status.get(), missed.get())));
+                return ExitCode.FAILURE;
+            }
+        }
+        complain.accept(
+                "not finished after %d s; the cluster goes on, see: ha status"
+                        .formatted(limit.toSeconds()));
+        return ExitCode.FAILURE;
+    }
+
+    /** Polls until all live peers have the settings, or the limit is over; returns the status. */
+    Optional<StatusDocument> awaitPeers(Duration limit) {
+        long began = nextPoll.getAsLong();
+        Optional<StatusDocument> status = status();
+        while (status.filter(it -> !it.admin().unconfirmed().isEmpty()).isPresent()
+                && nextPoll.getAsLong() - began < limit.toNanos()) {
+            status = status();
+        }
+        return status;
+    }
+
+    private void show(StatusDocument status, long nanos) {
+        List<String> lines = new ArrayList<>();
+        for (GroupView group : status.groups()) {
+            String state = state(status, group);
+            if (!state.equals(shown.put(group.name(), state))) {
+                lines.add(group.name() + ": " + state);
+            }
+        }
+        for (String wait : status.condition().waits()) {
+            // A countdown is no new step.
+            if (shown.put(" " + wait.replaceAll("[0-9.]+ m?s$", ""), "") == null) {
+                lines.add(wait);
+            }
+        }
+        lines.forEach(it -> out.accept(String.format(Locale.ROOT, "%5.1f s  %s", nanos / 1e9, it)));
+    }
+
+    private static String state(StatusDocument status, GroupView group) {
+        List<String> states = new ArrayList<>();
+        WaitGoals.runsOn(status, group).forEach(node -> states.add("running on " + node));
+        WaitGoals.silentOwners(status, group).forEach(node -> states.add("unknown on " + node));
+        status.admin().transitions().stream()
+                .filter(it -> it.group().equals(group.name()))
+                .forEach(it -> states.add(it.state() + " on " + it.node()));
+        return states.isEmpty() ? "stopped" : String.join(", ", states);
+    }
+
+    /** Something will still change without an operator. */
+    private static boolean busy(StatusDocument status) {
+        AdminView admin = status.admin();
+        return admin.probing()
+                || !admin.unconfirmed().isEmpty()
+                || !admin.transitionsComplete()
+                // Of an older peer only this is known.
+                || (!admin.ignoring().isEmpty() && !status.settled())
+                || admin.transitions().stream().anyMatch(it -> busy(admin, it))
+                || status.groups().stream().anyMatch(it -> awaitsOwner(status, it));
+    }
+
+    private static boolean busy(AdminView admin, AdminView.Transition transition) {
+        return switch (transition.state()) {
+            case "failed", "blocked" -> false;
+            case "stopped" -> !admin.unmanaged().contains(transition.group());
+            default -> true;
+        };
+    }
+
+    private static boolean awaitsOwner(StatusDocument status, GroupView group) {
+        return group.wanted().isPresent()
+                && group.standing().filter(it -> it.owners().isEmpty()).isPresent()
+                && status.admin().transitions().stream()
+                        .noneMatch(it -> it.group().equals(group.name()));
+    }
+
+    /** Empty when the daemon gives none, which is then reported. */
+    private Optional<StatusDocument> status() {
+        AtomicReference<StatusDocument> document = new AtomicReference<>();
+        failure =
+                RequestSender.judge(
+                        daemon.ask(new ControlRequest.Status()),
+                        answer -> {
+                            switch (StatusJson.read(String.join("", answer.lines()))) {
+                                case StatusJson.Read.Understood(StatusDocument it) ->
+                                        document.set(it);
+                                case StatusJson.Read.Misunderstood(String why) ->
+                                        complain.accept(why);
+                            }
+                            return ExitCode.FAILURE;
+                        },
+                        complain);
+        return Optional.ofNullable(document.get());
+    }
+}

@@ -1,0 +1,281 @@
+package heartbeat4j.cli.admin;
+
+import heartbeat4j.cli.admin.WaitGoals.Goal;
+import heartbeat4j.cli.common.CompletionPlaceholders;
+import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.common.OperatorRequest;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusDocument.GroupView;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+
+/** The {@code ha} commands that switch maintenance, standby and disabled groups on and off. */
+public final class SettingCommands {
+    private static final String FOR = "End it after this time, such as 90s, 30m, 2h or 1d.";
+    private static final String GROUP = "Its name, or any resource that only this group has.";
+    private static final String NODE = "Default: this node.";
+
+    /** A peer confirms with its next heartbeat, which it sends at once. */
+    private static final Duration CONFIRMATION = Duration.ofSeconds(10);
+
+    private SettingCommands() {}
+
+    @Command(
+            mixinStandardHelpOptions = true,
+            exitCodeListHeading = "%nExit codes:%n",
+            exitCodeList = {
+                " 0:all live nodes have the setting; with --wait: it has taken effect",
+                " 1:refused or failed, or heartbeat is not running",
+                " 2:invalid arguments",
+                " 6:set on this node, but a live node has not confirmed it",
+                "12:heartbeat runs and gave no answer within 5 s"
+            })
+    private abstract static class Base implements Callable<Integer> {
+        @Mixin private WaitOptions waiting;
+
+        @Spec CommandSpec spec;
+
+        int set(
+                String kind,
+                String target,
+                boolean on,
+                String time,
+                Function<StatusDocument, Goal> goal) {
+            String user =
+                    Optional.ofNullable(System.getenv("SUDO_USER"))
+                            .filter(it -> !it.isEmpty())
+                            .orElseGet(() -> System.getProperty("user.name"));
+            return waiting.give(
+                    spec,
+                    OperatorRequest.administer(kind, target, on, time, user),
+                    goal,
+                    this::confirm);
+        }
+
+        private ExitCode confirm(ProgressReporter progress, PrintWriter err) {
+            Optional<StatusDocument> answer = progress.awaitPeers(CONFIRMATION);
+            if (answer.isEmpty()) {
+                return ExitCode.FAILURE;
+            }
+            StatusDocument status = answer.get();
+            for (StatusDocument.Node node : status.nodes()) {
+                if (!node.ping() && node.state().equals("dead")) {
+                    err.println("ha: node " + node.name() + " is down; it gets the setting later");
+                }
+            }
+            warnings(status).forEach(it -> err.println("ha: " + it));
+            List<String> missing = status.admin().unconfirmed();
+            missing.forEach(
+                    it ->
+                            err.println(
+                                    "ha: node %s has not confirmed the setting; check the links"
+                                            .formatted(it)));
+            return missing.isEmpty() ? ExitCode.OK : ExitCode.DEGRADED;
+        }
+
+        /** Consequences that the operator may not expect. */
+        List<String> warnings(StatusDocument status) {
+            return status.admin().unmanaged().isEmpty() || status.admin().probing()
+                    ? List.of()
+                    : List.of("groups in maintenance are not affected until it ends");
+        }
+    }
+
+    @Command(
+            name = "maintenance",
+            description = {
+                "Stops monitoring, starting, stopping and moving a group, or all groups.",
+                "Virtual IPs stay up. A node that shuts down or loses quorum still stops its"
+                        + " groups, and no other node starts them."
+            })
+    public static final class Maintenance extends Base {
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "GROUP",
+                completionCandidates = CompletionPlaceholders.Groups.class,
+                description = GROUP + " Default: the whole cluster.")
+        private String group = "";
+
+        @Option(
+                names = "--off",
+                description = "Probe the resources on all nodes, then manage them.")
+        private boolean off;
+
+        @Option(names = "--for", paramLabel = "TIME", description = FOR)
+        private String time = "";
+
+        @Override
+        public Integer call() {
+            if (off && !time.isEmpty()) {
+                throw new ParameterException(
+                        spec.commandLine(), "--off and --for exclude each other");
+            }
+            return set(
+                    "maintenance", group, !off, time, _ -> off ? this::notRunning : WaitGoals.NONE);
+        }
+
+        private Optional<GroupView> notRunning(StatusDocument status) {
+            List<String> groups =
+                    group.isEmpty()
+                            ? WaitGoals.where(
+                                    status, it -> !status.admin().unmanaged().contains(it.name()))
+                            : WaitGoals.named(status, group);
+            return WaitGoals.runOn(groups, _ -> true).missed(status);
+        }
+
+        @Override
+        List<String> warnings(StatusDocument status) {
+            if (off) {
+                return status.admin().settings().stream()
+                        .filter(it -> it.kind().equals("maintenance"))
+                        .map(it -> it.target().map("group "::concat).orElse("the whole cluster"))
+                        .map(it -> it + " is still in maintenance")
+                        .toList();
+            }
+            List<String> all = status.admin().unmanaged();
+            return group.isEmpty() || all.size() == 1
+                    ? List.of()
+                    : List.of("these groups are in maintenance now: " + String.join(", ", all));
+        }
+    }
+
+    @Command(
+            name = "standby",
+            description = {
+                "Moves all groups off a node and keeps them off it, also after a reboot.",
+                "The node still votes and fences."
+            })
+    public static final class Standby extends Base {
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "NODE",
+                completionCandidates = CompletionPlaceholders.Nodes.class,
+                description = NODE)
+        private String node = "";
+
+        @Option(names = "--for", paramLabel = "TIME", description = FOR)
+        private String time = "";
+
+        @Override
+        public Integer call() {
+            return set("standby", node, true, time, this::goal);
+        }
+
+        private Goal goal(StatusDocument before) {
+            String name = before.node(node).map(StatusDocument.Node::name).orElse(before.self());
+            List<String> groups =
+                    WaitGoals.where(
+                            before,
+                            it ->
+                                    before.owners(it).contains(name)
+                                            || before.admin()
+                                                    .transition(it.name(), name)
+                                                    .isPresent());
+            Goal moved = WaitGoals.runOn(groups, owner -> !owner.equals(name));
+            // A disabled group runs nowhere else, but must have stopped there too.
+            return status ->
+                    moved.missed(status)
+                            .or(
+                                    () ->
+                                            status.groups().stream()
+                                                    .filter(
+                                                            it ->
+                                                                    status.admin()
+                                                                            .transition(
+                                                                                    it.name(), name)
+                                                                            .isPresent())
+                                                    .findFirst());
+        }
+
+        @Override
+        List<String> warnings(StatusDocument status) {
+            List<String> homeless =
+                    WaitGoals.where(
+                            status,
+                            it ->
+                                    it.wanted().isEmpty()
+                                            && !status.disabled(it)
+                                            && !status.admin().unmanaged().contains(it.name()));
+            return homeless.isEmpty()
+                    ? super.warnings(status)
+                    : List.of("no node can run these groups now: " + String.join(", ", homeless));
+        }
+    }
+
+    @Command(
+            name = "online",
+            description = "Ends the standby of a node, so that it can run groups.")
+    public static final class Online extends Base {
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "NODE",
+                completionCandidates = CompletionPlaceholders.Nodes.class,
+                description = NODE)
+        private String node = "";
+
+        @Override
+        public Integer call() {
+            return set("standby", node, false, "", _ -> Online::notRunning);
+        }
+
+        private static Optional<GroupView> notRunning(StatusDocument status) {
+            return WaitGoals.runOn(
+                            WaitGoals.where(status, it -> it.wanted().isPresent()), _ -> true)
+                    .missed(status);
+        }
+    }
+
+    @Command(name = "disable", description = "Stops a group and keeps it stopped on all nodes.")
+    public static final class Disable extends Base {
+        @Parameters(
+                paramLabel = "GROUP",
+                completionCandidates = CompletionPlaceholders.Groups.class,
+                description = GROUP)
+        private String group;
+
+        @Option(names = "--for", paramLabel = "TIME", description = FOR)
+        private String time = "";
+
+        @Override
+        public Integer call() {
+            return set(
+                    "disabled",
+                    group,
+                    true,
+                    time,
+                    it -> WaitGoals.stopped(WaitGoals.named(it, group)));
+        }
+    }
+
+    @Command(name = "enable", description = "Lets a disabled group run again.")
+    public static final class Enable extends Base {
+        @Parameters(
+                paramLabel = "GROUP",
+                completionCandidates = CompletionPlaceholders.Groups.class,
+                description = GROUP)
+        private String group;
+
+        @Override
+        public Integer call() {
+            return set(
+                    "disabled",
+                    group,
+                    false,
+                    "",
+                    it -> WaitGoals.runOn(WaitGoals.named(it, group), _ -> true));
+        }
+    }
+}

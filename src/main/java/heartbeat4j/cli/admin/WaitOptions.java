@@ -1,0 +1,64 @@
+package heartbeat4j.cli.admin;
+
+import heartbeat4j.cli.admin.WaitGoals.Goal;
+import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.common.OperatorRequest;
+import heartbeat4j.cli.common.RequestSender;
+import heartbeat4j.control.ControlClient;
+import heartbeat4j.control.DaemonEndpoint;
+import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.control.status.StatusDocument;
+
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** {@code --wait} and {@code --timeout}, for the commands that start, stop or move groups. */
+final class WaitOptions {
+    @Option(names = "--wait", description = "Show each step, and exit with the result.")
+    private boolean wait;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            description = "Stop waiting after this time (default: 15m). Implies --wait.")
+    private String timeout = "";
+
+    /**
+     * Gives the command to this machine's daemon, and waits if the options say so.
+     *
+     * @param accepted follows an accepted command, before the wait; returns its exit code
+     */
+    int give(
+            CommandSpec spec,
+            OperatorRequest order,
+            Function<StatusDocument, Goal> goal,
+            BiFunction<ProgressReporter, PrintWriter, ExitCode> accepted) {
+        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter err = spec.commandLine().getErr();
+        DaemonEndpoint daemon = ControlClient.at(RuntimePaths.of(System.getenv()).controlSocket());
+        OptionalLong seconds =
+                timeout.isEmpty()
+                        ? OptionalLong.of(ProgressReporter.TIMEOUT.toSeconds())
+                        : OperatorRequest.seconds(timeout);
+        OperatorRequest checked = seconds.isEmpty() ? OperatorRequest.noTime(timeout) : order;
+        ProgressReporter progress =
+                new ProgressReporter(daemon, out::println, why -> err.println("ha: " + why));
+        Supplier<ExitCode> command =
+                () -> {
+                    ExitCode code = RequestSender.give(checked, daemon, out, err);
+                    return code == ExitCode.OK ? accepted.apply(progress, err) : code;
+                };
+        boolean waits = (wait || !timeout.isEmpty()) && checked instanceof OperatorRequest.Sound;
+        return (waits
+                        ? progress.run(command, goal, Duration.ofSeconds(seconds.getAsLong()))
+                        : command.get())
+                .number();
+    }
+}

@@ -1,0 +1,36 @@
+package heartbeat4j.cli.common;
+
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * Words that stand, in what picocli writes for the shell's completion, for names that only the
+ * running cluster knows; the build puts a question to it in their place.
+ */
+public final class CompletionPlaceholders {
+    private CompletionPlaceholders() {}
+
+    /** For a parameter that names a group. */
+    public record Groups() implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return List.of("@groups@").iterator();
+        }
+    }
+
+    /** For a parameter that names a node. */
+    public record Nodes() implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return List.of("@nodes@").iterator();
+        }
+    }
+
+    /** For a parameter that names a group or a node. */
+    public record Both() implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return List.of("@groups@ @nodes@").iterator();
+        }
+    }
+}

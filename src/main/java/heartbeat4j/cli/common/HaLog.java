@@ -1,0 +1,60 @@
+package heartbeat4j.cli.common;
+
+import heartbeat4j.daemon.config.HostName;
+
+import java.io.PrintStream;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.Locale;
+import java.util.function.Supplier;
+
+/**
+ * Writes Heartbeat's log lines on standard error, as its tools do: {@code Nov 23 05:33:30 alice
+ * cl_status: [9312]: ERROR: text}.
+ */
+public record HaLog(String program, long pid, Supplier<String> dated, PrintStream err) {
+    private static final String[] MONTHS = {
+        "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"
+    };
+
+    /** Of this process. */
+    public HaLog(String program, PrintStream err) {
+        this(program, ProcessHandle.current().pid(), HaLog::date, err);
+    }
+
+    public void error(String text) {
+        line("ERROR", text);
+    }
+
+    public void info(String text) {
+        line("info", text);
+    }
+
+    private void line(String level, String text) {
+        err.println(
+                dated.get()
+                        + " "
+                        + HostName.read()
+                        + " "
+                        + program
+                        + ": ["
+                        + pid
+                        + "]: "
+                        + level
+                        + ": "
+                        + text);
+    }
+
+    /** As syslog writes it, in English whatever the locale. */
+    public static String date() {
+        LocalDateTime now = LocalDateTime.now(ZoneId.systemDefault());
+        return String.format(
+                Locale.ROOT,
+                "%s %02d %02d:%02d:%02d",
+                MONTHS[now.getMonthValue() - 1],
+                now.getDayOfMonth(),
+                now.getHour(),
+                now.getMinute(),
+                now.getSecond());
+    }
+}

@@ -1,0 +1,67 @@
+package heartbeat4j.cli.common;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The arguments of an {@code ha} command as almost everybody writes them. Whatever else the command
+ * line library understands, or complains of, is not plain.
+ *
+ * @param options values by the option's name; empty for a switch
+ */
+public record SimpleArguments(List<String> operands, Map<String, String> options) {
+    /**
+     * Empty for arguments that are not plain.
+     *
+     * @param known the options, with "=" behind those that have a value
+     */
+    public static Optional<SimpleArguments> read(
+            List<String> words, int operands, String... known) {
+        List<String> options = List.of(known);
+        SimpleArguments read = new SimpleArguments(new ArrayList<>(), new TreeMap<>());
+        for (int i = 0; i < words.size(); i++) {
+            String word = words.get(i);
+            int valueAt = word.indexOf('=') + 1;
+            boolean fits;
+            if (options.contains(word) && valueAt == 0) {
+                fits = read.options.put(word, "") == null;
+            } else if (options.contains(word + "=") && i + 1 < words.size()) {
+                i++;
+                fits = read.takes(word, words.get(i));
+            } else if (options.contains(word.substring(0, valueAt))) {
+                fits = read.takes(word.substring(0, valueAt - 1), word.substring(valueAt));
+            } else {
+                fits = isPlain(word) && read.operands.add(word);
+            }
+            if (!fits) {
+                return Optional.empty();
+            }
+        }
+        return read.operands.size() == operands ? Optional.of(read) : Optional.empty();
+    }
+
+    private boolean takes(String option, String value) {
+        return isPlain(value) && options.put(option, value) == null;
+    }
+
+    /** "@" names a file of arguments, and quotes may be taken off. */
+    private static boolean isPlain(String word) {
+        return !word.isEmpty() && "-@\"'".indexOf(word.charAt(0)) < 0;
+    }
+
+    public String operand(int index) {
+        return operands.get(index);
+    }
+
+    public boolean has(String option) {
+        return options.containsKey(option);
+    }
+
+    /** Empty without the option. */
+    public String value(String option) {
+        return options.getOrDefault(option, "");
+    }
+}

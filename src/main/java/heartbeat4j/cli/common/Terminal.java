@@ -1,0 +1,19 @@
+package heartbeat4j.cli.common;
+
+/**
+ * Knows whether a person looks at standard output. The launcher tests it, since Java's console
+ * looks at standard input too.
+ */
+public final class Terminal {
+    private Terminal() {}
+
+    public static boolean present() {
+        return Boolean.getBoolean("heartbeat.terminal");
+    }
+
+    /** NO_COLOR (no-color.org) switches colours off. */
+    public static boolean coloured() {
+        String noColour = System.getenv("NO_COLOR");
+        return present() && (noColour == null || noColour.isEmpty());
+    }
+}

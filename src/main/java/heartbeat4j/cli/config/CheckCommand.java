@@ -1,0 +1,215 @@
+package heartbeat4j.cli.config;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+
+import heartbeat4j.cli.common.CompletionPlaceholders;
+import heartbeat4j.config.ConfigResult;
+import heartbeat4j.config.explain.Explanation;
+import heartbeat4j.config.model.Problem;
+import heartbeat4j.config.model.Severity;
+import heartbeat4j.control.ControlClient;
+import heartbeat4j.control.ControlRequest;
+import heartbeat4j.control.ControlResult;
+import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusJson;
+import heartbeat4j.daemon.config.ConfigReader;
+import heartbeat4j.daemon.config.DirectorFiles;
+import heartbeat4j.daemon.config.DirectorFiles.Verdict;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+
+/** Judges the configuration files of a node and says in words what they mean. */
+@Command(
+        name = "check",
+        mixinStandardHelpOptions = true,
+        description =
+                "Checks ha.cf, authkeys, haresources and ldirectord.cf and says what they mean.",
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:valid",
+            "2:wrong switches",
+            "5:invalid: heartbeat would not start, or its load balancer",
+            "6:valid, with --strict and warnings"
+        })
+public final class CheckCommand implements Callable<Integer> {
+    static final int INVALID = 5;
+    static final int WARNED = 6;
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "Folder of the files; $HA_DIR or /etc/ha.d by default.")
+    private Optional<Path> folder = Optional.empty();
+
+    @Option(names = "--strict", description = "Warnings fail too, with exit code 6.")
+    private boolean strict;
+
+    @Option(
+            names = "--node",
+            paramLabel = "NAME",
+            completionCandidates = CompletionPlaceholders.Nodes.class,
+            description = "Judges as if on the node of this name.")
+    private Optional<String> node = Optional.empty();
+
+    @Option(names = "--json", description = "Prints one JSON object.")
+    private boolean json;
+
+    @Spec private CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        Path from = folder.orElseGet(CheckCommand::usualFolder);
+        ConfigResult checked = ConfigReader.readWithAgents(from, node);
+        boolean live = folder.isEmpty() && node.isEmpty();
+        List<Verdict> balancers = DirectorFiles.read(from, checked, live);
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            printJson(out, checked, balancers);
+        } else {
+            print(out, from, checked);
+            balancers.forEach(verdict -> print(out, verdict));
+            if (live) {
+                running().forEach(out::println);
+            }
+        }
+        out.flush();
+        return exitCode(checked, balancers);
+    }
+
+    /**
+     * What the daemon knows beyond these files: what waits, and where other nodes' files differ.
+     */
+    private static List<String> running() {
+        Path socket = RuntimePaths.of(System.getenv()).controlSocket();
+        return switch (ControlClient.ask(socket, new ControlRequest.Status())) {
+            case ControlResult.Answered(List<String> lines) ->
+                    StatusJson.read(String.join("", lines))
+                                    instanceof StatusJson.Read.Understood(StatusDocument document)
+                            ? concerns(document).map(it -> "running now: " + it).toList()
+                            : List.of();
+            case ControlResult.Unanswered _ -> List.of();
+        };
+    }
+
+    /** The daemon may lack what this command has, such as a capability. */
+    private static Stream<String> concerns(StatusDocument document) {
+        return Stream.concat(
+                document.condition().waits().stream(),
+                document.helpers().stream()
+                        .filter(StatusDocument.Helper::attention)
+                        .map(it -> it.name() + " is " + it.state() + ": " + it.reason()));
+    }
+
+    static Path usualFolder() {
+        String set = System.getenv("HA_DIR");
+        return Path.of(set == null || set.isEmpty() ? "/etc/ha.d" : set);
+    }
+
+    private static void print(PrintWriter out, Path from, ConfigResult checked) {
+        checked.problems().forEach(out::println);
+        switch (checked) {
+            case ConfigResult.Accepted accepted -> {
+                Explanation.of(accepted.configuration()).forEach(out::println);
+                out.println(from + ": " + summary(checked));
+            }
+            case ConfigResult.Rejected _ -> out.println(from + ": " + summary(checked));
+        }
+    }
+
+    private static void print(PrintWriter out, Verdict balancer) {
+        balancer.problems().forEach(out::println);
+        balancer.words().forEach(out::println);
+        String verdict = balancer.valid() ? "valid" : "INVALID, the load balancer would not start";
+        String use = balancer.used() ? "" : " (haresources does not name it)";
+        out.println(balancer.file() + ": " + verdict + ": " + counts(balancer.problems()) + use);
+    }
+
+    private static String summary(ConfigResult checked) {
+        String verdict =
+                switch (checked) {
+                    case ConfigResult.Accepted _ -> "valid";
+                    case ConfigResult.Rejected _ -> "INVALID, heartbeat would not start";
+                };
+        return verdict + ": " + counts(checked.problems());
+    }
+
+    private static String counts(List<Problem> problems) {
+        return counted(problems, Severity.ERROR)
+                + ", "
+                + counted(problems, Severity.WARNING)
+                + ", "
+                + counted(problems, Severity.NOTE);
+    }
+
+    private static String counted(List<Problem> problems, Severity severity) {
+        long count = count(problems, severity);
+        return count + " " + severity.word() + (count == 1 ? "" : "s");
+    }
+
+    private static long count(List<Problem> problems, Severity severity) {
+        return problems.stream().filter(p -> p.severity() == severity).count();
+    }
+
+    private static void printJson(PrintWriter out, ConfigResult checked, List<Verdict> balancers) {
+        Map<String, Object> object = new LinkedHashMap<>();
+        object.put("valid", checked instanceof ConfigResult.Accepted);
+        object.put("problems", checked.problems().stream().map(CheckCommand::jsonOf).toList());
+        if (checked instanceof ConfigResult.Accepted accepted) {
+            object.putAll(Explanation.values(accepted.configuration()));
+        }
+        if (!balancers.isEmpty()) {
+            object.put("balancers", balancers.stream().map(CheckCommand::jsonOf).toList());
+        }
+        Gson gson = new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
+        out.println(gson.toJson(object));
+    }
+
+    private static Map<String, Object> jsonOf(Verdict balancer) {
+        Map<String, Object> object = new LinkedHashMap<>();
+        object.put("file", balancer.file().toString());
+        object.put("used", balancer.used());
+        object.put("valid", balancer.valid());
+        object.put("problems", balancer.problems().stream().map(CheckCommand::jsonOf).toList());
+        object.put("meaning", balancer.words());
+        return object;
+    }
+
+    private static Map<String, Object> jsonOf(Problem problem) {
+        Map<String, Object> object = new LinkedHashMap<>();
+        object.put("file", problem.file());
+        object.put("line", problem.line());
+        object.put("severity", problem.severity().word());
+        object.put("text", problem.text());
+        return object;
+    }
+
+    /**
+     * A load balancer's file that no group needs keeps nothing from starting, and one that is
+     * missing only its resource, as a missing script does.
+     */
+    private int exitCode(ConfigResult checked, List<Verdict> balancers) {
+        List<Verdict> used = balancers.stream().filter(Verdict::used).toList();
+        boolean wrong = used.stream().anyMatch(b -> count(b.problems(), Severity.ERROR) > 0);
+        if (checked instanceof ConfigResult.Rejected || wrong) {
+            return INVALID;
+        }
+        long warnings =
+                count(checked.problems(), Severity.WARNING)
+                        + used.stream().mapToLong(b -> count(b.problems(), Severity.WARNING)).sum();
+        return strict && warnings > 0 ? WARNED : 0;
+    }
+}

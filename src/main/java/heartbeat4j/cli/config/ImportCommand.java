@@ -1,0 +1,260 @@
+package heartbeat4j.cli.config;
+
+import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.daemon.config.HostName;
+import heartbeat4j.migrate.ImportResult;
+import heartbeat4j.migrate.KeepalivedImport;
+import heartbeat4j.migrate.KeepalivedImport.Input;
+import heartbeat4j.migrate.LdirectordImport;
+import heartbeat4j.migrate.syntax.Remark;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.ToIntFunction;
+
+/** Makes heartbeat's files from those of keepalived. */
+@Command(
+        name = "import",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Reads keepalived.conf, of one host or of each, and writes ha.cf, authkeys, haresources"
+                    + " and ldirectord.cf. Says which lines act in another way here or are left"
+                    + " out, and what remains to be done. A ldirectord.cf is checked and written in"
+                    + " one form.",
+            "Example: ha import alice.conf bob.conf --node alice --node bob -o new"
+        },
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:written",
+            "1:a file cannot be read or written; the reason is said",
+            "2:wrong switches",
+            "5:the input has mistakes"
+        })
+public final class ImportCommand implements Callable<Integer> {
+    private static final int NOT_WRITTEN = 1;
+
+    @Parameters(
+            paramLabel = "FILE",
+            arity = "0..*",
+            description = "keepalived.conf of each host; this host's own one by default.")
+    private List<Path> files = List.of(Path.of("/etc/keepalived/keepalived.conf"));
+
+    @Option(
+            names = "--node",
+            paramLabel = "NAME",
+            description =
+                    "Whose file it is, in the order of the files, as \"uname -n\" prints it there."
+                            + " This host's name by default; with several files, their names. Where"
+                            + " keepalived runs with \"-i ID\": NAME=ID.")
+    private List<String> nodes = new ArrayList<>();
+
+    @Option(
+            names = "--peer",
+            paramLabel = "NAME",
+            description =
+                    "Another node, whose file is not given, as NAME or NAME=ID. May be repeated.")
+    private List<String> peers = new ArrayList<>();
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "DIR",
+            description =
+                    "Folder for the new files; ha.d by default. A ldirectord.cf is printed without"
+                            + " it.")
+    private Optional<Path> folder = Optional.empty();
+
+    @Option(names = "--force", description = "Replaces files there that say something else.")
+    private boolean force;
+
+    /** What keepalived calls the nodes, where it was told another name. */
+    private final Map<String, String> ids = new HashMap<>();
+
+    @Spec private CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        PrintWriter out = spec.commandLine().getOut();
+        try {
+            Path first = files.getFirst();
+            String text = text(first);
+            return LdirectordImport.concerns(first.toString(), text)
+                    ? balancer(LdirectordImport.run(first.toString(), text), out)
+                    : keepalived(out);
+        } catch (IOException e) {
+            spec.commandLine().getErr().println(e.getMessage());
+            return NOT_WRITTEN;
+        } finally {
+            out.flush();
+        }
+    }
+
+    private int keepalived(PrintWriter out) throws IOException {
+        ConfigFileWriter written = new ConfigFileWriter(folder.orElse(Path.of("ha.d")), force);
+        List<Input> inputs = inputs();
+        List<String> further = furtherNodes();
+        ImportResult imported =
+                KeepalivedImport.run(
+                        inputs, further, ids, new IncludedFiles(), written.keyOrFresh());
+        return result(imported, ready -> write(ready, written, out), out);
+    }
+
+    private int balancer(ImportResult imported, PrintWriter out) {
+        if (files.size() > 1) {
+            throw wrong("one ldirectord.cf at a time");
+        }
+        return result(
+                imported,
+                ready -> {
+                    if (folder.isPresent()) {
+                        return write(ready, new ConfigFileWriter(folder.get(), force), out);
+                    }
+                    // Only the file goes to standard output, so that it can be redirected.
+                    PrintWriter err = spec.commandLine().getErr();
+                    ready.remarks().forEach(err::println);
+                    printToDo(err, ready);
+                    String text = letters(String.join("", ready.files().values()));
+                    if (!System.out.charset().newEncoder().canEncode(text)) {
+                        err.println("some letters cannot be printed here; write the file with -o");
+                    }
+                    err.flush();
+                    out.print(text);
+                    return 0;
+                },
+                out);
+    }
+
+    /** In the texts of files, characters stand for single bytes. */
+    private static String letters(String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
+        String decoded = new String(bytes, StandardCharsets.UTF_8);
+        return decoded.indexOf('\ufffd') < 0 ? decoded : text;
+    }
+
+    private static int result(
+            ImportResult imported, ToIntFunction<ImportResult.Ready> write, PrintWriter out) {
+        return switch (imported) {
+            case ImportResult.Refused(var mistakes) -> {
+                mistakes.forEach(out::println);
+                out.println("nothing is written: " + counted(mistakes.size(), "mistake"));
+                yield CheckCommand.INVALID;
+            }
+            case ImportResult.Unusable(var problems) -> {
+                problems.forEach(out::println);
+                out.println("nothing is written: heartbeat would not start with the new files");
+                yield CheckCommand.INVALID;
+            }
+            case ImportResult.Ready ready -> write.applyAsInt(ready);
+        };
+    }
+
+    private static String counted(int count, String what) {
+        return count + " " + what + (count == 1 ? "" : "s");
+    }
+
+    private List<Input> inputs() throws IOException {
+        List<Input> inputs = new ArrayList<>();
+        for (int i = 0; i < files.size(); i++) {
+            inputs.add(new Input(node(i), files.get(i).toString(), text(files.get(i))));
+        }
+        if (inputs.stream().map(Input::node).distinct().count() < inputs.size()) {
+            throw wrong("whose files are these? Name each host: --node NAME --node NAME");
+        }
+        return inputs;
+    }
+
+    private ParameterException wrong(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+
+    private String node(int index) {
+        if (index < nodes.size()) {
+            return checked(nodes.get(index));
+        }
+        String file = String.valueOf(files.get(index).getFileName());
+        return checked(files.size() == 1 ? HostName.read() : file.replaceFirst("\\.[^.]*$", ""));
+    }
+
+    private String checked(String given) {
+        String[] parts = given.split("=", 2);
+        String name =
+                KeepalivedImport.nodeName(parts[0])
+                        .orElseThrow(() -> wrong("\"" + parts[0] + "\" cannot be a node's name"));
+        if (parts.length > 1) {
+            ids.put(name, parts[1]);
+        }
+        return name;
+    }
+
+    private List<String> furtherNodes() {
+        List<String> further = new ArrayList<>();
+        int given = Math.min(files.size(), nodes.size());
+        nodes.subList(given, nodes.size()).forEach(name -> further.add(checked(name)));
+        peers.forEach(name -> further.add(checked(name)));
+        return further;
+    }
+
+    private static String text(Path file) throws IOException {
+        byte[] bytes;
+        try (var in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(ConfigFiles.BYTES_MAX + 1);
+        } catch (NoSuchFileException e) {
+            throw new IOException(file + ": there is no such file", e);
+        } catch (IOException e) {
+            throw new IOException(file + " cannot be read: " + e.getMessage(), e);
+        }
+        if (bytes.length > ConfigFiles.BYTES_MAX) {
+            throw new IOException(file + " is larger than " + ConfigFiles.BYTES_MAX + " bytes");
+        }
+        return ConfigFiles.text(bytes);
+    }
+
+    private int write(ImportResult.Ready ready, ConfigFileWriter written, PrintWriter out) {
+        print(out, "Different here:", ready, Remark.Kind.DIFFERENT);
+        print(out, "Left out:", ready, Remark.Kind.LEFT_OUT);
+        List<String> problems = written.write(ready.files());
+        if (!problems.isEmpty()) {
+            problems.forEach(out::println);
+            out.println("nothing is written");
+            return NOT_WRITTEN;
+        }
+        printToDo(out, ready);
+        out.println("Written to " + written + ": " + String.join(", ", ready.files().keySet()));
+        return 0;
+    }
+
+    private static void printToDo(PrintWriter out, ImportResult.Ready ready) {
+        if (!ready.toDo().isEmpty()) {
+            out.println("Still to do:");
+        }
+        for (int i = 0; i < ready.toDo().size(); i++) {
+            out.println("  " + (i + 1) + ". " + ready.toDo().get(i));
+        }
+    }
+
+    private static void print(
+            PrintWriter out, String title, ImportResult.Ready ready, Remark.Kind kind) {
+        List<Remark> remarks = ready.remarks().stream().filter(r -> r.kind() == kind).toList();
+        if (!remarks.isEmpty()) {
+            out.println(title);
+            remarks.forEach(remark -> out.println("  " + remark));
+            out.println();
+        }
+    }
+}

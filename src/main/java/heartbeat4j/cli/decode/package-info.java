@@ -1,0 +1,2 @@
+/** {@code ha decode}, which inspects captured packets. */
+package heartbeat4j.cli.decode;

@@ -1,0 +1,86 @@
+package heartbeat4j.cli.demo;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Asks the floating address fifty times a second and tells which host answers, and the gaps. */
+final class DemoClient {
+    /** The moment of an answer and its time-to-live. */
+    private static final Pattern ANSWER = Pattern.compile("(\\d+) (6[56])");
+
+    /** hosts.sh gives each host a time-to-live of 65 plus its place, so answers have a name. */
+    private static final int TIME_TO_LIVE_OF_FIRST = 65;
+
+    /** Below this an answer was only late, as on any busy machine. */
+    private static final long GAP_MICROS_MIN = 100_000;
+
+    private final DemoTimeline timeline;
+    private long lastMicros;
+    private String lastHost = "nobody";
+    private long longestGapMicros;
+
+    DemoClient(DemoTimeline timeline) {
+        this.timeline = timeline;
+    }
+
+    void start(DemoHosts hosts) throws IOException {
+        Process client =
+                hosts.background(
+                        "run",
+                        "switch",
+                        Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        // Not imported: it is a program of its own, in the hosts' network.
+                        "heartbeat4j.host.packet.EchoClient",
+                        DemoHosts.FLOATING);
+        Thread.ofPlatform().daemon().start(() -> read(client));
+    }
+
+    private void read(Process client) {
+        try (BufferedReader lines = client.inputReader(StandardCharsets.US_ASCII)) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                Matcher answer = ANSWER.matcher(line);
+                if (answer.matches()) {
+                    int host = Integer.parseInt(answer.group(2)) - TIME_TO_LIVE_OF_FIRST;
+                    note(Long.parseLong(answer.group(1)), DemoHosts.NAMES.get(host));
+                }
+            }
+        } catch (IOException e) {
+            // The hosts are gone, and the client with them.
+            return;
+        }
+    }
+
+    private synchronized void note(long micros, String host) {
+        if (lastMicros != 0 && micros - lastMicros > GAP_MICROS_MIN) {
+            longestGapMicros = Math.max(longestGapMicros, micros - lastMicros);
+            timeline.add(lastMicros, "client: last answer, from " + lastHost);
+        }
+        if (!host.equals(lastHost) || micros - lastMicros > GAP_MICROS_MIN) {
+            timeline.add(micros, "client: answered by " + host);
+        }
+        lastMicros = micros;
+        lastHost = host;
+    }
+
+    synchronized void restart() {
+        longestGapMicros = 0;
+    }
+
+    synchronized long longestGapMillis() {
+        return longestGapMicros / 1000;
+    }
+
+    /** The host that answers now; "nobody" when the last answer is too old. */
+    synchronized String server() {
+        return DemoTimeline.now() - lastMicros > GAP_MICROS_MIN ? "nobody" : lastHost;
+    }
+}

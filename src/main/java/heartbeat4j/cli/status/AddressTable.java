@@ -1,0 +1,64 @@
+package heartbeat4j.cli.status;
+
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusDocument.Address;
+import heartbeat4j.control.status.StatusDocument.Lease;
+import heartbeat4j.control.status.StatusDocument.Overlap;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Writes what a status says of addresses, as rows of tables. */
+final class AddressTable {
+    private AddressTable() {}
+
+    static List<List<String>> addresses(StatusDocument document) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(
+                List.of(
+                        "ADDRESS",
+                        "GROUP",
+                        "LEASE",
+                        "REFRESHED",
+                        "PUT BACK",
+                        "ON",
+                        "STATE",
+                        "WHY"));
+        for (Address address : document.addresses()) {
+            Optional<Lease> lease = address.lease();
+            rows.add(
+                    List.of(
+                            address.address(),
+                            address.group(),
+                            lease.map(AddressTable::seconds).orElse("none"),
+                            lease.flatMap(Lease::refreshedMillis).map(StatusView::ago).orElse("-"),
+                            lease.map(l -> l.lost() + "x").orElse("-"),
+                            address.on(),
+                            address.state(),
+                            address.reason()));
+        }
+        return rows;
+    }
+
+    private static String seconds(Lease lease) {
+        return lease.seconds().isPresent() ? lease.seconds().getAsInt() + " s" : "none";
+    }
+
+    static List<List<String>> overlaps(StatusDocument document) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("IF", "AN ADDRESS IS ON BOTH FOR", "WHY"));
+        for (Overlap overlap : document.overlaps()) {
+            rows.add(List.of(overlap.when(), atMost(overlap.atMostMillis()), overlap.because()));
+        }
+        return rows;
+    }
+
+    private static String atMost(OptionalLong millis) {
+        return millis.isEmpty()
+                ? "as long as that lasts"
+                : "%d.%d s at most"
+                        .formatted(millis.getAsLong() / 1000, millis.getAsLong() % 1000 / 100);
+    }
+}

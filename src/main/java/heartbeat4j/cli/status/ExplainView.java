@@ -1,0 +1,173 @@
+package heartbeat4j.cli.status;
+
+import heartbeat4j.control.status.PendingFence;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusDocument.Decision;
+import heartbeat4j.control.status.StatusDocument.GroupView;
+import heartbeat4j.control.status.StatusDocument.Node;
+import heartbeat4j.control.status.StatusDocument.ResourceView;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Puts what a daemon or an observer knows of one group or node into sentences. */
+record ExplainView(StatusDocument document) {
+    private static final int DECISIONS = 10;
+
+    /** What can be explained. */
+    List<String> names() {
+        return Stream.concat(
+                        document.groups().stream().map(GroupView::name),
+                        document.nodes().stream().map(Node::name))
+                .toList();
+    }
+
+    /** All groups; without any the nodes. */
+    Optional<String> all() {
+        Stream<String> parts =
+                document.groups().isEmpty()
+                        ? document.nodes().stream().map(this::node)
+                        : document.groups().stream().map(this::group);
+        return Optional.of(String.join("\n\n", parts.toList()));
+    }
+
+    /** Empty when nothing has that name. */
+    Optional<String> of(String name) {
+        return document.groups().stream()
+                .filter(group -> named(group, name))
+                .findFirst()
+                .map(this::group)
+                .or(() -> document.node(name).map(this::node))
+                .or(() -> document.group(name).map(this::group));
+    }
+
+    /** By its key, without the details that follow the address, or by one of its resources. */
+    private static boolean named(GroupView group, String name) {
+        return group.name().equals(name)
+                || group.name().startsWith(name + "/")
+                || group.resources().stream().map(ResourceView::text).anyMatch(name::equals);
+    }
+
+    private String group(GroupView group) {
+        StringJoiner lines = new StringJoiner("\n");
+        lines.add("group " + group.name() + ", which prefers " + group.preferred());
+        document.observed()
+                .ifPresentOrElse(
+                        observed -> observedGroup(group, observed, lines),
+                        () -> ownGroup(group, lines));
+        decisions(lines, decision -> concerns(words(decision), group));
+        return lines.toString();
+    }
+
+    private void observedGroup(
+            GroupView group, StatusDocument.Observed observed, StringJoiner lines) {
+        String wanted = observed.wanted().get(group.name());
+        String would = wanted == null ? "would wait" : "would run it on " + wanted;
+        lines.add("  heartbeat4j   " + would + ": " + group.reason());
+        String announced = new ObserverView(document, observed, false).announcedBy(group);
+        lines.add("  announced by  " + announced);
+    }
+
+    private void ownGroup(GroupView group, StringJoiner lines) {
+        List<String> owners = document.owners(group);
+        group.wanted()
+                .map(it -> it.node() + ": " + it.because())
+                .or(
+                        () ->
+                                Optional.of("no node: none would take it now")
+                                        .filter(_ -> owners.isEmpty()))
+                .ifPresent(words -> lines.add("  wanted on     " + words));
+        lines.add("  runs on       " + (owners.isEmpty() ? "nobody" : String.join(", ", owners)));
+        document.fences()
+                .forEach(
+                        fence ->
+                                lines.add(
+                                        "  waits for     the reset of %s %s"
+                                                .formatted(fence.node(), reset(fence))));
+        document.condition().waits().stream()
+                .filter(wait -> concerns(wait, group))
+                .forEach(wait -> lines.add("  waits         " + wait));
+        lines.add("  on this node  " + group.state() + ": " + group.reason());
+        for (ResourceView resource : group.resources()) {
+            String lastRun = resource.lastRun().isEmpty() ? "not asked yet" : resource.lastRun();
+            lines.add("    " + resource.text() + "  " + lastRun);
+        }
+        document.addresses().stream()
+                .filter(address -> address.attention() && address.group().equals(group.name()))
+                .map(a -> "    address %s %s: %s".formatted(a.address(), a.state(), a.reason()))
+                .forEach(lines::add);
+        HealthView.of(document, group.name()).forEach(lines::add);
+    }
+
+    private String node(Node node) {
+        StringJoiner lines = new StringJoiner("\n");
+        lines.add("node " + node.name() + (node.self() ? ", this one" : ""));
+        String heard =
+                node.silentMillis().isPresent()
+                        ? ", last heard " + StatusView.ago(node.silentMillis().getAsLong())
+                        : node.self() ? "" : ", never heard";
+        lines.add("  state         " + node.state() + heard);
+        String unheard = document.condition().unheard().get(node.name());
+        if (unheard != null) {
+            lines.add("  because       " + unheard);
+        }
+        node.version().ifPresent(version -> lines.add("  version       " + version));
+        document.admin().settings().stream()
+                .filter(
+                        it ->
+                                it.kind().equals("standby")
+                                        && it.target().equals(Optional.of(node.name())))
+                .forEach(it -> lines.add("  standby       " + SettingsView.origin(it)));
+        lines.add("  holds         " + node.holdings().orElse("not known"));
+        if (node.self() && document.condition().health() > 0) {
+            lines.add("  condition     " + document.condition().words());
+        }
+        if (node.self() && !document.condition().tiebreaker().isEmpty()) {
+            lines.add("  tie-breaker   " + document.condition().tiebreaker());
+        }
+        List<String> links = new ArrayList<>();
+        node.links().forEach(link -> links.add(link.name() + " " + link.state()));
+        lines.add("  links         " + (links.isEmpty() ? "-" : String.join(", ", links)));
+        document.fences().stream()
+                .filter(fence -> fence.node().equals(node.name()))
+                .forEach(fence -> lines.add("  reset         " + reset(fence)));
+        decisions(lines, decision -> words(decision).contains(node.name()));
+        return lines.toString();
+    }
+
+    private static String reset(PendingFence fence) {
+        return "by " + fence.device() + ": " + fence.words();
+    }
+
+    private void decisions(StringJoiner lines, Predicate<Decision> concerned) {
+        List<Decision> newest =
+                document.newestDecisions(Integer.MAX_VALUE).stream()
+                        .filter(concerned)
+                        .limit(DECISIONS)
+                        .toList();
+        lines.add(newest.isEmpty() ? "  no decisions yet" : "  last decisions");
+        for (Decision decision : newest) {
+            String because = decision.because().isEmpty() ? "" : ", because " + decision.because();
+            lines.add(
+                    "    "
+                            + StatusView.ago(decision.agoMillis())
+                            + ": "
+                            + decision.what()
+                            + because);
+        }
+    }
+
+    /** Those that name another group only do not; most name none, and move all of one side. */
+    private boolean concerns(String words, GroupView group) {
+        return words.contains(group.name())
+                || document.groups().stream().map(GroupView::name).noneMatch(words::contains);
+    }
+
+    private static String words(Decision decision) {
+        return decision.what() + " " + decision.because();
+    }
+}

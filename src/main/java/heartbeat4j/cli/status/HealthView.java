@@ -1,0 +1,110 @@
+package heartbeat4j.cli.status;
+
+import heartbeat4j.control.status.HealthCheckStatus;
+import heartbeat4j.control.status.NotifyStatus;
+import heartbeat4j.control.status.StatusDocument;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** Writes what a status says of checks, and of commands that were told, as rows of tables. */
+final class HealthView {
+    private HealthView() {}
+
+    static List<List<String>> checks(StatusDocument document) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("CHECK", "HERE", "SINCE", "NEXT LOOK", "IF BAD", "FOR", "LAST ANSWER"));
+        for (HealthCheckStatus check : document.checks()) {
+            rows.add(
+                    List.of(
+                            check.name(),
+                            check.state(),
+                            ago(check.sinceMillis(), "-"),
+                            again(check.nextMillis()),
+                            ifBad(check),
+                            check.groups().isEmpty() ? "all" : String.join(", ", check.groups()),
+                            check.answer()));
+        }
+        return rows;
+    }
+
+    private static String ago(OptionalLong millis, String otherwise) {
+        return millis.isPresent() ? StatusView.ago(millis.getAsLong()) : otherwise;
+    }
+
+    private static String again(OptionalLong millis) {
+        return millis.isEmpty()
+                ? "-"
+                : "in %d.%d s"
+                        .formatted(millis.getAsLong() / 1000, millis.getAsLong() % 1000 / 100);
+    }
+
+    private static String ifBad(HealthCheckStatus check) {
+        return check.weight().isEmpty() ? "unfit" : check.weight().getAsInt() + " points worse";
+    }
+
+    static List<List<String>> notified(StatusDocument document) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("GROUP", "TOLD", "ENDED", "COMMAND", "OUTCOME"));
+        for (NotifyStatus told : document.notified()) {
+            rows.add(
+                    List.of(
+                            told.group(),
+                            told.role(),
+                            ago(told.endedMillis(), "runs"),
+                            told.command(),
+                            told.outcome()));
+        }
+        return rows;
+    }
+
+    /** For one group, a line each; empty when nothing is watched for it and nobody was told. */
+    static List<String> of(StatusDocument document, String group) {
+        List<String> lines = new ArrayList<>();
+        for (HealthCheckStatus check : document.checks()) {
+            if (check.concerns(group)) {
+                String follows =
+                        !check.bad()
+                                ? ""
+                                : check.weight().isEmpty()
+                                        ? ", so this node is unfit for it"
+                                        : ", so this node is %d points worse for it"
+                                                .formatted(check.weight().getAsInt());
+                lines.add(
+                        "  check         %s is %s: %s%s"
+                                .formatted(check.name(), check.state(), check.answer(), follows));
+            }
+        }
+        for (NotifyStatus told : document.notified()) {
+            if (told.group().equals(group)) {
+                lines.add(
+                        "  told          %s to %s: %s"
+                                .formatted(
+                                        told.role(),
+                                        told.command(),
+                                        told.outcome().isEmpty() ? "it runs" : told.outcome()));
+            }
+        }
+        return lines;
+    }
+
+    static List<String> problems(StatusDocument document) {
+        List<String> problems = new ArrayList<>();
+        document.checks().stream()
+                .filter(HealthCheckStatus::bad)
+                .forEach(c -> problems.add("check " + c.name() + " is bad: " + c.answer()));
+        document.notified().stream()
+                .filter(NotifyStatus::failed)
+                .forEach(
+                        told ->
+                                problems.add(
+                                        "%s, told that %s is %s: %s"
+                                                .formatted(
+                                                        told.command(),
+                                                        told.group(),
+                                                        told.role(),
+                                                        told.outcome())));
+        return problems;
+    }
+}

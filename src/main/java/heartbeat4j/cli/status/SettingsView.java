@@ -1,0 +1,73 @@
+package heartbeat4j.cli.status;
+
+import heartbeat4j.control.status.AdminView;
+import heartbeat4j.control.status.StatusDocument;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+
+/** Describes maintenance, standby and disabled groups for {@code ha status}. */
+final class SettingsView {
+    private SettingsView() {}
+
+    /** One for each setting that is on. */
+    static List<String> lines(StatusDocument document) {
+        return document.admin().settings().stream()
+                .map(it -> subject(document, it) + ": " + origin(it))
+                .toList();
+    }
+
+    private static String subject(StatusDocument document, AdminView.Setting setting) {
+        if (setting.target().isEmpty()) {
+            return "The cluster is in maintenance";
+        }
+        String target = setting.target().get();
+        if (setting.kind().equals("standby")) {
+            return "Node %s is in standby".formatted(target);
+        }
+        boolean known = document.groups().stream().anyMatch(it -> it.name().equals(target));
+        return "Group %s%s is %s"
+                .formatted(
+                        target,
+                        known ? "" : " (not in haresources)",
+                        setting.kind().equals("disabled") ? "disabled" : "in maintenance");
+    }
+
+    /** Who set it and when, and when it ends. */
+    static String origin(AdminView.Setting setting) {
+        String when =
+                DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss xx")
+                        .format(
+                                Instant.ofEpochSecond(setting.setAt())
+                                        .atZone(ZoneId.systemDefault()));
+        return "set by %s on %s at %s%s"
+                .formatted(
+                        setting.user(),
+                        setting.node(),
+                        when,
+                        setting.leftMillis().map(it -> ", ends in " + duration(it)).orElse(""));
+    }
+
+    private static String duration(long millis) {
+        long seconds = Math.ceilDiv(millis, 1000);
+        long minutes = Math.ceilDiv(seconds, 60);
+        if (seconds < 120) {
+            return seconds + " s";
+        }
+        return minutes < 120
+                ? minutes + " min"
+                : "%d h %d min".formatted(minutes / 60, minutes % 60);
+    }
+
+    /** A setting is intended, and no problem in itself. */
+    static List<String> problems(StatusDocument document) {
+        return document.admin().ignoring().stream()
+                .filter(_ -> !document.admin().settings().isEmpty())
+                .map(
+                        "node %s ignores maintenance, standby and disabled groups; upgrade it"
+                                ::formatted)
+                .toList();
+    }
+}

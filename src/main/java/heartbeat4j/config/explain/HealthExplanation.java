@@ -1,0 +1,179 @@
+package heartbeat4j.config.explain;
+
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.HealthConfig;
+import heartbeat4j.config.model.HealthConfig.Notify;
+import heartbeat4j.config.model.HealthConfig.Watch;
+import heartbeat4j.config.model.Probe;
+import heartbeat4j.config.syntax.ValueParser;
+import heartbeat4j.core.policy.Check;
+import heartbeat4j.core.policy.Monitor;
+import heartbeat4j.core.resource.AddressArgument;
+import heartbeat4j.core.resource.GroupName;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Says what is looked after, how soon a failure is noticed, and what follows. */
+public final class HealthExplanation {
+    private HealthExplanation() {}
+
+    static List<String> of(Configuration configuration) {
+        HealthConfig health = configuration.health();
+        List<String> lines = new ArrayList<>();
+        health.monitors().forEach(monitor -> lines.add(monitor(monitor)));
+        if (health.monitors().isEmpty() && !configuration.groups().isEmpty()) {
+            lines.add(
+                    "no monitor: a service that ends by itself stays down; \"monitor %s\" looks"
+                                    .formatted(
+                                            shown(configuration.groups().getFirst().name().text()))
+                            + " after that group");
+        }
+        health.watches().forEach(watch -> lines.add(watch(watch)));
+        health.notifies().forEach(notify -> lines.add(notify(notify)));
+        return lines;
+    }
+
+    /** What follows from a cable without a line about it; empty where nothing could. */
+    static Optional<String> cables(Configuration configuration) {
+        boolean addresses =
+                configuration.groups().stream()
+                        .flatMap(group -> group.resources().stream())
+                        .anyMatch(resource -> AddressArgument.of(resource).isPresent());
+        if (!addresses || configuration.nodes().size() == 1) {
+            return Optional.empty();
+        }
+        String dead = "whose interface is down or has no carrier";
+        return Optional.of(
+                configuration.health().addressInterfaces()
+                        ? "cables: an address %s goes to a node where it has one".formatted(dead)
+                        : "cables: an address %s stays there (track_interface off)"
+                                .formatted(dead));
+    }
+
+    private static String monitor(Monitor monitor) {
+        String group = "group " + shown(monitor.group().text());
+        String asked =
+                monitor.resource()
+                        .map(resource -> shown(resource.text()) + " is")
+                        .orElse("all of " + group + " is");
+        Duration hanging = monitor.interval().plus(monitor.timeout()).multipliedBy(monitor.fall());
+        String moves = monitor.resource().isPresent() ? group + " moves" : "the group moves";
+        return "%s looked at every %s; after %s %s%s"
+                .formatted(
+                        asked,
+                        time(monitor.interval()),
+                        failures(monitor.fall(), monitor.interval(), hanging),
+                        switch (monitor.restarts()) {
+                            case 0 -> moves;
+                            case 1 -> "it is restarted once, then " + moves;
+                            default ->
+                                    "it is restarted, %d times at most, then %s"
+                                            .formatted(monitor.restarts(), moves);
+                        },
+                        grace(monitor));
+    }
+
+    private static String grace(Monitor monitor) {
+        return monitor.grace().isZero()
+                ? ""
+                : "; after a start, failures do not count for %s or until the first success"
+                        .formatted(ValueParser.written(monitor.grace()));
+    }
+
+    /** From a failure just before a look to one just after it, or to a check that hangs. */
+    private static String failures(int fall, Duration interval, Duration hanging) {
+        String latest = time(interval.multipliedBy(fall));
+        String soonest = time(interval.multipliedBy(fall - 1L));
+        boolean seconds = soonest.endsWith(" s") && latest.endsWith(" s");
+        return "%s (%s to %s, %s if the check hangs)"
+                .formatted(
+                        fall == 1 ? "one failure" : fall + " failures in a row",
+                        seconds ? soonest.replace(" s", "") : soonest,
+                        latest,
+                        time(hanging));
+    }
+
+    private static String watch(Watch watch) {
+        Check check = watch.check();
+        String bad = bad(watch.probe(), shown(check.name().text()), check.fall());
+        boolean all = check.groups().isEmpty();
+        String groups = all ? "all groups" : groups(check.groups());
+        return check.weight().isPresent()
+                ? "%s this node is %s worse for %s; a better one takes over"
+                        .formatted(bad, points(check.weight().getAsInt()), groups)
+                : "%s this node is unfit for %s; a fit node takes over".formatted(bad, groups);
+    }
+
+    public static String points(int points) {
+        return points == 1 ? "1 point" : points + " points";
+    }
+
+    private static String bad(Probe probe, String name, int fall) {
+        return switch (probe) {
+            case Probe.Script script ->
+                    "%s runs every %s; after %s"
+                            .formatted(
+                                    name,
+                                    time(script.interval()),
+                                    failures(fall, script.interval(), hanging(script, fall)));
+            case Probe.Interface _ -> "while interface %s is down".formatted(name);
+            case Probe.Program(_, int quorum, _) ->
+                    quorum == 1
+                            ? "while no process %s runs".formatted(name)
+                            : "while fewer than %d processes %s run".formatted(quorum, name);
+            case Probe.File _ -> "while the file %s says anything but 0".formatted(name);
+        };
+    }
+
+    /** A run that hangs delays the next one. */
+    private static Duration hanging(Probe.Script script, int fall) {
+        Duration longer =
+                script.interval().compareTo(script.timeout()) > 0
+                        ? script.interval()
+                        : script.timeout();
+        return script.interval().plus(longer.multipliedBy(fall - 1L)).plus(script.timeout());
+    }
+
+    private static String groups(List<GroupName> groups) {
+        List<String> names = groups.stream().map(group -> shown(group.text())).toList();
+        return "group " + String.join(" and ", names);
+    }
+
+    private static String notify(Notify notify) {
+        String group = notify.group().map(name -> groups(List.of(name))).orElse("a group");
+        String when =
+                notify.role()
+                        .map(
+                                role ->
+                                        switch (role) {
+                                            case MASTER -> "when %s has started here";
+                                            case BACKUP -> "when %s does not run here but could";
+                                            case FAULT -> "when this node is unfit for %s";
+                                            case STOP -> "when heartbeat stops, for %s";
+                                        })
+                        .orElse("when this node becomes something else for %s");
+        return "%s, user %s runs %s"
+                .formatted(when.formatted(group), notify.user(), shown(notify.command()));
+    }
+
+    /** When a group returns to its own node. */
+    static String wayHome(HealthConfig health) {
+        String when =
+                health.preemptDelay().isPositive()
+                        ? "once that has been well for " + time(health.preemptDelay())
+                        : "as soon as that node is back";
+        return when + health.failbackWindow().map(hours -> ", between " + hours.words()).orElse("");
+    }
+
+    private static String time(Duration time) {
+        return ConfigText.duration(time.toMillis());
+    }
+
+    private static String shown(String text) {
+        return ConfigText.visible(text);
+    }
+}

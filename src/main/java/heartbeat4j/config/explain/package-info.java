@@ -1,0 +1,2 @@
+/** Describes a configuration for {@code ha check}. */
+package heartbeat4j.config.explain;

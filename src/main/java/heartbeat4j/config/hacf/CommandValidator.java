@@ -1,0 +1,138 @@
+package heartbeat4j.config.hacf;
+
+import heartbeat4j.config.host.SafeProgram;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.config.model.HostFacts.FileKind;
+import heartbeat4j.config.syntax.CommandText;
+import heartbeat4j.config.syntax.CommandText.Reading;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Judges the command at the end of a line: one that others could change is refused. */
+final class CommandValidator {
+    /** Of root on every distribution. */
+    private static final List<String> FOLDERS =
+            List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
+
+    /** They run what an argument names. */
+    private static final Pattern RUNS_ANOTHER =
+            Pattern.compile(
+                    "(|ba|da|k|z|a)sh|busybox|env|timeout|nice|ionice|nohup|setsid|stdbuf|flock"
+                            + "|python[0-9.]*|perl|ruby|php[0-9.]*|node|lua[0-9.]*|tclsh|expect");
+
+    private final HostFacts host;
+    private final DirectiveOptions settings;
+    private final String user;
+
+    private CommandValidator(HostFacts host, DirectiveOptions settings, String user) {
+        this.host = host;
+        this.settings = settings;
+        this.user = user;
+    }
+
+    /**
+     * For {@code sh -c "exec ..."}, with the full path of its program; absent, with an error, when
+     * it cannot or must not be run.
+     */
+    static Optional<String> of(HostFacts host, DirectiveOptions settings, String user) {
+        String text = settings.rest().strip();
+        if (text.isEmpty()) {
+            if (settings.good()) {
+                settings.error("a command is missing at the end of the line");
+            }
+            return Optional.empty();
+        }
+        if (!host.userExists(user) || host.user(user).isEmpty()) {
+            settings.error("there is no user %s on this host", ConfigText.quoted(user));
+            return Optional.empty();
+        }
+        return switch (CommandText.read(text)) {
+            case Reading.Bad(String error) -> {
+                settings.error("%s", ConfigText.visible(error));
+                yield Optional.empty();
+            }
+            case Reading.Good(CommandText command) ->
+                    new CommandValidator(host, settings, user).judged(command);
+        };
+    }
+
+    private Optional<String> judged(CommandText command) {
+        Optional<String> misplaced =
+                command.arguments().stream().filter(settings::isSetting).findFirst();
+        if (misplaced.isPresent()) {
+            settings.error(
+                    "%s stands behind the command; write it in front, or the whole command in"
+                            + " quotation marks if it belongs there",
+                    ConfigText.quoted(misplaced.get()));
+            return Optional.empty();
+        }
+        // There is such a program, and it is never meant here.
+        if (command.program().equals("script")) {
+            settings.error("write the command itself, without the word script in front of it");
+            return Optional.empty();
+        }
+        Optional<String> path = pathOf(command.program());
+        if (path.isEmpty() || !isSafe(path.get(), true)) {
+            return Optional.empty();
+        }
+        String name = path.get().substring(path.get().lastIndexOf('/') + 1);
+        if (RUNS_ANOTHER.matcher(name).matches()) {
+            Optional<String> other = fileNamedIn(command.arguments());
+            if (other.isPresent() && !isSafe(other.get(), false)) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(command.withProgram(path.get()).text());
+    }
+
+    /** Found without a path. */
+    static boolean isProgram(HostFacts host, String word) {
+        return !word.isEmpty() && !word.contains("/") && find(host, word).isPresent();
+    }
+
+    private static Optional<String> find(HostFacts host, String program) {
+        return FOLDERS.stream()
+                .map(folder -> folder + "/" + program)
+                .filter(path -> host.file(path) == FileKind.EXECUTABLE)
+                .findFirst();
+    }
+
+    private Optional<String> pathOf(String program) {
+        if (program.startsWith("/")) {
+            return Optional.of(program);
+        }
+        if (program.contains("/")) {
+            settings.error("command %s is not a full path", ConfigText.quoted(program));
+            return Optional.empty();
+        }
+        Optional<String> found = find(host, program);
+        if (found.isEmpty()) {
+            settings.error(
+                    "there is no program %s in %s; install it, or write its full path",
+                    ConfigText.quoted(program), String.join(", ", FOLDERS));
+        }
+        return found;
+    }
+
+    /** {@code python3 /opt/check.py}, {@code sh -c '/opt/check | grep -q ok'}. */
+    private Optional<String> fileNamedIn(List<String> arguments) {
+        return arguments.stream()
+                .map(argument -> ConfigText.firstWord(ConfigText.withoutLeadingWhite(argument)))
+                .filter(word -> word.startsWith("/"))
+                .filter(
+                        word ->
+                                host.file(word) == FileKind.EXECUTABLE
+                                        || host.file(word) == FileKind.PLAIN)
+                .findFirst();
+    }
+
+    private boolean isSafe(String path, boolean executed) {
+        SafeProgram.Verdict verdict = SafeProgram.judge(host, user, path, executed);
+        verdict.errors().forEach(error -> settings.error("%s", error));
+        verdict.warnings().forEach(warning -> settings.warn("%s", warning));
+        return verdict.errors().isEmpty();
+    }
+}

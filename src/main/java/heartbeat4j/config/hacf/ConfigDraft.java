@@ -1,0 +1,154 @@
+package heartbeat4j.config.hacf;
+
+import heartbeat4j.config.model.Configuration.ApiPermission;
+import heartbeat4j.config.model.Configuration.Client;
+import heartbeat4j.config.model.FenceMethod;
+import heartbeat4j.config.model.Guarantee;
+import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.config.model.MediumConfig;
+import heartbeat4j.config.model.Problems;
+import heartbeat4j.config.model.Problems.Place;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.FlapLimit;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** What the lines of ha.cf have said so far; the values of scalar directives by their name. */
+public final class ConfigDraft {
+    /** Ping nodes and ping groups count too. */
+    static final int NODES_MAX = 100;
+
+    /** Heartbeat crashes at 64. */
+    static final int MEDIA_MAX = 63;
+
+    final String file;
+    public final HostFacts surroundings;
+    public final Problems problems;
+    public final NodeName self;
+
+    public final Map<String, String> parameters = new LinkedHashMap<>();
+    public final Map<String, Long> millis = new HashMap<>();
+    public final Map<String, Integer> numbers = new HashMap<>();
+    public final Map<String, Boolean> truths = new HashMap<>();
+
+    /** Where a directive stood last, good or bad. */
+    public final Map<String, Place> places = new HashMap<>();
+
+    public final Set<NodeName> nodes = new LinkedHashSet<>();
+
+    /** How many cluster nodes stand before each in the file. */
+    public final Map<String, Integer> pingNodes = new LinkedHashMap<>();
+
+    /** Members that own nothing. */
+    public final Set<NodeName> witnesses = new LinkedHashSet<>();
+
+    public final Set<String> stonithHosts = new LinkedHashSet<>();
+
+    int nodeCount;
+
+    public final List<MediumConfig> media = new ArrayList<>();
+    int mediaCount;
+
+    /** The udpport that held when a medium type was used first; it stays with the type. */
+    final Map<String, Integer> portOfType = new HashMap<>();
+
+    public Failback failback = Failback.LEGACY;
+    boolean failbackChosen;
+    public final List<Client> clients = new ArrayList<>();
+    public final Map<String, ApiPermission> apiauth = new LinkedHashMap<>();
+    public Optional<FenceMethod> fence = Optional.empty();
+    final FenceAgentParser fenceAgents = new FenceAgentParser(this);
+    public AddressLease lease = new AddressLease.Auto();
+    public FlapLimit flaps = FlapLimit.DEFAULT;
+    final HealthDraft health = new HealthDraft();
+    public final ResourceTimeoutParser timeouts = new ResourceTimeoutParser();
+
+    /** In their order. */
+    public final Set<NodeName> tiebreakers = new LinkedHashSet<>();
+
+    public final Map<String, String> env = new LinkedHashMap<>();
+
+    public ConfigDraft(String file, HostFacts surroundings, Problems problems, NodeName self) {
+        this.file = file;
+        this.surroundings = surroundings;
+        this.problems = problems;
+        this.self = self;
+    }
+
+    public boolean occurred(String directive) {
+        return places.containsKey(directive);
+    }
+
+    /** The place of a directive; the file as a whole when it does not occur. */
+    Place placeOf(String directive) {
+        return places.getOrDefault(directive, problems.at(file, 0));
+    }
+
+    int udpport() {
+        return numbers.getOrDefault(
+                "udpport",
+                surroundings.servicePort("ha-cluster").orElse(MediumConfig.UDPPORT_DEFAULT));
+    }
+
+    public boolean knows(NodeName node) {
+        return nodes.contains(node);
+    }
+
+    /** Counts a node or ping node; false at the limit. */
+    boolean countNode(Place place) {
+        nodeCount++;
+        if (nodeCount == NODES_MAX + 1) {
+            place.error("more than %d nodes, ping nodes included", NODES_MAX);
+        }
+        return nodeCount <= NODES_MAX;
+    }
+
+    void addMedium(Place place, MediumConfig medium) {
+        mediaCount++;
+        if (mediaCount == MEDIA_MAX + 1) {
+            place.error("more than %d media", MEDIA_MAX);
+        } else if (media.contains(medium)) {
+            place.note("the same medium occurs above; this line adds nothing");
+        } else if (mediaCount <= MEDIA_MAX) {
+            media.add(medium);
+        }
+    }
+
+    public Guarantee guarantee() {
+        if (withoutFenceDevice().isEmpty()) {
+            return Guarantee.FENCING;
+        }
+        if (nodes.size() <= 2) {
+            return tiebreakers.isEmpty() ? Guarantee.PLAIN_PAIR : Guarantee.QUORUM;
+        }
+        if ("off".equals(parameters.get("quorum"))) {
+            return Guarantee.PLAIN_PAIR;
+        }
+        return "watchdog".equals(parameters.get("self_fence"))
+                ? Guarantee.SELF_FENCING
+                : Guarantee.QUORUM;
+    }
+
+    /** The nodes that may take over groups but cannot fence. */
+    public List<NodeName> withoutFenceDevice() {
+        if (occurred("stonith")
+                || occurred("fence_command")
+                || occurred(FenceAgentParser.DIRECTIVE)
+                || stonithHosts.contains("*")) {
+            return List.of();
+        }
+        return nodes.stream()
+                .filter(node -> !witnesses.contains(node))
+                .filter(node -> !stonithHosts.contains(node.text()))
+                .toList();
+    }
+}

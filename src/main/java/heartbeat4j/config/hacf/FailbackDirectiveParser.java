@@ -1,0 +1,110 @@
+package heartbeat4j.config.hacf;
+
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.HealthConfig.Window;
+import heartbeat4j.config.model.Problems.Place;
+import heartbeat4j.config.syntax.ValueParser;
+
+import java.time.Duration;
+import java.time.LocalTime;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Takes the lines that say when groups go home: preempt_delay, and the times of auto_failback. */
+final class FailbackDirectiveParser {
+    private static final Duration DELAY_MAX = Duration.ofHours(24);
+
+    /** After "on", in any order. */
+    private static final Pattern TIMES =
+            Pattern.compile("(?:on )?(?:(?:after (\\S+)|window (\\S+))(?: |$)){1,2}");
+
+    private static final Pattern UNIT_APART =
+            Pattern.compile("(\\d) (" + ValueParser.UNITS + ")(?= |$)");
+    private static final Pattern HOURS =
+            Pattern.compile("([01]?\\d|2[0-3]):([0-5]\\d)-([01]?\\d|2[0-3]):([0-5]\\d)");
+
+    private final ConfigDraft draft;
+
+    FailbackDirectiveParser(ConfigDraft draft) {
+        this.draft = draft;
+    }
+
+    void preemptDelay(Place place, List<String> words) {
+        String text = String.join("", words);
+        if (text.isEmpty()) {
+            place.error("preempt_delay needs a time, as \"preempt_delay 60s\"");
+            return;
+        }
+        delay(place, "preempt_delay", text)
+                .ifPresent(time -> draft.health.preemptDelay = Optional.of(time));
+    }
+
+    private static Optional<Duration> delay(Place place, String name, String text) {
+        Optional<Duration> time =
+                ValueParser.duration(text).filter(t -> t.compareTo(DELAY_MAX) <= 0);
+        if (time.isEmpty()) {
+            place.error(
+                    "%s %s is not a time up to 24h; write 90s or 5m",
+                    name, ConfigText.quoted(text));
+        }
+        return time;
+    }
+
+    /**
+     * Takes {@code after TIME} and {@code window HOURS} away; what remains is on, off or legacy.
+     */
+    List<String> autoFailback(Place place, List<String> words) {
+        draft.health.failbackAfter = Optional.empty();
+        draft.health.failbackWindow = Optional.empty();
+        String line = ConfigText.lowerCase(String.join(" ", words)).replaceAll(" ?- ?", "-");
+        if (!line.matches(".*\\b(after|window)\\b.*")) {
+            return words;
+        }
+        Matcher matcher = TIMES.matcher(UNIT_APART.matcher(line).replaceAll("$1$2"));
+        if (!matcher.matches()) {
+            place.error(
+                    "auto_failback %s: write \"auto_failback after 60s\", \"auto_failback window"
+                            + " 02:00-04:00\", or both one behind the other",
+                    ConfigText.quoted(line));
+            return List.of();
+        }
+        boolean delayed = matcher.group(1) != null;
+        boolean timed = matcher.group(2) != null;
+        if (delayed) {
+            draft.health.failbackAfter = delay(place, "auto_failback after", matcher.group(1));
+        }
+        if (timed) {
+            draft.health.failbackWindow = window(place, matcher.group(2));
+        }
+        if (delayed == draft.health.failbackAfter.isPresent()
+                && timed == draft.health.failbackWindow.isPresent()) {
+            place.note(
+                    "Heartbeat 3 knows auto_failback on, off and legacy only and would not start");
+        }
+        return List.of("on");
+    }
+
+    private static Optional<Window> window(Place place, String text) {
+        // The midnight at the end of the day.
+        Matcher hours = HOURS.matcher(text.replace("24:00", "00:00"));
+        if (hours.matches()) {
+            Window window =
+                    new Window(
+                            time(hours.group(1), hours.group(2)),
+                            time(hours.group(3), hours.group(4)));
+            if (!window.from().equals(window.to())) {
+                return Optional.of(window);
+            }
+        }
+        place.error(
+                "auto_failback window %s: write from when to when, as 02:00-04:00 or 22:30-05:00",
+                ConfigText.quoted(text));
+        return Optional.empty();
+    }
+
+    private static LocalTime time(String hour, String minute) {
+        return LocalTime.of(Integer.parseInt(hour), Integer.parseInt(minute));
+    }
+}

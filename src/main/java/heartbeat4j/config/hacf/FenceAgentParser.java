@@ -1,0 +1,165 @@
+package heartbeat4j.config.hacf;
+
+import heartbeat4j.config.model.AgentInterface;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.FenceMethod;
+import heartbeat4j.config.model.FenceMethod.AgentCall;
+import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.config.model.Problems.Place;
+import heartbeat4j.core.Durations;
+import heartbeat4j.core.NodeName;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Parses and checks the {@code fence_agent} lines of ha.cf; no message shows an option's value. */
+final class FenceAgentParser {
+    static final String DIRECTIVE = "fence_agent";
+
+    private static final int READABLE_BY_OTHERS = 0004;
+
+    private final ConfigDraft draft;
+    private final Map<NodeName, Place> places = new LinkedHashMap<>();
+    private final Map<NodeName, AgentCall> calls = new LinkedHashMap<>();
+    private Duration limit = Duration.ZERO;
+
+    FenceAgentParser(ConfigDraft draft) {
+        this.draft = draft;
+    }
+
+    /**
+     * Takes one line.
+     *
+     * @param words those after the timeout
+     */
+    void add(Place place, Duration timeout, List<String> words) {
+        if (words.size() < 2
+                || (words.get(0) + words.get(1)).contains("=")
+                || !NodeName.isValid(ConfigText.lowerCase(words.getFirst()))) {
+            place.error("fence_agent needs \"[timeout=60s] NODE AGENT [NAME=VALUE ...]\"");
+            return;
+        }
+        NodeName node = new NodeName(ConfigText.lowerCase(words.getFirst()));
+        if (places.putIfAbsent(node, place) != null) {
+            place.error("fence_agent: there is a line for %s already; keep one", node);
+            return;
+        }
+        Optional<Map<String, String>> options = options(place, words.subList(2, words.size()));
+        Optional<String> agent = agent(place, words.get(1));
+        if (options.isPresent() && agent.isPresent()) {
+            keep(place, node, new AgentCall(agent.get(), options.get()));
+            limit = Durations.longer(limit, timeout);
+            draft.fence = Optional.of(new FenceMethod.Agents(calls, limit));
+        }
+    }
+
+    private static Optional<Map<String, String>> options(Place place, List<String> words) {
+        Map<String, String> options = new LinkedHashMap<>();
+        for (int i = 0; i < words.size(); i++) {
+            String[] pair = words.get(i).split("=", 2);
+            if (pair.length < 2 || !pair[0].matches("[a-z][a-z0-9_-]*")) {
+                place.error("fence_agent: option %d is not NAME=VALUE without blanks", i + 1);
+                return Optional.empty();
+            }
+            options.put(pair[0], pair[1]);
+        }
+        // Any other action would report success for a node that still runs.
+        if (!options.getOrDefault("action", "off").matches("reboot|off")) {
+            place.error("fence_agent: action must be reboot or off");
+            return Optional.empty();
+        }
+        if (options.containsKey("help") || options.containsKey("version")) {
+            place.error("fence_agent: with help= or version= the agent fences nothing; remove it");
+            return Optional.empty();
+        }
+        return Optional.of(options);
+    }
+
+    private Optional<String> agent(Place place, String name) {
+        String path = name.startsWith("/") ? name : "/usr/sbin/" + name;
+        if (draft.surroundings.filesAreKnown()
+                && draft.surroundings.file(path) == HostFacts.FileKind.MISSING) {
+            place.error(
+                    "fence_agent: there is no %s; install the package fence-agents, or correct the"
+                            + " name",
+                    ConfigText.quoted(path));
+            return Optional.empty();
+        }
+        return Optional.of(path)
+                .filter(it -> FenceDirectiveParser.isSafe(draft, place, DIRECTIVE, it));
+    }
+
+    private void keep(Place place, NodeName node, AgentCall call) {
+        calls.forEach(
+                (other, same) -> {
+                    if (same.equals(call)) {
+                        place.error(
+                                "fence_agent: %s has the same options as %s, so the wrong node"
+                                        + " would be fenced; give each its own ip= or plug=",
+                                node, other);
+                    }
+                });
+        calls.put(node, call);
+        if (call.options().getOrDefault("method", "").equalsIgnoreCase("cycle")) {
+            place.warn(
+                    "fence_agent: method=cycle may succeed before the node is off, and fails if it"
+                            + " is off already; remove it");
+        }
+        draft.surroundings
+                .agentInterface(call.agent(), List.of("-o", "metadata"))
+                .ifPresent(declared -> compare(place, call, declared));
+        boolean readable =
+                draft.surroundings
+                        .entry(draft.surroundings.folder() + "/" + draft.file)
+                        .filter(it -> it.isFile() && (it.mode() & READABLE_BY_OTHERS) != 0)
+                        .isPresent();
+        if (readable && !call.secrets().isEmpty()) {
+            place.warn("fence_agent: every user can read this password; run \"chmod 600 ha.cf\"");
+        }
+    }
+
+    /**
+     * The agent ignores an unknown option, and rejects an unknown action only when it is needed.
+     */
+    private static void compare(Place place, AgentCall call, AgentInterface declared) {
+        String action = call.options().getOrDefault("action", "reboot");
+        if (!declared.actions().contains(action)) {
+            place.warn(
+                    "fence_agent: %s has no action %s, so fencing fails; it has: %s",
+                    ConfigText.visible(call.agent()), action, String.join(" ", declared.actions()));
+        }
+        List<String> known = declared.names();
+        for (String name : call.options().keySet()) {
+            if (!known.contains(name.replace('-', '_'))) {
+                place.warn(
+                        "fence_agent: %s has no option %s%s",
+                        ConfigText.visible(call.agent()),
+                        ConfigText.quoted(name),
+                        ConfigText.didYouMean(name, known));
+            }
+        }
+    }
+
+    /** After the whole file: the lines must match the nodes. */
+    void finish() {
+        if (places.isEmpty()) {
+            return;
+        }
+        places.forEach(
+                (node, place) -> {
+                    if (!draft.nodes.contains(node)) {
+                        place.error("fence_agent: %s is not a node of ha.cf", node);
+                    }
+                });
+        List<NodeName> missing = new ArrayList<>(draft.nodes);
+        missing.removeIf(node -> places.containsKey(node) || draft.witnesses.contains(node));
+        for (NodeName node : missing) {
+            draft.placeOf(DIRECTIVE)
+                    .error("fence_agent: %s could not be fenced; add a line for it", node);
+        }
+    }
+}

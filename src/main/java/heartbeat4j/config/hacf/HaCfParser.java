@@ -1,0 +1,174 @@
+package heartbeat4j.config.hacf;
+
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.ConfigText.Piece;
+import heartbeat4j.config.model.Directive;
+import heartbeat4j.config.model.Directive.Effect;
+import heartbeat4j.config.model.Problems.Place;
+import heartbeat4j.config.syntax.Typography;
+import heartbeat4j.config.syntax.ValueParser;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reads ha.cf line by line into a draft; a bad line is reported and reading goes on. */
+public final class HaCfParser {
+    /** Media of Heartbeat's sources and old releases that no package contains. */
+    private static final List<String> MEDIA_NEVER_SHIPPED =
+            List.of("hbaping", "rds", "tipc", "ppp-udp", "openais", "normalpoll");
+
+    private static final List<String> WORDS_OF_KEEPALIVED =
+            List.of(
+                    "global_defs",
+                    "vrrp_instance",
+                    "vrrp_script",
+                    "vrrp_sync_group",
+                    "vrrp_track_process",
+                    "virtual_ipaddress",
+                    "virtual_server",
+                    "nopreempt");
+
+    private static final Map<String, String> OTHER_NAMES =
+            Map.of("crm", "pacemaker", "udp", "bcast");
+
+    private final ConfigDraft draft;
+    private final ValueDirectives values;
+    private final LineDirectives lines;
+
+    /** Directives of ours of which that was said. */
+    private final Set<String> own = new HashSet<>();
+
+    private HaCfParser(ConfigDraft draft) {
+        this.draft = draft;
+        this.values = new ValueDirectives(draft);
+        this.lines = new LineDirectives(draft);
+    }
+
+    public static void parse(ConfigDraft draft, String text) {
+        HaCfParser parser = new HaCfParser(draft);
+        ConfigText.pieces(text).forEach(parser::line);
+        parser.fillInDefaults();
+    }
+
+    private void line(Piece piece) {
+        String line = ConfigText.withoutLeadingWhite(ConfigText.untilFirst("#\r\n", piece.text()));
+        if (line.isEmpty()) {
+            warnOfLostText(piece);
+            return;
+        }
+        Place place = draft.problems.at(draft.file, piece.line());
+        String name = ConfigText.firstWord(line);
+        String rest = ConfigText.withoutLeading(" \t\f,", line.substring(name.length()));
+        Optional<Directive> directive = Directive.named(name);
+        Typography.warn(place, line);
+        if (piece.torn()) {
+            place.error(
+                    "longer than %d bytes; the rest would count as a new line. Shorten the line",
+                    ConfigText.PIECE_BYTES_MAX);
+        } else if (directive.isEmpty()) {
+            explainUnknown(place, name);
+        } else {
+            apply(place, directive.get(), rest);
+        }
+        warnOfLostText(piece);
+    }
+
+    /** Old Macintosh line ends: everything behind the first of them is lost. */
+    private void warnOfLostText(Piece piece) {
+        String code = ConfigText.untilFirst("#", piece.text());
+        int end = code.indexOf('\r');
+        if (end >= 0 && !ConfigText.withoutLeadingWhite(code.substring(end)).isEmpty()) {
+            draft.problems
+                    .at(draft.file, piece.line())
+                    .warn("text behind a carriage return is ignored; end lines with a newline");
+        }
+    }
+
+    private void explainUnknown(Place place, String name) {
+        if (MEDIA_NEVER_SHIPPED.contains(name)) {
+            place.error("%s is not available; use ucast, bcast or mcast", ConfigText.quoted(name));
+            return;
+        }
+        if (WORDS_OF_KEEPALIVED.contains(name)) {
+            place.error(
+                    "%s is a word of keepalived; \"ha import\" makes ha.cf from its file", name);
+            return;
+        }
+        String word = ConfigText.untilFirst(",:=", name);
+        if (word.length() < name.length() && Directive.named(word).isPresent()) {
+            place.error(
+                    "unknown directive %s; write a blank behind %s", ConfigText.quoted(name), word);
+            return;
+        }
+        String hint =
+                Directive.named(ConfigText.lowerCase(name)).isPresent()
+                        ? "; directives are written in lower case"
+                        : ConfigText.didYouMean(word, Directive.names());
+        // The rest of a wrapped fence_agent line may begin with a password.
+        String shown = name.replaceFirst("(?<=.)=.+", "=...");
+        place.error("unknown directive %s%s", ConfigText.quoted(shown), hint);
+    }
+
+    private void apply(Place place, Directive directive, String rest) {
+        String name = OTHER_NAMES.getOrDefault(directive.name(), directive.name());
+        if (directive.wholeLine()) {
+            draft.places.put(name, place);
+            lines.apply(place, name, rest);
+            if (directive.effect() == Effect.OWN) {
+                remark(place, directive, List.of());
+            }
+            return;
+        }
+        List<String> all = ConfigText.values(rest);
+        if (all.isEmpty()) {
+            place.warn("%s without a value is ignored", directive.name());
+            return;
+        }
+        if (name.equals("auto_failback")) {
+            all = new FailbackDirectiveParser(draft).autoFailback(place, all);
+        }
+        if (directive.name().equals("udp")) {
+            place.note("udp is the old name of bcast");
+        }
+        for (String value : all) {
+            values.apply(place, name, value);
+            draft.places.put(name, place);
+            if (directive.recorded()) {
+                // Scripts and API clients parse a time by Heartbeat's rules.
+                boolean time = directive.grammar().startsWith("TIME");
+                draft.parameters.put(name, time ? ValueParser.inHeartbeatUnits(value) : value);
+            }
+        }
+        remark(place, directive, all);
+    }
+
+    private void remark(Place place, Directive directive, List<String> all) {
+        if (directive.recorded() && all.size() > 1) {
+            place.warn("%s has several values; the last one counts", directive.name());
+        }
+        if (directive.effect() == Effect.OWN) {
+            if (own.add(directive.name())) {
+                place.note("Heartbeat 3 does not know %s and would not start", directive.name());
+            }
+        } else if (directive.effect() == Effect.NONE && !directive.name().equals("serial")) {
+            place.note("%s is accepted and has no effect here", directive.name());
+        } else if (directive.effect() == Effect.LATER) {
+            place.warn(
+                    "%s is not carried out in this version; do not rely on it", directive.name());
+        }
+    }
+
+    /** As if the line had been there; this comes after the file, so that media are not affected. */
+    private void fillInDefaults() {
+        for (Directive directive : Directive.all()) {
+            String name = directive.name();
+            if (directive.initial().isPresent() && !draft.occurred(name)) {
+                values.apply(draft.problems.at(draft.file, 0), name, directive.initial().get());
+                draft.parameters.put(name, directive.initial().get());
+            }
+        }
+    }
+}

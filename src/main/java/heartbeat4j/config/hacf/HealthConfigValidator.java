@@ -1,0 +1,110 @@
+package heartbeat4j.config.hacf;
+
+import heartbeat4j.config.hacf.HealthDraft.Monitored;
+import heartbeat4j.config.hacf.HealthDraft.Tracked;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.config.model.HostFacts.FileKind;
+import heartbeat4j.config.model.Probe;
+import heartbeat4j.config.model.Problems.Place;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.Monitor;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Resource;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Warns of lines about health that are possible, and probably do not do what was meant. */
+final class HealthConfigValidator {
+    /** A single bad answer within that time may be a busy moment. */
+    private static final Duration HASTY = Duration.ofSeconds(10);
+
+    private static final Pattern HAS_START = Pattern.compile("\\bstart\\W*\\)");
+    private static final Pattern HAS_STATUS = Pattern.compile("\\bstatus\\b|init-d-script");
+
+    private final ConfigDraft draft;
+
+    private HealthConfigValidator(ConfigDraft draft) {
+        this.draft = draft;
+    }
+
+    static void run(ConfigDraft draft) {
+        HealthConfigValidator checks = new HealthConfigValidator(draft);
+        draft.health.monitored.forEach(checks::monitored);
+        draft.health.tracked.forEach(checks::tracked);
+        checks.delay();
+    }
+
+    private void monitored(Monitored line) {
+        String subject = "monitor " + ConfigText.visible(line.target());
+        patience(line.place(), subject, line.interval(), line.fall());
+    }
+
+    private void tracked(Tracked line) {
+        String name = ConfigText.visible(line.name().text());
+        switch (line.probe()) {
+            case Probe.Script script ->
+                    patience(line.place(), "track_script " + name, script.interval(), line.fall());
+            case Probe.Interface there -> {
+                if (draft.surroundings.networkInterface(there.name()).isEmpty()) {
+                    line.place()
+                            .warn(
+                                    "track_interface: there is no interface %s now; until it"
+                                            + " appears it counts as bad",
+                                    ConfigText.quoted(there.name()));
+                }
+            }
+            case Probe.Program _, Probe.File _ -> {}
+        }
+    }
+
+    private void patience(Place place, String subject, Duration interval, int fall) {
+        if (fall == 1 && interval.compareTo(HASTY) <= 0 && draft.nodes.size() > 1) {
+            place.note(
+                    "%s: with fall=1 one slow answer moves the service; fall=2 waits for a second",
+                    subject);
+        }
+    }
+
+    private void delay() {
+        boolean waits = draft.health.preemptDelay.filter(Duration::isPositive).isPresent();
+        if (waits && draft.failback == Failback.OFF) {
+            draft.placeOf("preempt_delay")
+                    .warn("preempt_delay does nothing with auto_failback off: no group goes home");
+        }
+    }
+
+    /** What a monitor asks must be able to answer. */
+    static void status(ConfigDraft draft, Monitored line, Group group, Monitor monitor) {
+        String subject = "monitor " + ConfigText.visible(line.target());
+        for (Resource resource : monitor.resource().map(List::of).orElseGet(group::resources)) {
+            if (!resource.text().matches("[!-~]+")) {
+                line.place()
+                        .error(
+                                "%s: %s cannot be monitored: it has characters beyond ASCII",
+                                subject, ConfigText.quoted(resource.text()));
+            }
+            Optional<String> text = draft.surroundings.resourceScript(resource.script());
+            if (text.filter(script -> lacksStatus(draft.surroundings, script)).isPresent()) {
+                line.place()
+                        .warn(
+                                "%s: the script %s has no \"status\"; it must exit with 0 while"
+                                        + " the service runs, and only then",
+                                subject, ConfigText.quoted(resource.script()));
+            }
+        }
+    }
+
+    private static boolean lacksStatus(HostFacts host, String script) {
+        // There Debian's functions hand all words over to systemctl.
+        boolean handedOver =
+                script.contains("/lsb/init-functions")
+                        && host.file("/run/systemd/system") == FileKind.DIRECTORY;
+        return HAS_START.matcher(script).find()
+                && !HAS_STATUS.matcher(script).find()
+                && !handedOver;
+    }
+}

@@ -1,0 +1,247 @@
+package heartbeat4j.config.hacf;
+
+import heartbeat4j.config.hacf.HealthDraft.Monitored;
+import heartbeat4j.config.hacf.HealthDraft.Told;
+import heartbeat4j.config.hacf.HealthDraft.Tracked;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Probe;
+import heartbeat4j.config.model.Problems.Place;
+import heartbeat4j.core.CheckName;
+import heartbeat4j.core.policy.Check;
+import heartbeat4j.core.step.Role;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Takes the lines that say what is watched on this node, and who is told of changes. */
+final class HealthDirectiveParser {
+    /** More often a shell would be started all the time. */
+    private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
+
+    private static final Duration TIMEOUT_MIN = Duration.ofMillis(10);
+    private static final Duration TIME_MAX = Duration.ofHours(1);
+    private static final Duration GRACE_MAX = Duration.ofHours(24);
+
+    private static final Duration MONITOR_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration MONITOR_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration SCRIPT_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(60);
+
+    /** One slow answer, or a service that is just being restarted, is no reason to move. */
+    private static final int FALL = 2;
+
+    private static final String OFF = "off";
+
+    private static final int RESTARTS = 1;
+    private static final int QUORUM_MAX = 10_000;
+
+    private final ConfigDraft draft;
+
+    HealthDirectiveParser(ConfigDraft draft) {
+        this.draft = draft;
+    }
+
+    void apply(Place place, String name, String rest) {
+        switch (name) {
+            case "monitor" -> monitor(place, rest);
+            case "track_script" -> script(place, rest);
+            case "track_interface" -> interfaces(place, rest);
+            case "track_process" -> process(place, rest);
+            case "track_file" -> file(place, rest);
+            case "notify" -> tell(place, name, Optional.empty(), rest);
+            case "notify_master" -> tell(place, name, Optional.of(Role.MASTER), rest);
+            case "notify_backup" -> tell(place, name, Optional.of(Role.BACKUP), rest);
+            case "notify_fault" -> tell(place, name, Optional.of(Role.FAULT), rest);
+            case "notify_stop" -> tell(place, name, Optional.of(Role.STOP), rest);
+            default -> throw new IllegalStateException("directive " + name + " has no rule");
+        }
+    }
+
+    private void monitor(Place place, String rest) {
+        List<String> keys = List.of("interval", "timeout", "fall", "rise", "restart", "grace");
+        DirectiveOptions settings = DirectiveOptions.among(place, "monitor", rest, keys);
+        Optional<String> target =
+                onlyWord(settings, "a group or resource of haresources, as \"monitor httpd\"");
+        Duration interval = interval(settings, MONITOR_INTERVAL);
+        Duration timeout = settings.time("timeout", MONITOR_TIMEOUT, TIMEOUT_MIN, TIME_MAX);
+        int fall = row(settings, "fall", FALL);
+        settings.judgeTimeout(interval, timeout, fall);
+        int rise = row(settings, "rise", 1);
+        int restarts = settings.number("restart", RESTARTS, 0, Check.ROW_MAX);
+        Duration grace = settings.time("grace", Duration.ZERO, Duration.ZERO, GRACE_MAX);
+        if (settings.good()) {
+            draft.health.monitored.add(
+                    new Monitored(
+                            place,
+                            target.orElseThrow(),
+                            interval,
+                            timeout,
+                            fall,
+                            rise,
+                            restarts,
+                            grace));
+        }
+    }
+
+    private static Duration interval(DirectiveOptions settings, Duration usual) {
+        return settings.time("interval", usual, INTERVAL_MIN, TIME_MAX);
+    }
+
+    private static int row(DirectiveOptions settings, String key, int usual) {
+        return settings.number(key, usual, 1, Check.ROW_MAX);
+    }
+
+    /** The name that a line is about; absent, with an error, when there is none or several. */
+    private static Optional<String> onlyWord(DirectiveOptions settings, String what) {
+        List<String> words = settings.words();
+        if (words.isEmpty() && settings.good()) {
+            settings.error("name %s", what);
+        } else if (words.size() > 1) {
+            settings.error(
+                    "what does %s mean here? One name for each line, and settings like interval=5s",
+                    ConfigText.quoted(words.get(1)));
+        }
+        return words.stream().findFirst();
+    }
+
+    private void script(Place place, String rest) {
+        String first = ConfigText.firstWord(rest);
+        String name = DirectiveOptions.unquoted(first);
+        String subject = ("track_script " + ConfigText.visible(name)).strip();
+        List<String> keys =
+                List.of("interval", "timeout", "fall", "rise", "weight", "user", "groups");
+        DirectiveOptions settings =
+                DirectiveOptions.before(place, subject, rest.substring(first.length()), keys);
+        if (name.isEmpty() || name.contains("=") || name.startsWith("/")) {
+            settings.error(
+                    "write \"track_script NAME COMMAND\", as \"track_script chk_nginx pidof"
+                            + " nginx\"");
+            return;
+        }
+        if (CommandValidator.isProgram(draft.surroundings, name)
+                && settings.rest().matches("[\\w-].*")
+                && !CommandValidator.isProgram(
+                        draft.surroundings, ConfigText.firstWord(settings.rest()))) {
+            settings.error(
+                    "the first word is the name of the check; write \"track_script NAME %s\"",
+                    ConfigText.visible(rest));
+            return;
+        }
+        Duration interval = interval(settings, SCRIPT_INTERVAL);
+        Duration timeout = settings.time("timeout", interval, TIMEOUT_MIN, TIME_MAX);
+        settings.judgeTimeout(interval, timeout, row(settings, "fall", FALL));
+        String user = settings.text("user", "root");
+        Optional<String> command = CommandValidator.of(draft.surroundings, settings, user);
+        if (command.isPresent()) {
+            track(
+                    place,
+                    settings,
+                    name,
+                    new Probe.Script(command.get(), user, interval, timeout),
+                    FALL);
+        }
+    }
+
+    private void track(
+            Place place, DirectiveOptions settings, String name, Probe probe, int usualFall) {
+        int fall = row(settings, "fall", usualFall);
+        int rise = row(settings, "rise", 1);
+        var weight = settings.weight(Check.WEIGHT_MAX);
+        if (!CheckName.isValid(name)) {
+            settings.error(
+                    "%s cannot be a name; 1 to 64 letters, digits and signs of ASCII are possible",
+                    ConfigText.quoted(name));
+        }
+        if (settings.good()) {
+            draft.health.tracked.add(
+                    new Tracked(
+                            place,
+                            probe,
+                            new CheckName(name),
+                            fall,
+                            rise,
+                            weight,
+                            settings.groups()));
+        }
+    }
+
+    private void interfaces(Place place, String rest) {
+        DirectiveOptions settings =
+                DirectiveOptions.among(place, "track_interface", rest, List.of("weight", "groups"));
+        List<String> names = ConfigText.values(String.join(",", settings.words()));
+        if (names.isEmpty() && settings.good()) {
+            settings.error("name an interface, as \"track_interface eth1\"");
+        }
+        if (names.contains(OFF)) {
+            unwatched(place, rest);
+            return;
+        }
+        for (String name : names) {
+            if (InterfaceValidator.canBe(place, "track_interface", name)) {
+                track(place, settings, name, new Probe.Interface(name), 1);
+            }
+        }
+    }
+
+    private void unwatched(Place place, String rest) {
+        if (rest.strip().equals(OFF)) {
+            draft.health.addressInterfaces = false;
+        } else {
+            place.error(
+                    "track_interface: write \"off\" alone in its line; it ends the watch over the"
+                            + " interfaces of addresses, and other lines stay valid");
+        }
+    }
+
+    private void process(Place place, String rest) {
+        List<String> keys = List.of("quorum", "interval", "fall", "rise", "weight", "groups");
+        DirectiveOptions settings = DirectiveOptions.among(place, "track_process", rest, keys);
+        Optional<String> word = onlyWord(settings, "a program, as \"track_process nginx\"");
+        String name = word.map(w -> w.substring(w.lastIndexOf('/') + 1)).orElse("");
+        if (name.contains(",")) {
+            settings.error(
+                    "one program for each line; write %s alone", ConfigText.untilFirst(",", name));
+        }
+        int quorum = settings.number("quorum", 1, 1, QUORUM_MAX);
+        Duration interval = interval(settings, LOOK_INTERVAL);
+        if (settings.good()) {
+            track(place, settings, name, new Probe.Program(name, quorum, interval), FALL);
+        }
+    }
+
+    private void file(Place place, String rest) {
+        List<String> keys = List.of("interval", "weight", "groups");
+        DirectiveOptions settings = DirectiveOptions.among(place, "track_file", rest, keys);
+        String path = onlyWord(settings, "a file, as \"track_file /run/unfit\"").orElse("");
+        Duration interval = interval(settings, LOOK_INTERVAL);
+        if (settings.good() && !path.startsWith("/")) {
+            settings.error("%s is not a full path", ConfigText.quoted(path));
+        }
+        if (settings.good()) {
+            track(place, settings, path, new Probe.File(path, interval), 1);
+        }
+    }
+
+    private void tell(Place place, String name, Optional<Role> role, String rest) {
+        DirectiveOptions settings =
+                DirectiveOptions.before(place, name, rest, List.of("groups", "user", "timeout"));
+        Duration timeout = settings.time("timeout", NOTIFY_TIMEOUT, TIMEOUT_MIN, TIME_MAX);
+        String user = settings.text("user", "root");
+        Optional<String> command = CommandValidator.of(draft.surroundings, settings, user);
+        List<String> words = ConfigText.words(settings.rest());
+        if (command.isPresent()
+                && words.size() == 2
+                && draft.surroundings.userExists(DirectiveOptions.unquoted(words.get(1)))) {
+            settings.note(
+                    "%s is an argument of the command; to run it as that user write user=%s in"
+                            + " front",
+                    ConfigText.quoted(words.get(1)), ConfigText.visible(words.get(1)));
+        }
+        if (settings.good() && command.isPresent()) {
+            draft.health.told.add(
+                    new Told(place, role, settings.groups(), command.get(), user, timeout));
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package heartbeat4j.config.hacf;
+
+import heartbeat4j.config.model.HealthConfig;
+import heartbeat4j.config.model.Probe;
+import heartbeat4j.config.model.Problems.Place;
+import heartbeat4j.core.CheckName;
+import heartbeat4j.core.step.Role;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** What the lines about health have said so far; their groups are still words. */
+final class HealthDraft {
+    final List<Tracked> tracked = new ArrayList<>();
+    final List<Monitored> monitored = new ArrayList<>();
+    final List<Told> told = new ArrayList<>();
+
+    /** The interfaces of addresses are watched without a line. */
+    boolean addressInterfaces = true;
+
+    /** Of {@code preempt_delay}; that of {@code auto_failback after} goes before it. */
+    Optional<Duration> preemptDelay = Optional.empty();
+
+    Optional<Duration> failbackAfter = Optional.empty();
+    Optional<HealthConfig.Window> failbackWindow = Optional.empty();
+
+    /** A line that begins with {@code track_}. */
+    record Tracked(
+            Place place,
+            Probe probe,
+            CheckName name,
+            int fall,
+            int rise,
+            OptionalInt weight,
+            List<String> groups) {}
+
+    /** A {@code monitor} line. */
+    record Monitored(
+            Place place,
+            String target,
+            Duration interval,
+            Duration timeout,
+            int fall,
+            int rise,
+            int restarts,
+            Duration grace) {}
+
+    /** A {@code notify} line. */
+    record Told(
+            Place place,
+            Optional<Role> role,
+            List<String> groups,
+            String command,
+            String user,
+            Duration timeout) {}
+}

@@ -1,0 +1,242 @@
+package heartbeat4j.config.hacf;
+
+import heartbeat4j.config.hacf.HealthDraft.Monitored;
+import heartbeat4j.config.hacf.HealthDraft.Told;
+import heartbeat4j.config.hacf.HealthDraft.Tracked;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.HealthConfig;
+import heartbeat4j.config.model.HealthConfig.Notify;
+import heartbeat4j.config.model.HealthConfig.Watch;
+import heartbeat4j.config.model.Problems.Place;
+import heartbeat4j.core.CheckName;
+import heartbeat4j.core.policy.Check;
+import heartbeat4j.core.policy.Monitor;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds the groups and resources that lines of ha.cf name. */
+public final class HealthTargets {
+    /** Of a long haresources a message does not list all. */
+    private static final int LISTED_MAX = 20;
+
+    private static final Pattern SCRIPT = Pattern.compile("^IP(v6)?addr2?::");
+
+    private final ConfigDraft all;
+    private final HealthDraft draft;
+    private final List<Group> groups;
+
+    private final Map<String, Target> byName = new HashMap<>();
+
+    /** By the text of a resource, and by its script. */
+    private final Map<String, List<Target>> byPart = new HashMap<>();
+
+    /** Filled when the first word is wrong. */
+    private final Map<String, String> byAddress = new LinkedHashMap<>();
+
+    public HealthTargets(ConfigDraft all, List<Group> groups) {
+        this.all = all;
+        this.draft = all.health;
+        this.groups = groups;
+        for (Group group : groups) {
+            Target whole = new Target(group, Optional.empty());
+            byName.put(group.name().text(), whole);
+            for (Resource resource : group.resources()) {
+                Target part = new Target(group, Optional.of(resource));
+                Stream.of(resource.text(), resource.script())
+                        .distinct()
+                        .forEach(
+                                word ->
+                                        byPart.computeIfAbsent(word, _ -> new ArrayList<>())
+                                                .add(part));
+            }
+        }
+    }
+
+    public HealthConfig orders() {
+        return new HealthConfig(
+                watches(),
+                draft.addressInterfaces,
+                monitors(),
+                draft.failbackAfter.or(() -> draft.preemptDelay).orElse(Duration.ZERO),
+                draft.failbackWindow,
+                notifies());
+    }
+
+    /** A group, or one resource of it. */
+    record Target(Group group, Optional<Resource> resource) {
+        private GroupName name() {
+            return group.name();
+        }
+    }
+
+    private List<Watch> watches() {
+        List<Watch> watches = new ArrayList<>();
+        Map<CheckName, Integer> lines = new HashMap<>();
+        for (Tracked line : draft.tracked) {
+            Integer before = lines.putIfAbsent(line.name(), line.place().line());
+            if (before != null) {
+                line.place()
+                        .error(
+                                "the check of line %d is named %s too; choose another name, or"
+                                        + " name all its groups there",
+                                before, ConfigText.quoted(line.name().text()));
+                continue;
+            }
+            List<GroupName> names = names(line.place(), line.groups());
+            watches.add(
+                    new Watch(
+                            line.probe(),
+                            new Check(
+                                    line.name(), line.fall(), line.rise(), line.weight(), names)));
+        }
+        return watches;
+    }
+
+    private List<Monitor> monitors() {
+        List<Monitor> monitors = new ArrayList<>();
+        Set<Target> seen = new LinkedHashSet<>();
+        for (Monitored line : draft.monitored) {
+            Optional<Target> found = find(line.place(), line.target());
+            if (found.isPresent() && !seen.add(found.get())) {
+                line.place().error("monitor %s: occurs twice", ConfigText.visible(line.target()));
+            }
+            found.ifPresent(target -> monitors.add(monitor(line, target)));
+        }
+        return monitors;
+    }
+
+    private Monitor monitor(Monitored line, Target target) {
+        Monitor monitor =
+                new Monitor(
+                        target.name(),
+                        target.resource(),
+                        line.interval(),
+                        line.timeout(),
+                        line.fall(),
+                        line.rise(),
+                        line.restarts(),
+                        line.grace());
+        HealthConfigValidator.status(all, line, target.group(), monitor);
+        return monitor;
+    }
+
+    private List<Notify> notifies() {
+        List<Notify> notifies = new ArrayList<>();
+        for (Told line : draft.told) {
+            List<Optional<GroupName>> names = new ArrayList<>();
+            names(line.place(), line.groups()).forEach(name -> names.add(Optional.of(name)));
+            if (line.groups().isEmpty()) {
+                names.add(Optional.empty());
+            }
+            names.forEach(
+                    name ->
+                            notifies.add(
+                                    new Notify(
+                                            line.role(),
+                                            name,
+                                            line.command(),
+                                            line.user(),
+                                            line.timeout())));
+        }
+        return notifies;
+    }
+
+    /** Each once, in the order of the line. */
+    private List<GroupName> names(Place place, List<String> words) {
+        Set<GroupName> names = new LinkedHashSet<>();
+        words.forEach(word -> find(place, word).map(Target::name).ifPresent(names::add));
+        return List.copyOf(names);
+    }
+
+    /** By the first resource of a line, by a resource, or by the script of a resource. */
+    Optional<Target> find(Place place, String word) {
+        if (byName.containsKey(word)) {
+            return Optional.of(byName.get(word));
+        }
+        List<Target> found = byPart.getOrDefault(word, List.of());
+        if (found.size() == 1) {
+            return Optional.of(found.getFirst());
+        }
+        explain(place, word, found);
+        return Optional.empty();
+    }
+
+    private void explain(Place place, String word, List<Target> found) {
+        String shown = ConfigText.quoted(word);
+        if (!found.isEmpty()) {
+            List<String> texts =
+                    found.stream().map(t -> t.resource().orElseThrow().text()).distinct().toList();
+            place.error(
+                    "%s occurs %d times in haresources; %s",
+                    shown,
+                    found.size(),
+                    texts.size() == 1
+                            ? "name one of its groups by the first resource of that line"
+                            : "write one of " + listed(texts));
+            return;
+        }
+        if (this.all.problems.full()) {
+            place.error("%s is no group or resource of haresources", shown);
+            return;
+        }
+        String meant = byAddress().get(addressOf(word));
+        String hint =
+                meant == null
+                        ? ConfigText.didYouMean(word, byAddress().values())
+                        : ", did you mean %s?".formatted(ConfigText.quoted(meant));
+        place.error(
+                "%s is no group or resource of haresources%s",
+                shown,
+                hint.isEmpty()
+                        ? "; groups are named by their first resource: " + listed(names())
+                        : hint);
+    }
+
+    /** As many as are listed, and one more to show that there are. */
+    private List<String> names() {
+        return groups.stream().limit(LISTED_MAX + 1L).map(group -> group.name().text()).toList();
+    }
+
+    /** What a slip may have meant, by its address; made for the first one. */
+    private Map<String, String> byAddress() {
+        if (byAddress.isEmpty()) {
+            groups.forEach(group -> remember(group.name().text()));
+            for (Group group : groups) {
+                for (Resource resource : group.resources()) {
+                    remember(resource.text());
+                    remember(resource.script());
+                }
+            }
+        }
+        return byAddress;
+    }
+
+    private void remember(String known) {
+        byAddress.putIfAbsent(addressOf(known), known);
+    }
+
+    private static String listed(List<String> names) {
+        String some = String.join(", ", names.subList(0, Math.min(LISTED_MAX, names.size())));
+        return ConfigText.visible(some) + (names.size() > LISTED_MAX ? ", ..." : "");
+    }
+
+    /** Of {@code IPaddr::192.0.2.9/24/eth0}: people leave out what does not tell them anything. */
+    private static String addressOf(String resource) {
+        String argument = SCRIPT.matcher(resource).replaceFirst("");
+        int network = argument.indexOf('/');
+        return network < 0 ? argument : argument.substring(0, network);
+    }
+}

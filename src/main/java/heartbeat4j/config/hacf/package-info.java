@@ -1,0 +1,2 @@
+/** Parses and validates ha.cf. */
+package heartbeat4j.config.hacf;

@@ -1,0 +1,105 @@
+package heartbeat4j.config.haresources;
+
+import heartbeat4j.config.hacf.ConfigDraft;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Problems.Place;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceIdentity;
+import heartbeat4j.core.resource.ResourceIdentity.Kind;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Warns about storage that may be active on two nodes, and about resources in several lines. */
+final class ExclusionChecks {
+    private record Line(Place place, Group group) {}
+
+    private final ConfigDraft draft;
+
+    /** For each resource, the first line of each node that names it. */
+    private final Map<ResourceIdentity, Map<NodeName, Line>> uses = new HashMap<>();
+
+    ExclusionChecks(ConfigDraft draft) {
+        this.draft = draft;
+    }
+
+    void on(Place place, Group group) {
+        if (draft.nodes.size() > 1) {
+            group.resources().forEach(resource -> check(new Line(place, group), resource));
+        }
+    }
+
+    private void check(Line line, Resource resource) {
+        ResourceIdentity identity = ResourceIdentity.of(resource);
+        String shown = ConfigText.quoted(resource.text());
+        Map<NodeName, Line> earlier = uses.computeIfAbsent(identity, _ -> new LinkedHashMap<>());
+        Line sameNode = earlier.get(line.group().preferred());
+        if (sameNode != null) {
+            if (identity.kind() != Kind.ADDRESS
+                    && identity.kind() != Kind.STATELESS
+                    && !sameNode.group().equals(line.group())) {
+                shared(line, sameNode, shown);
+            }
+        } else if (identity.kind() == Kind.STORAGE) {
+            if (earlier.isEmpty()) {
+                unprotected(line.place(), shown);
+            } else {
+                onTwoNodes(line.place(), earlier.values().iterator().next(), shown);
+            }
+        }
+        earlier.putIfAbsent(line.group().preferred(), line);
+    }
+
+    private void shared(Line line, Line first, String shown) {
+        if (!owners(line.group()).equals(owners(first.group()))) {
+            line.place()
+                    .warn(
+                            "%s is shared with line %d, which lists other nodes: both have one"
+                                    + " owner, and a group does not run on a node it does not"
+                                    + " list; list the same nodes in both lines",
+                            shown, first.place().line());
+        }
+        if ("alone".equals(draft.parameters.get("groups_move"))) {
+            line.place()
+                    .warn(
+                            "%s is shared with line %d, so both groups move together despite"
+                                    + " \"groups_move alone\"; join the lines, or give each its own"
+                                    + " resource",
+                            shown, first.place().line());
+        }
+    }
+
+    private Set<NodeName> owners(Group group) {
+        return Set.copyOf(
+                group.order().size() > 1
+                        ? group.order()
+                        : draft.nodes.stream()
+                                .filter(it -> !draft.witnesses.contains(it))
+                                .toList());
+    }
+
+    private void unprotected(Place place, String shown) {
+        if (draft.guarantee().protectsStorage()) {
+            return;
+        }
+        List<String> nodes = draft.withoutFenceDevice().stream().map(NodeName::text).toList();
+        place.warn(
+                "storage resource %s may become active on two nodes, which corrupts its data; %s",
+                shown,
+                draft.stonithHosts.isEmpty()
+                        ? "configure a fencing device, or quorum with \"self_fence watchdog\""
+                        : "add a fencing device (stonith_host) for " + String.join(", ", nodes));
+    }
+
+    private static void onTwoNodes(Place place, Line other, String shown) {
+        place.warn(
+                "storage resource %s is also in line %d, which belongs to %s: it will be active on"
+                        + " both nodes, even with fencing; give both lines to one node",
+                shown, other.place().line(), other.group().preferred());
+    }
+}

@@ -1,0 +1,164 @@
+package heartbeat4j.config.haresources;
+
+import heartbeat4j.config.hacf.ConfigDraft;
+import heartbeat4j.config.host.AgentChecks;
+import heartbeat4j.config.host.BootServices;
+import heartbeat4j.config.host.Prerequisites;
+import heartbeat4j.config.host.SafeFiles;
+import heartbeat4j.config.host.SystemdUnits;
+import heartbeat4j.config.model.AgentAdapter;
+import heartbeat4j.config.model.Capability;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.config.model.Problems.Place;
+import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.core.resource.AddressArgument;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Resource;
+
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Warns of resources that are accepted at start and fail, or surprise, when they are needed. */
+final class ResourceWarnings {
+    private static final String PATTERN_CHARACTERS = "+()[]{}*?|^$\\";
+
+    private final ConfigDraft draft;
+
+    /** What a script heeds that takes part; "IPaddr" leaves it to "IPaddr2". */
+    private static final String LEASE = "HA_ADDRESS_";
+
+    private final HostFacts host;
+    private final AddressWarnings addresses;
+    private final BootServices boot;
+    private final SystemdUnits units;
+    private final AgentChecks agents;
+    private final ExclusionChecks exclusion;
+    private final Map<String, Place> places = new HashMap<>();
+
+    private final Prerequisites prerequisites;
+    private final Set<Capability> needed = EnumSet.noneOf(Capability.class);
+    private final Set<String> judged = new HashSet<>();
+
+    ResourceWarnings(ConfigDraft draft) {
+        this.draft = draft;
+        this.host = draft.surroundings;
+        this.addresses = new AddressWarnings(host);
+        this.exclusion = new ExclusionChecks(draft);
+        this.boot = new BootServices(host);
+        this.units = new SystemdUnits(host);
+        this.agents = new AgentChecks(host);
+        this.prerequisites = new Prerequisites(host);
+    }
+
+    void on(Place place, Group group) {
+        String key = group.name().text();
+        places.put(key, place);
+        if (key.chars().anyMatch(c -> PATTERN_CHARACTERS.indexOf(c) >= 0)) {
+            place.warn(
+                    "Heartbeat reads the first resource %s as a pattern and never starts this"
+                            + " group; heartbeat4j takes it literally",
+                    ConfigText.quoted(key));
+        }
+        group.resources().forEach(resource -> on(place, resource));
+        capabilities(place, group);
+        exclusion.on(place, group);
+    }
+
+    private void on(Place place, Resource resource) {
+        String shown = ConfigText.quoted(resource.text());
+        String script = resource.script();
+        if (script.endsWith("\\")) {
+            place.warn("%s: a backslash continues a line only as its very last character", shown);
+            return;
+        }
+        if (prerequisites.builtIn(resource)) {
+            return;
+        }
+        List<String> missing = prerequisites.missingFiles(resource);
+        missing.forEach(finding -> place.warn("%s", finding));
+        Optional<String> path = prerequisites.script(resource);
+        if (path.isEmpty()) {
+            if (missing.isEmpty() && AgentAdapter.named(script).isEmpty()) {
+                units.unitOf(resource).ifPresent(unit -> unit(place, unit));
+            }
+        } else if (judged.add(script)) {
+            SafeFiles.warn(host, place, path.get(), true);
+            boot.starting(script).ifPresent(where -> startsAtBoot(place, script, where));
+            AddressArgument.of(resource).ifPresent(_ -> lease(place, script, path.get()));
+        }
+        if (script.equals("OCF") && missing.isEmpty() && path.isPresent() && host.filesAreKnown()) {
+            agents.parameters(place, resource);
+        }
+        if (script.startsWith("IPv6addr") && resource.arguments().size() != 1) {
+            place.warn("%s: \"::\" separates arguments; write the IPv6 address in full", shown);
+        }
+        AddressArgument.of(resource).ifPresent(argument -> addresses.on(place, resource, argument));
+    }
+
+    /** Each capability is reported once, at the first group that needs it on this node. */
+    private void capabilities(Place place, Group group) {
+        boolean listed = group.order().size() == 1 || group.order().contains(draft.self);
+        if (!listed || draft.witnesses.contains(draft.self)) {
+            return;
+        }
+        for (Resource resource : group.resources()) {
+            for (Capability capability : Capability.neededBy(resource)) {
+                if (needed.add(capability) && host.lacks(capability)) {
+                    place.warn("%s", capability.whenMissing());
+                }
+            }
+        }
+    }
+
+    private void unit(Place place, String unit) {
+        if (judged.add(unit)) {
+            boot.starting(unit).ifPresent(where -> startsAtBoot(place, unit, where));
+        }
+    }
+
+    /** Of scripts that came with this program, all know of leases. */
+    private void lease(Place place, String script, String path) {
+        boolean wanted = !(draft.lease instanceof AddressLease.Off);
+        if (wanted && host.resourceScript(script).filter(t -> !t.contains(LEASE)).isPresent()) {
+            place.warn(
+                    "%s gives its addresses no lease: they stay here when this daemon hangs or is"
+                            + " killed, and the other node takes them all the same",
+                    ConfigText.visible(path));
+        }
+    }
+
+    private static void startsAtBoot(Place place, String service, String where) {
+        place.warn(
+                "%s starts at boot too (%s), on every node; say \"systemctl disable %s\"",
+                ConfigText.quoted(service), where, ConfigText.visible(service));
+    }
+
+    /** What only the whole file shows. */
+    void finish(List<Group> groups) {
+        crossings(groups);
+        OwnAddresses.judge(draft, addresses.all());
+    }
+
+    /** In Heartbeat a key that occurs in another line makes both lines one group. */
+    private void crossings(List<Group> groups) {
+        for (Group group : groups) {
+            for (Resource resource : group.resources()) {
+                Place key = places.get(resource.text());
+                boolean own = resource.text().equals(group.name().text());
+                if (key != null && !own) {
+                    key.warn(
+                            "%s also occurs in the group %s; Heartbeat would mix the two groups"
+                                    + " up and fail to start them",
+                            ConfigText.quoted(resource.text()),
+                            ConfigText.quoted(group.name().text()));
+                }
+            }
+        }
+    }
+}

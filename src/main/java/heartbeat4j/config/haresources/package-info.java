@@ -1,0 +1,2 @@
+/** Parses and validates haresources. */
+package heartbeat4j.config.haresources;

@@ -1,0 +1,134 @@
+package heartbeat4j.config.host;
+
+import heartbeat4j.config.model.AgentAdapter;
+import heartbeat4j.config.model.AgentInterface;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.config.model.HostFacts.FileKind;
+import heartbeat4j.config.model.Problems.Place;
+import heartbeat4j.core.resource.Resource;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds OCF agents that are not installed, and parameters that do not fit them. */
+public final class AgentChecks {
+    private static final String PROVIDERS = "/usr/lib/ocf/resource.d";
+    private static final String DEFAULT_PROVIDER = PROVIDERS + "/heartbeat";
+
+    /** As the script OCF finds the names in a parameter file. */
+    private static final Pattern ASSIGNMENT =
+            Pattern.compile(
+                    "^[ \\t]*(?:export[ \\t]+)?(?:OCF_RESKEY_)?([A-Za-z_]\\w*)=",
+                    Pattern.MULTILINE);
+
+    /** Environment variables, and what the shell library of all agents reads. */
+    private static final Pattern UNDECLARED =
+            Pattern.compile("[A-Z0-9_]+|CRM_meta_.*|trace_(ra|file|dir)");
+
+    private final HostFacts host;
+
+    public AgentChecks(HostFacts host) {
+        this.host = host;
+    }
+
+    /** For a script name of Heartbeat. */
+    List<String> missing(Resource resource, AgentAdapter adapter) {
+        List<String> findings = new ArrayList<>();
+        if (adapter.translate(resource.arguments()).isEmpty()) {
+            findings.add(
+                    "%s has a wrong number of arguments; write %s"
+                            .formatted(ConfigText.quoted(resource.text()), adapter.usage()));
+        }
+        String agent = DEFAULT_PROVIDER + "/" + adapter.type();
+        if (host.file(agent) != FileKind.EXECUTABLE) {
+            findings.add(
+                    "%s needs the OCF agent %s; install the package resource-agents"
+                            .formatted(adapter.type(), agent));
+        }
+        return findings;
+    }
+
+    /** For {@code OCF::[provider::]type::instance}. */
+    Optional<String> missing(Resource resource) {
+        String shown = ConfigText.quoted(resource.text());
+        Optional<String> file = parameterFile(resource);
+        if (file.isEmpty()) {
+            return Optional.of(shown + ": write OCF::[PROVIDER::]TYPE::INSTANCE");
+        }
+        if (find(resource.arguments()).isEmpty()) {
+            return Optional.of(
+                    ("%s: there is no such agent below %s; install the package resource-agents, or"
+                                    + " correct the name")
+                            .formatted(shown, PROVIDERS));
+        }
+        return file.filter(path -> host.file(path) == FileKind.MISSING)
+                .map(
+                        path ->
+                                "%s: create %s with lines NAME=value"
+                                        .formatted(shown, ConfigText.visible(path)));
+    }
+
+    /** Empty for any other form than {@code OCF::[provider::]type::instance}. */
+    Optional<String> parameterFile(Resource resource) {
+        List<String> arguments = resource.arguments();
+        if (!resource.script().equals("OCF") || arguments.size() < 2 || arguments.size() > 3) {
+            return Optional.empty();
+        }
+        String type = arguments.get(arguments.size() - 2);
+        return Optional.of("%s/conf/OCF/%s/%s".formatted(host.folder(), type, arguments.getLast()));
+    }
+
+    /** For an OCF resource of which nothing is missing. */
+    public void parameters(Place place, Resource resource) {
+        String file = parameterFile(resource).orElseThrow();
+        find(resource.arguments())
+                .ifPresent(
+                        agent ->
+                                host.text(file)
+                                        .ifPresent(text -> parameters(place, agent, file, text)));
+    }
+
+    private Optional<String> find(List<String> arguments) {
+        String type = arguments.get(arguments.size() - 2);
+        Stream<String> providers =
+                arguments.size() == 3
+                        ? Stream.of(PROVIDERS + "/" + arguments.getFirst())
+                        : Stream.concat(
+                                Stream.of(DEFAULT_PROVIDER), host.filesIn(PROVIDERS).stream());
+        return providers
+                .map(provider -> provider + "/" + type)
+                .filter(agent -> host.file(agent) == FileKind.EXECUTABLE)
+                .findFirst();
+    }
+
+    private void parameters(Place place, String agent, String file, String text) {
+        Optional<AgentInterface> declared = host.agentInterface(agent, List.of("meta-data"));
+        if (declared.isEmpty()) {
+            return;
+        }
+        List<String> known = declared.get().names();
+        List<String> given = ASSIGNMENT.matcher(text).results().map(it -> it.group(1)).toList();
+        for (String name : given) {
+            if (!known.contains(name) && !UNDECLARED.matcher(name).matches()) {
+                place.warn(
+                        "%s: the agent has no parameter %s%s",
+                        ConfigText.visible(file),
+                        ConfigText.quoted(name),
+                        ConfigText.didYouMean(name, known));
+            }
+        }
+        for (AgentInterface.Parameter parameter : declared.get().parameters()) {
+            if (parameter.required() && !given.contains(parameter.name())) {
+                place.warn(
+                        "%s: the agent requires the parameter %s; add a line %s=value",
+                        ConfigText.visible(file),
+                        ConfigText.quoted(parameter.name()),
+                        ConfigText.visible(parameter.name()));
+            }
+        }
+    }
+}

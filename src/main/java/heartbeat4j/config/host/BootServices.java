@@ -1,0 +1,59 @@
+package heartbeat4j.config.host;
+
+import heartbeat4j.config.model.HostFacts;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** What this host starts by itself at boot: by systemd, or by links of the runlevels. */
+public final class BootServices {
+    private static final Pattern START_LINK = Pattern.compile("S\\d\\d(.+)");
+
+    private final HostFacts host;
+    private final SystemdUnits units;
+
+    /** By name, the folder that has it started. */
+    private final Map<String, String> wanted = new HashMap<>();
+
+    private final Map<String, String> linked = new HashMap<>();
+
+    public BootServices(HostFacts host) {
+        this.host = host;
+        this.units = new SystemdUnits(host);
+        for (String folder : host.filesIn(SystemdUnits.LOCAL)) {
+            if (folder.endsWith(".wants") || folder.endsWith(".requires")) {
+                names(folder).forEach(name -> wanted.put(name, folder));
+            }
+        }
+        for (int level = 2; level <= 5; level++) {
+            for (String folder : List.of("/etc/rc" + level + ".d", "/etc/rc.d/rc" + level + ".d")) {
+                names(folder).stream()
+                        .map(START_LINK::matcher)
+                        .filter(link -> link.matches())
+                        .forEach(link -> linked.put(link.group(1), folder));
+            }
+        }
+    }
+
+    private List<String> names(String folder) {
+        return host.filesIn(folder).stream()
+                .map(path -> path.substring(path.lastIndexOf('/') + 1))
+                .toList();
+    }
+
+    /** Where it is said that the service or unit starts at boot; absent when it does not. */
+    public Optional<String> starting(String service) {
+        String unit = SystemdUnits.withType(service);
+        if (units.masked(unit)) {
+            return Optional.empty();
+        }
+        // systemd heeds the links only where it has no unit of that name.
+        boolean links = !units.systemdRuns() || !units.installed(unit);
+        return Optional.ofNullable(wanted.get(unit))
+                .or(() -> Optional.ofNullable(wanted.get(units.resolve(unit))))
+                .or(() -> Optional.ofNullable(links ? linked.get(service) : null));
+    }
+}

@@ -1,0 +1,104 @@
+package heartbeat4j.config.host;
+
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.config.syntax.IpParser;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The fixed addresses that the files of this host's network programs give it at boot, and the names
+ * of /etc/hosts: ifupdown, netplan, systemd-networkd, NetworkManager, ifcfg files, dhcpcd.
+ */
+public final class NetworkSettings {
+    private static final List<String> FILES =
+            List.of("/etc/network/interfaces", "/etc/dhcpcd.conf");
+    private static final List<String> FOLDERS =
+            List.of(
+                    "/etc/network/interfaces.d",
+                    "/etc/netplan",
+                    "/etc/systemd/network",
+                    "/etc/NetworkManager/system-connections",
+                    "/etc/sysconfig/network-scripts",
+                    "/etc/sysconfig/network");
+    private static final String HOSTS = "/etc/hosts";
+
+    /** What follows is an address of the host, and no gateway or name server. */
+    private static final Pattern ADDRESS =
+            Pattern.compile(
+                    "(?i)\\s*(?:address\\s+|address\\d*\\s*=|ipaddr\\d*\\s*=|ipv6addr\\s*="
+                            + "|static\\s+ip6?_address\\s*=)\\s*[\"']?([0-9a-f.:]+).*");
+
+    /** Of netplan; only addresses of the host have a prefix there. */
+    private static final Pattern LISTED =
+            Pattern.compile("(?i)\\s*(?:addresses:\\s*\\[|-\\s+[\"']?[0-9a-f.:]+/\\d).*");
+
+    private static final Pattern WITH_PREFIX = Pattern.compile("(?i)([0-9a-f.:]+)/\\d+");
+
+    private final Map<InetAddress, String> addresses = new HashMap<>();
+    private final Map<InetAddress, List<String>> names = new HashMap<>();
+
+    private NetworkSettings() {}
+
+    public static NetworkSettings read(HostFacts host) {
+        NetworkSettings settings = new NetworkSettings();
+        List<String> files = new ArrayList<>(FILES);
+        FOLDERS.forEach(folder -> files.addAll(host.filesIn(folder)));
+        for (String file : files) {
+            host.text(file)
+                    .ifPresent(text -> text.lines().forEach(line -> settings.line(file, line)));
+        }
+        host.text(HOSTS).ifPresent(text -> text.lines().forEach(settings::host));
+        return settings;
+    }
+
+    private void line(String file, String line) {
+        Matcher one = ADDRESS.matcher(line);
+        if (one.matches()) {
+            keep(file, one.group(1));
+        } else if (LISTED.matcher(line).matches()) {
+            Matcher each = WITH_PREFIX.matcher(line);
+            while (each.find()) {
+                keep(file, each.group(1));
+            }
+        }
+    }
+
+    private void keep(String file, String text) {
+        parsed(text).ifPresent(address -> addresses.putIfAbsent(address, file));
+    }
+
+    private static Optional<InetAddress> parsed(String text) {
+        return IpParser.decimal(text).<InetAddress>map(v4 -> v4).or(() -> IpParser.v6(text));
+    }
+
+    private void host(String line) {
+        List<String> words = ConfigText.words(ConfigText.untilFirst("#", line));
+        if (words.size() > 1) {
+            List<String> known =
+                    words.subList(1, words.size()).stream().map(ConfigText::lowerCase).toList();
+            parsed(words.getFirst())
+                    .ifPresent(
+                            address ->
+                                    names.computeIfAbsent(address, _ -> new ArrayList<>())
+                                            .addAll(known));
+        }
+    }
+
+    /** The file that gives it to this host; absent when none does. */
+    public Optional<String> fileOf(InetAddress address) {
+        return Optional.ofNullable(addresses.get(address));
+    }
+
+    /** Whether /etc/hosts has this address for a host of that name. */
+    public boolean isNamed(InetAddress address, String name) {
+        return names.getOrDefault(address, List.of()).contains(name);
+    }
+}

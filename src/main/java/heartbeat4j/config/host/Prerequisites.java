@@ -1,0 +1,137 @@
+package heartbeat4j.config.host;
+
+import heartbeat4j.config.model.AgentAdapter;
+import heartbeat4j.config.model.Capability;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.config.syntax.IpParser;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceIdentity;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Finds what this host lacks to start a resource: its script, agent or unit, or a capability. Each
+ * finding states cause and fix. An instance serves one pass, because it caches where scripts are.
+ */
+public final class Prerequisites {
+    private final HostFacts host;
+    private final SystemdUnits units;
+    private final AgentChecks agents;
+    private final Map<String, Optional<String>> scripts = new HashMap<>();
+
+    public Prerequisites(HostFacts host) {
+        this.host = host;
+        this.units = new SystemdUnits(host);
+        this.agents = new AgentChecks(host);
+    }
+
+    /** Each finding with the groups that it affects, of those that this node may own. */
+    public static Map<String, Set<GroupName>> missing(
+            Policy policy, HostFacts host, Predicate<Capability> lacking) {
+        Prerequisites prerequisites = new Prerequisites(host);
+        Map<String, Set<GroupName>> missing = new LinkedHashMap<>();
+        for (Group group : policy.groups()) {
+            if (policy.candidates(group).contains(policy.self())) {
+                for (String finding : prerequisites.missing(group, lacking)) {
+                    missing.computeIfAbsent(finding, _ -> new LinkedHashSet<>()).add(group.name());
+                }
+            }
+        }
+        return missing;
+    }
+
+    private List<String> missing(Group group, Predicate<Capability> lacking) {
+        List<String> findings = new ArrayList<>();
+        boolean afterStorage = false;
+        for (Resource resource : group.resources()) {
+            if (!(afterStorage && linksToMissingFile(resource))) {
+                findings.addAll(missingFiles(resource));
+            }
+            Capability.neededBy(resource).stream()
+                    .filter(lacking)
+                    .forEach(capability -> findings.add(capability.whenMissing()));
+            afterStorage |= ResourceIdentity.of(resource).kind() == ResourceIdentity.Kind.STORAGE;
+        }
+        return findings;
+    }
+
+    /** The target may be on the group's own disk, which only the owner has mounted. */
+    private boolean linksToMissingFile(Resource resource) {
+        List<String> paths = new ArrayList<>();
+        paths.add(host.folder() + "/resource.d/" + resource.script());
+        paths.add("/etc/init.d/" + resource.script());
+        agents.parameterFile(resource).ifPresent(paths::add);
+        return paths.stream()
+                .anyMatch(
+                        path ->
+                                host.entry(path).filter(HostFacts.Entry::isLink).isPresent()
+                                        && host.file(path) == HostFacts.FileKind.MISSING);
+    }
+
+    public Optional<String> script(Resource resource) {
+        return scripts.computeIfAbsent(resource.script(), host::resourceScriptPath);
+    }
+
+    /** The daemon itself is the load balancer. */
+    public boolean builtIn(Resource resource) {
+        return resource.script().equals("director")
+                || (resource.script().equals("ldirectord") && script(resource).isEmpty());
+    }
+
+    public List<String> missingFiles(Resource resource) {
+        if (builtIn(resource)) {
+            return List.of();
+        }
+        if (script(resource).isPresent()) {
+            boolean agent = resource.script().equals("OCF") && host.filesAreKnown();
+            return agent ? agents.missing(resource).stream().toList() : List.of();
+        }
+        Optional<AgentAdapter> adapter = AgentAdapter.named(resource.script());
+        if (adapter.isPresent()) {
+            return agents.missing(resource, adapter.get());
+        }
+        Optional<String> unit = units.unitOf(resource);
+        if (unit.isPresent()) {
+            return unusable(unit.get()).stream().toList();
+        }
+        return List.of(
+                ("there is no executable script %s in resource.d or /etc/init.d;"
+                                + " starting this resource fails%s")
+                        .formatted(ConfigText.quoted(resource.script()), hint(resource)));
+    }
+
+    private Optional<String> unusable(String unit) {
+        String shown = ConfigText.quoted(unit);
+        if (!units.installed(unit)) {
+            return Optional.of(
+                    "there is no systemd unit %s; install it, or correct the name"
+                            .formatted(shown));
+        }
+        if (units.masked(unit)) {
+            return Optional.of(
+                    "%s is masked and cannot start; say \"systemctl unmask %s\""
+                            .formatted(shown, ConfigText.visible(unit)));
+        }
+        return units.systemdRuns()
+                ? Optional.empty()
+                : Optional.of(shown + " is a systemd unit, but this host does not run systemd");
+    }
+
+    /** The colons of a bare IPv6 address are taken for argument separators. */
+    private static String hint(Resource resource) {
+        String address = ConfigText.untilFirst("/", resource.text());
+        return IpParser.v6(address).isPresent() ? "; write IPv6addr:: before an IPv6 address" : "";
+    }
+}

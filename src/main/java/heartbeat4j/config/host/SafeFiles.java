@@ -1,0 +1,22 @@
+package heartbeat4j.config.host;
+
+import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.config.model.Problems.Place;
+
+/** Warns of files by which somebody else could have commands run as root. */
+public final class SafeFiles {
+    private SafeFiles() {}
+
+    /**
+     * Judges one file and the way to it.
+     *
+     * @param executed otherwise it is only read
+     */
+    public static void warn(HostFacts host, Place place, String path, boolean executed) {
+        if (host.user(host.runsAs()).isPresent()) {
+            SafeProgram.judge(host, host.runsAs(), path, executed)
+                    .errors()
+                    .forEach(error -> place.warn("%s", error));
+        }
+    }
+}

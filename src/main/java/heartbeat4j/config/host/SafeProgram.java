@@ -1,0 +1,210 @@
+package heartbeat4j.config.host;
+
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.config.model.HostFacts.Entry;
+import heartbeat4j.config.model.HostFacts.User;
+import heartbeat4j.config.syntax.CommandText;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Walks to a program as the kernel does, link by link, and finds everything on the way by which
+ * another user could change what is run.
+ */
+public final class SafeProgram {
+    /** As many as the kernel follows. */
+    private static final int LINKS_MAX = 40;
+
+    private static final int GROUP_WRITES = 0020;
+    private static final int OTHERS_WRITE = 0002;
+    private static final int STICKY = 01000;
+
+    private final HostFacts host;
+    private final String userName;
+    private final User user;
+    private final String path;
+    private final Deque<String> ahead = new ArrayDeque<>();
+    private final List<String> errors = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+    private String at = "";
+    private int links;
+
+    private SafeProgram(HostFacts host, String userName, User user, String path) {
+        this.host = host;
+        this.userName = userName;
+        this.user = user;
+        this.path = path;
+    }
+
+    /** What is wrong with it, a sentence each. */
+    public record Verdict(List<String> errors, List<String> warnings) {}
+
+    /**
+     * Judges a full path.
+     *
+     * @param user as whom it runs; he must exist
+     * @param executed otherwise it is only read, by an interpreter
+     */
+    public static Verdict judge(HostFacts host, String user, String path, boolean executed) {
+        SafeProgram walk = new SafeProgram(host, user, host.user(user).orElseThrow(), path);
+        if (host.filesAreKnown()) {
+            walk.walk(executed);
+        }
+        return new Verdict(List.copyOf(walk.errors), List.copyOf(walk.warnings));
+    }
+
+    private void walk(boolean executed) {
+        Optional<Entry> entry = host.entry("/");
+        ahead.addAll(parts(path));
+        entry.ifPresent(root -> changeable("/", root));
+        Entry folder = entry.orElse(Entry.FOLDER_OF_ROOT);
+        while (!ahead.isEmpty()) {
+            if (!folder.isFolder()) {
+                errors.add("%s is not a folder".formatted(shown(at)));
+                return;
+            }
+            if (!user.mayExecute(folder)) {
+                errors.add(
+                        "user %s may not enter %s; move the command to a folder like /usr/local/bin"
+                                .formatted(userName, shown(orRoot(at))));
+                return;
+            }
+            String name = ahead.removeFirst();
+            if (name.equals("..")) {
+                at = at.substring(0, Math.max(0, at.lastIndexOf('/')));
+                folder = host.entry(orRoot(at)).orElse(Entry.FOLDER_OF_ROOT);
+                continue;
+            }
+            Optional<Entry> next = host.entry(at + "/" + name);
+            if (next.isEmpty()) {
+                errors.add(missing(at + "/" + name));
+                return;
+            }
+            folder = step(folder, name, next.get());
+            if (links > LINKS_MAX) {
+                errors.add("%s is a link that leads in a circle".formatted(shown(path)));
+                return;
+            }
+        }
+        program(folder, executed);
+    }
+
+    private static List<String> parts(String path) {
+        return Arrays.stream(path.split("/"))
+                .filter(part -> !part.isEmpty() && !part.equals("."))
+                .toList();
+    }
+
+    private static String orRoot(String folder) {
+        return folder.isEmpty() ? "/" : folder;
+    }
+
+    private String missing(String where) {
+        return where.equals(path)
+                ? "%s does not exist".formatted(shown(path))
+                : "%s does not exist: there is no %s".formatted(shown(path), shown(where));
+    }
+
+    /** Returns where the walk stands then: in the same folder when it was a link. */
+    private Entry step(Entry folder, String name, Entry next) {
+        String here = at + "/" + name;
+        // A folder that is not sticky and open to others is an error by itself.
+        boolean shared =
+                (folder.mode() & STICKY) != 0
+                        && (folder.mode() & (GROUP_WRITES | OTHERS_WRITE)) != 0;
+        if (next.isLink()) {
+            links++;
+            // A link itself has no permissions; in a sticky folder its owner can exchange it.
+            if (shared && !trusted(next)) {
+                errors.add(owned(here, next));
+            }
+            List<String> target = parts(next.target());
+            for (int i = target.size() - 1; i >= 0; i--) {
+                ahead.addFirst(target.get(i));
+            }
+            if (next.target().startsWith("/")) {
+                at = "";
+                return host.entry("/").orElse(Entry.FOLDER_OF_ROOT);
+            }
+            return folder;
+        }
+        at = here;
+        changeable(here, next);
+        if (shared) {
+            warnings.add(
+                    "others may make files in %s: if %s is ever cleared away, any user can"
+                                    .formatted(
+                                            shown(orRoot(here.substring(0, here.lastIndexOf('/')))),
+                                            shown(here))
+                            + " put another in its place; /usr/local/sbin is safer");
+        }
+        return next;
+    }
+
+    private boolean trusted(Entry entry) {
+        return entry.userId() == 0 || entry.userId() == user.id();
+    }
+
+    /** In a sticky folder nobody can exchange what belongs to others. */
+    private void changeable(String where, Entry entry) {
+        if (!trusted(entry)) {
+            errors.add(owned(where, entry));
+        }
+        boolean sticky = entry.isFolder() && (entry.mode() & STICKY) != 0;
+        // A group of the user's own name has no other member, as most systems make users.
+        boolean ownGroup = entry.groupId() == 0 || entry.group().equals(userName);
+        boolean group = !sticky && !ownGroup && (entry.mode() & GROUP_WRITES) != 0;
+        boolean others = !sticky && (entry.mode() & OTHERS_WRITE) != 0;
+        if (group || others) {
+            errors.add(
+                    "%s may write %s and so run anything as %s; say \"chmod %s-w %s\""
+                            .formatted(
+                                    others
+                                            ? "everybody"
+                                            : "group " + ConfigText.visible(entry.group()),
+                                    shown(where),
+                                    userName,
+                                    group && others ? "go" : group ? "g" : "o",
+                                    quoted(where)));
+        }
+    }
+
+    private String owned(String where, Entry entry) {
+        return ("%s belongs to user %s, who could run anything as %s by it; say"
+                        + " \"chown %sroot %s\", or move the command to /usr/local/sbin")
+                .formatted(
+                        shown(where),
+                        ConfigText.visible(entry.owner()),
+                        userName,
+                        entry.isLink() ? "-h " : "",
+                        quoted(where));
+    }
+
+    private static String quoted(String path) {
+        return ConfigText.visible(CommandText.quotedForShell(path));
+    }
+
+    private void program(Entry file, boolean executed) {
+        if (!file.isFile()) {
+            errors.add("%s is not a file".formatted(shown(path)));
+        } else if (executed && !user.mayExecute(file)) {
+            boolean nobody = (file.mode() & 0111) == 0;
+            errors.add(
+                    nobody
+                            ? "%s is not executable; say \"chmod a+x %s\""
+                                    .formatted(shown(path), quoted(path))
+                            : "user %s may not run %s; say \"chmod a+rx %s\""
+                                    .formatted(userName, shown(path), quoted(path)));
+        }
+    }
+
+    private static String shown(String path) {
+        return ConfigText.visible(path);
+    }
+}

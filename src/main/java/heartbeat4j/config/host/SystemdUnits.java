@@ -1,0 +1,77 @@
+package heartbeat4j.config.host;
+
+import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.core.resource.Resource;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds the systemd unit of a resource that has no script. */
+public final class SystemdUnits {
+    static final String LOCAL = "/etc/systemd/system";
+    private static final String SERVICE = ".service";
+
+    /** In systemd's order of precedence. */
+    private static final List<String> DIRECTORIES =
+            List.of(
+                    LOCAL,
+                    "/run/systemd/system",
+                    "/run/systemd/generator",
+                    "/usr/local/lib/systemd/system",
+                    "/usr/lib/systemd/system",
+                    "/lib/systemd/system");
+
+    private static final Pattern NAME = Pattern.compile("[\\w:.\\\\][\\w:.\\\\@-]*");
+    private static final Pattern TYPED =
+            Pattern.compile(".+\\.(service|socket|mount|automount|swap|target|timer|path)");
+
+    private final HostFacts host;
+
+    public SystemdUnits(HostFacts host) {
+        this.host = host;
+    }
+
+    /** A name with a unit type always means that unit; a bare name only if the service exists. */
+    public Optional<String> unitOf(Resource resource) {
+        String name = resource.script();
+        if (!resource.arguments().isEmpty() || !NAME.matcher(name).matches()) {
+            return Optional.empty();
+        }
+        return Optional.of(withType(name)).filter(unit -> unit.equals(name) || installed(unit));
+    }
+
+    static String withType(String name) {
+        return TYPED.matcher(name).matches() ? name : name + SERVICE;
+    }
+
+    boolean systemdRuns() {
+        return host.entry("/run/systemd/system").isPresent();
+    }
+
+    boolean installed(String unit) {
+        return file(unit).isPresent();
+    }
+
+    boolean masked(String unit) {
+        return file(unit).filter(it -> it.target().equals("/dev/null")).isPresent();
+    }
+
+    /** The name that an alias links to; otherwise the name itself. */
+    String resolve(String unit) {
+        return file(unit)
+                .map(it -> it.target().substring(it.target().lastIndexOf('/') + 1))
+                .filter(target -> TYPED.matcher(target).matches() && !target.contains("@."))
+                .orElse(unit);
+    }
+
+    /** The unit's own file, or else that of its template. */
+    private Optional<HostFacts.Entry> file(String unit) {
+        return Stream.of(unit, unit.replaceFirst("@.*\\.", "@."))
+                .distinct()
+                .flatMap(name -> DIRECTORIES.stream().map(directory -> directory + "/" + name))
+                .flatMap(path -> host.entry(path).stream())
+                .findFirst();
+    }
+}

@@ -1,0 +1,32 @@
+package heartbeat4j.config.model;
+
+import heartbeat4j.core.policy.FenceDevice;
+import heartbeat4j.core.policy.FenceRules;
+import heartbeat4j.core.policy.StopFailure;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * What ha.cf says about resetting nodes.
+ *
+ * @param delay as in {@link FenceDevice}
+ */
+public record FenceConfig(Optional<FenceMethod> means, Duration delay, StopFailure stopFailure) {
+    /** Longer ones leave clients alone for too long. */
+    public static final Duration DELAY_MAX = Duration.ofMinutes(10);
+
+    /** Heartbeat's devices are asked at once, as Heartbeat does; the others have no such past. */
+    private static final Duration DELAY_OF_COMMAND = Duration.ofSeconds(5);
+
+    public static Duration usualDelay(Optional<FenceMethod> means) {
+        return means.filter(it -> !(it instanceof FenceMethod.Stonith)).isPresent()
+                ? DELAY_OF_COMMAND
+                : Duration.ZERO;
+    }
+
+    FenceRules rules() {
+        return new FenceRules(
+                means.map(by -> new FenceDevice(by.device(), by.limit(), delay)), stopFailure);
+    }
+}

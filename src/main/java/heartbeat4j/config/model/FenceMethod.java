@@ -1,0 +1,117 @@
+package heartbeat4j.config.model;
+
+import heartbeat4j.core.NodeName;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** By what ha.cf has a node reset. */
+public sealed interface FenceMethod {
+    /** For people; names no secret. */
+    String name();
+
+    /** The type of the device, or the path of the command. */
+    String device();
+
+    /** How long one attempt may take; Heartbeat 3.0.6 waits without a limit. */
+    Duration limit();
+
+    /**
+     * A device of cluster-glue.
+     *
+     * @param file its parameters are in this file; absent for stonith_host
+     * @param parameters may hold a password
+     */
+    record Stonith(String type, Optional<String> file, String parameters) implements FenceMethod {
+        /** Devices that have to be reached over a network and wait for a machine to be off. */
+        private static final Duration DEVICE_LIMIT = Duration.ofMinutes(3);
+
+        /** Of the type whose device is a person. */
+        private static final Duration PERSON_LIMIT = Duration.ofHours(1);
+
+        @Override
+        public String device() {
+            return type;
+        }
+
+        @Override
+        public String name() {
+            return "stonith " + type;
+        }
+
+        @Override
+        public Duration limit() {
+            return type.equals("meatware") ? PERSON_LIMIT : DEVICE_LIMIT;
+        }
+
+        @Override
+        public String toString() {
+            return "Stonith[" + type + "]";
+        }
+    }
+
+    /** Standard fence agents, one for each node that can be fenced. */
+    record Agents(Map<NodeName, AgentCall> byNode, Duration limit) implements FenceMethod {
+        public Agents {
+            byNode = Collections.unmodifiableMap(new LinkedHashMap<>(byNode));
+        }
+
+        @Override
+        public String device() {
+            return byNode.values().stream()
+                    .map(it -> it.agent().substring(it.agent().lastIndexOf('/') + 1))
+                    .distinct()
+                    .collect(Collectors.joining(","));
+        }
+
+        @Override
+        public String name() {
+            return "fence_agent " + device();
+        }
+    }
+
+    /** The path of a fence agent, and its options for one node. */
+    record AgentCall(String agent, Map<String, String> options) {
+        private static final Pattern SECRET =
+                Pattern.compile("(?!.*(script|file|path)$).*(pass|secret|token|key|community).*");
+
+        public AgentCall {
+            options = Collections.unmodifiableMap(new LinkedHashMap<>(options));
+        }
+
+        /** The values that must not be logged. */
+        public List<String> secrets() {
+            return options.entrySet().stream()
+                    .filter(it -> SECRET.matcher(it.getKey()).matches() && !it.getValue().isEmpty())
+                    .map(Map.Entry::getValue)
+                    .toList();
+        }
+
+        @Override
+        public String toString() {
+            return "AgentCall[" + agent + "]";
+        }
+    }
+
+    /** A script of the operator's own. */
+    record Command(String path, Duration limit) implements FenceMethod {
+        public static final Duration LIMIT_DEFAULT = Duration.ofSeconds(60);
+        public static final Duration LIMIT_MAX = Duration.ofHours(1);
+
+        @Override
+        public String device() {
+            return path;
+        }
+
+        @Override
+        public String name() {
+            return "fence_command " + path;
+        }
+    }
+}

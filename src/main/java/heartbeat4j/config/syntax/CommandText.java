@@ -1,0 +1,151 @@
+package heartbeat4j.config.syntax;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One program with its arguments, as {@code sh -c "exec ..."} takes it.
+ *
+ * @param text without quotation marks around all of it
+ * @param program its first word
+ * @param tail what follows the program, as written
+ * @param arguments the words of that, up to a redirection
+ */
+public record CommandText(String text, String program, String tail, List<String> arguments) {
+    private static final String MORE_THAN_ONE =
+            "\"%s\" would begin a second command, which never runs; write sh -c '...' around all"
+                    + " of it, or put it into a script";
+
+    /** Text or error. */
+    public sealed interface Reading {
+        record Good(CommandText command) implements Reading {}
+
+        record Bad(String error) implements Reading {}
+    }
+
+    /** With quotation marks around all of it, as keepalived wants them, or without. */
+    public static Reading read(String written) {
+        String text = unwrapped(written.strip());
+        Words words = new Words(text);
+        Optional<String> error = words.read();
+        if (error.isPresent()) {
+            return new Reading.Bad(error.get());
+        }
+        return new Reading.Good(
+                new CommandText(
+                        text,
+                        words.list.getFirst(),
+                        text.substring(words.firstEnd),
+                        List.copyOf(words.list.subList(1, words.list.size()))));
+    }
+
+    private static String unwrapped(String text) {
+        char quote = text.charAt(0);
+        boolean wrapped = quote == '"' || quote == '\'';
+        int end = 1;
+        while (wrapped && end < text.length() && text.charAt(end) != quote) {
+            end += quote == '"' && text.charAt(end) == '\\' ? 2 : 1;
+        }
+        if (!wrapped || end != text.length() - 1 || text.substring(1, end).isBlank()) {
+            return text;
+        }
+        String inner = text.substring(1, end).strip();
+        return quote == '"' ? inner.replaceAll("\\\\([\"\\\\])", "$1") : inner;
+    }
+
+    public CommandText withProgram(String path) {
+        return new CommandText(quotedForShell(path) + tail, path, tail, arguments);
+    }
+
+    /** A path as one word of a command line. */
+    public static String quotedForShell(String path) {
+        return path.matches("[A-Za-z0-9_./+:@%-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
+    }
+
+    /** Splits as a shell does, and stops at what it would take for a second command. */
+    private static final class Words {
+        private final String text;
+        private final List<String> list = new ArrayList<>();
+        private final StringBuilder word = new StringBuilder();
+        private boolean inWord;
+        private boolean redirected;
+        private int firstEnd;
+        private int at;
+
+        private Words(String text) {
+            this.text = text;
+            this.firstEnd = text.length();
+        }
+
+        private Optional<String> read() {
+            while (at < text.length()) {
+                char c = text.charAt(at);
+                if (c == '\'' || c == '"' || c == '`') {
+                    if (!quotation(c)) {
+                        return Optional.of(
+                                "the quotation mark %s is never closed; ha.cf takes # for the"
+                                                .formatted(c)
+                                        + " beginning of a comment even there");
+                    }
+                } else if (Character.isWhitespace(c)) {
+                    end();
+                } else if (text.startsWith("$(", at)) {
+                    substitution();
+                } else if (";|&()".indexOf(c) >= 0 && !partOfRedirection(c)) {
+                    return Optional.of(MORE_THAN_ONE.formatted(c));
+                } else {
+                    redirected |= c == '<' || c == '>';
+                    append(c == '\\' && at + 1 < text.length() ? text.charAt(++at) : c);
+                }
+                at++;
+            }
+            end();
+            return list.isEmpty() ? Optional.of("the command is empty") : Optional.empty();
+        }
+
+        /** {@code 2>&1} is one; {@code &>} is none for sh, but a command in the background. */
+        private boolean partOfRedirection(char c) {
+            return c == '&' && at > 0 && "<>".indexOf(text.charAt(at - 1)) >= 0;
+        }
+
+        private void append(char c) {
+            inWord = true;
+            word.append(c);
+        }
+
+        private boolean quotation(char quote) {
+            inWord = true;
+            for (at++; at < text.length(); at++) {
+                char c = text.charAt(at);
+                if (c == quote) {
+                    return true;
+                }
+                boolean escaped = quote != '\'' && c == '\\' && at + 1 < text.length();
+                word.append(escaped ? text.charAt(++at) : c);
+            }
+            return false;
+        }
+
+        private void substitution() {
+            int depth = 0;
+            do {
+                depth += text.charAt(at) == '(' ? 1 : text.charAt(at) == ')' ? -1 : 0;
+                append(text.charAt(at));
+                at++;
+            } while (at < text.length() && (depth > 0 || text.charAt(at - 1) == '$'));
+            at--;
+        }
+
+        private void end() {
+            if (inWord && list.isEmpty()) {
+                firstEnd = at;
+            }
+            if (inWord && !redirected) {
+                list.add(word.toString());
+            }
+            word.setLength(0);
+            inWord = false;
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package heartbeat4j.config.syntax;
+
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+
+/** Netmasks, and what they make of an address. */
+public final class Netmasks {
+    private Netmasks() {}
+
+    /** Of a number of bits or of four numbers without a hole; empty for anything else. */
+    public static OptionalInt prefix(String mask) {
+        if (mask.matches("\\d{1,3}")) {
+            return OptionalInt.of(Integer.parseInt(mask));
+        }
+        Optional<Inet4Address> dotted = IpParser.decimal(mask);
+        if (dotted.isEmpty()) {
+            return OptionalInt.empty();
+        }
+        byte[] bytes = dotted.get().getAddress();
+        int ones = (int) bits(0, Integer.SIZE).takeWhile(i -> isSet(bytes, i)).count();
+        boolean hole = bits(ones, Integer.SIZE).anyMatch(i -> isSet(bytes, i));
+        return hole ? OptionalInt.empty() : OptionalInt.of(ones);
+    }
+
+    private static IntStream bits(int from, int to) {
+        return IntStream.range(from, to);
+    }
+
+    private static boolean isSet(byte[] bytes, int bit) {
+        return (bytes[bit / Byte.SIZE] >> (Byte.SIZE - 1 - bit % Byte.SIZE) & 1) != 0;
+    }
+
+    /** Whether all bits behind the prefix are 0, or all are 1. */
+    public static boolean isEdge(InetAddress address, int prefix, boolean ones) {
+        byte[] bytes = address.getAddress();
+        return bits(prefix, bytes.length * Byte.SIZE).allMatch(i -> isSet(bytes, i) == ones);
+    }
+
+    public static boolean sameNetwork(InetAddress one, InetAddress other, int prefix) {
+        byte[] first = one.getAddress();
+        byte[] second = other.getAddress();
+        return first.length == second.length
+                && bits(0, prefix).allMatch(i -> isSet(first, i) == isSet(second, i));
+    }
+}

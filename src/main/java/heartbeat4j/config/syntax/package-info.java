@@ -1,0 +1,2 @@
+/** Parses single values: times, numbers, addresses and commands. */
+package heartbeat4j.config.syntax;

@@ -1,0 +1,168 @@
+package heartbeat4j.control.clientapi;
+
+import heartbeat4j.control.ConnectionSlot;
+import heartbeat4j.control.IoErrorText;
+import heartbeat4j.control.OpenResult;
+import heartbeat4j.control.UnixListener;
+import heartbeat4j.wire.Decoded;
+
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.nio.channels.ByteChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Heartbeat's socket for client programs: its threads cut bytes into messages and hand them over.
+ * Everybody may connect; who may sign on is judged behind it.
+ */
+public final class ClientSocket implements AutoCloseable {
+    /** For one more, another one has to leave, and this is said: see {@link ConnectionSlot}. */
+    static final int CLIENTS_MAX = 128;
+
+    /** Who has not signed on by then is disconnected, so that idlers cannot keep others out. */
+    static final Duration SIGN_ON_LIMIT = Duration.ofSeconds(10);
+
+    private final UnixListener listener;
+    private final ClientListener clients;
+    private final ClientCredentials.Reader credentials;
+    private final Duration signOnLimit;
+    private final Set<ClientChannel> lines = ConcurrentHashMap.newKeySet();
+
+    private ClientSocket(
+            UnixListener listener,
+            ClientListener clients,
+            ClientCredentials.Reader credentials,
+            Duration signOnLimit) {
+        this.listener = listener;
+        this.clients = clients;
+        this.credentials = credentials;
+        this.signOnLimit = signOnLimit;
+    }
+
+    /** Opens the socket; the file of a dead daemon is replaced. */
+    public static OpenResult<ClientSocket> open(
+            Path path, ClientListener clients, ClientCredentials.Reader credentials) {
+        return open(path, clients, credentials, SIGN_ON_LIMIT);
+    }
+
+    static OpenResult<ClientSocket> open(
+            Path path,
+            ClientListener clients,
+            ClientCredentials.Reader credentials,
+            Duration signOnLimit) {
+        try {
+            Files.createDirectories(path.toAbsolutePath().getParent());
+            Files.deleteIfExists(path);
+            UnixListener listener = UnixListener.bind(path, "rwxrwxrwx");
+            ClientSocket socket = new ClientSocket(listener, clients, credentials, signOnLimit);
+            listener.start("client accept", socket::receive);
+            return new OpenResult.Ready<>(socket);
+        } catch (IOException | UnsupportedOperationException e) {
+            return new OpenResult.Failed<>(
+                    "cannot open client socket "
+                            + path
+                            + ": "
+                            + IoErrorText.of(e)
+                            + "; cl_status and other client programs will not work");
+        }
+    }
+
+    /** Lets a program in that is not at the socket itself; it is judged like all others. */
+    public ClientConnection.SignOn signOn(ClientCredentials program) throws IOException {
+        InProcessChannel.Ends ends = InProcessChannel.open();
+        if (hasRoom()) {
+            serve(ends.here(), program);
+        } else {
+            ends.here().close();
+        }
+        return ClientConnection.signOn(ends.there(), program);
+    }
+
+    private void receive(SocketChannel channel) throws IOException {
+        if (!hasRoom()) {
+            channel.close();
+            return;
+        }
+        try {
+            serve(channel, credentials.of(channel));
+        } catch (IOException e) {
+            channel.close();
+            clients.complain("a client program was disconnected: " + IoErrorText.of(e));
+        }
+    }
+
+    private boolean hasRoom() {
+        if (lines.size() < CLIENTS_MAX) {
+            return true;
+        }
+        Optional<ClientChannel> leaves = ConnectionSlot.toLeave(lines);
+        clients.complain("more than " + CLIENTS_MAX + " client programs: one was disconnected");
+        leaves.ifPresent(
+                line -> {
+                    lines.remove(line);
+                    line.cut();
+                });
+        return leaves.isPresent();
+    }
+
+    private void serve(ByteChannel channel, ClientCredentials program) {
+        ClientChannel line = new ClientChannel(channel, program);
+        lines.add(line);
+        Thread.ofPlatform().daemon().name("client write").start(line::write);
+        Thread.ofPlatform().daemon().name("client read").start(() -> read(channel, line));
+        Thread.ofPlatform().daemon().name("client patience").start(() -> awaitSignOn(line));
+    }
+
+    private void awaitSignOn(ClientChannel line) {
+        if (!line.decidedWithin(signOnLimit)) {
+            line.cut();
+        }
+    }
+
+    private void read(ByteChannel channel, ClientChannel line) {
+        clients.connected(line);
+        // One message at a time: a client that floods cannot fill the daemon's queue.
+        Semaphore turn = new Semaphore(1);
+        String why = ClientListener.END;
+        try {
+            Optional<byte[]> body = ClientFrames.read(channel);
+            while (body.isPresent()) {
+                line.heard();
+                switch (ClientMessage.read(body.get())) {
+                    case Decoded.Accepted<ClientMessage>(ClientMessage message) -> {
+                        turn.acquire();
+                        clients.said(line, message, turn::release);
+                    }
+                    case Decoded.Rejected<ClientMessage>(String reason) ->
+                            throw new ProtocolException("malformed message: " + reason);
+                }
+                body = ClientFrames.read(channel);
+            }
+        } catch (ProtocolException e) {
+            why = e.getMessage();
+        } catch (IOException e) {
+            // It ended with something unread, or we have disconnected it: as good as an end.
+            why = ClientListener.END;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            line.cut();
+            lines.remove(line);
+            clients.gone(line, why);
+        }
+    }
+
+    /** Disconnects everybody and removes the socket file. */
+    @Override
+    public void close() throws IOException {
+        listener.close();
+        lines.forEach(ClientChannel::cut);
+    }
+}

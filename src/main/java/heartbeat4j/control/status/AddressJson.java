@@ -1,0 +1,67 @@
+package heartbeat4j.control.status;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+
+/** Writes and reads what a status says of addresses. */
+final class AddressJson {
+    private AddressJson() {}
+
+    static JsonObject write(StatusDocument.Address address) {
+        JsonObject json = new JsonObject();
+        json.addProperty("address", address.address());
+        json.addProperty("group", address.group());
+        json.addProperty("on", address.on());
+        json.addProperty("state", address.state());
+        json.addProperty("reason", address.reason());
+        json.addProperty("attention", address.attention());
+        address.lease().ifPresent(lease -> add(lease, json));
+        return json;
+    }
+
+    static StatusDocument.Address readAddress(JsonObject json) {
+        return new StatusDocument.Address(
+                json.get("address").getAsString(),
+                // A daemon that was started from an older version does not tell.
+                json.has("group") ? json.get("group").getAsString() : "",
+                json.get("on").getAsString(),
+                json.get("state").getAsString(),
+                json.get("reason").getAsString(),
+                json.get("attention").getAsBoolean(),
+                json.has("lost") ? Optional.of(lease(json)) : Optional.empty());
+    }
+
+    private static void add(StatusDocument.Lease lease, JsonObject json) {
+        lease.seconds().ifPresent(seconds -> json.addProperty("seconds", seconds));
+        lease.refreshedMillis().ifPresent(millis -> json.addProperty("refreshedMillis", millis));
+        json.addProperty("lost", lease.lost());
+    }
+
+    private static StatusDocument.Lease lease(JsonObject json) {
+        JsonElement seconds = json.get("seconds");
+        return new StatusDocument.Lease(
+                seconds == null ? OptionalInt.empty() : OptionalInt.of(seconds.getAsInt()),
+                Optional.ofNullable(json.get("refreshedMillis")).map(JsonElement::getAsLong),
+                json.get("lost").getAsLong());
+    }
+
+    static JsonObject write(StatusDocument.Overlap overlap) {
+        JsonObject json = new JsonObject();
+        json.addProperty("when", overlap.when());
+        overlap.atMostMillis().ifPresent(millis -> json.addProperty("atMostMillis", millis));
+        json.addProperty("because", overlap.because());
+        return json;
+    }
+
+    static StatusDocument.Overlap readOverlap(JsonObject json) {
+        JsonElement millis = json.get("atMostMillis");
+        return new StatusDocument.Overlap(
+                json.get("when").getAsString(),
+                millis == null ? OptionalLong.empty() : OptionalLong.of(millis.getAsLong()),
+                json.get("because").getAsString());
+    }
+}

@@ -1,0 +1,92 @@
+package heartbeat4j.control.status;
+
+import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.status.AdminStatus;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The {@link AdminStatus} of a status document, in plain strings and numbers. */
+public record AdminView(
+        List<Setting> settings,
+        List<String> unconfirmed,
+        List<String> ignoring,
+        List<String> unmanaged,
+        List<String> disabled,
+        boolean probing,
+        List<Transition> transitions,
+        boolean transitionsComplete) {
+    /** Also from an observer, and from a daemon of an earlier release. */
+    public static final AdminView NONE = of(AdminStatus.NONE);
+
+    /**
+     * A setting that is on.
+     *
+     * @param kind maintenance, standby or disabled
+     * @param target a group or node; absent for the whole cluster
+     * @param node where the command was given
+     * @param setAt Unix seconds
+     */
+    public record Setting(
+            String kind,
+            Optional<String> target,
+            String user,
+            String node,
+            long setAt,
+            Optional<Long> leftMillis) {}
+
+    /** A group is not in its wanted state on that node. */
+    public record Transition(String group, String node, String state) {}
+
+    public AdminView {
+        settings = List.copyOf(settings);
+        unconfirmed = List.copyOf(unconfirmed);
+        ignoring = List.copyOf(ignoring);
+        unmanaged = List.copyOf(unmanaged);
+        disabled = List.copyOf(disabled);
+        transitions = List.copyOf(transitions);
+    }
+
+    static AdminView of(AdminStatus status) {
+        return new AdminView(
+                status.settings().stream().map(AdminView::of).toList(),
+                names(status.unconfirmed()),
+                names(status.ignoring()),
+                names(status.unmanaged()),
+                names(status.disabled()),
+                status.probing(),
+                status.transitions().stream().map(AdminView::of).toList(),
+                status.transitionsComplete());
+    }
+
+    private static Setting of(AdminStatus.Setting setting) {
+        return new Setting(
+                setting.kind().word(),
+                Optional.of(setting.target()).filter(it -> !it.equals(AdminSetting.CLUSTER)),
+                setting.user(),
+                setting.node().text(),
+                setting.setAt(),
+                setting.left().map(Duration::toMillis));
+    }
+
+    private static Transition of(AdminStatus.Transition transition) {
+        return new Transition(
+                transition.group().text(),
+                transition.node().text(),
+                transition.state().name().toLowerCase(Locale.ROOT));
+    }
+
+    private static List<String> names(List<?> values) {
+        return values.stream().map(Object::toString).toList();
+    }
+
+    /** The state of that group on that node, unless it is the wanted one. */
+    public Optional<String> transition(String group, String node) {
+        return transitions.stream()
+                .filter(it -> it.group().equals(group) && it.node().equals(node))
+                .map(Transition::state)
+                .findFirst();
+    }
+}

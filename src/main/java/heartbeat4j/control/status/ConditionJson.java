@@ -1,0 +1,53 @@
+package heartbeat4j.control.status;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+
+import heartbeat4j.core.status.Status;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Writes what a node thinks of itself as JSON, and reads it back. */
+final class ConditionJson {
+    private ConditionJson() {}
+
+    static JsonObject write(Status.Condition condition) {
+        JsonObject json = new JsonObject();
+        json.addProperty("health", condition.health());
+        json.addProperty("words", condition.words());
+        json.addProperty("tiebreaker", condition.tiebreaker());
+        JsonArray waits = new JsonArray();
+        condition.waits().forEach(waits::add);
+        json.add("waits", waits);
+        JsonObject unheard = new JsonObject();
+        condition.unheard().forEach(unheard::addProperty);
+        json.add("unheard", unheard);
+        return json;
+    }
+
+    /** Older daemons say nothing of it, or less. */
+    static Status.Condition read(JsonObject json) {
+        if (json == null) {
+            return Status.Condition.WELL;
+        }
+        List<String> waits = new ArrayList<>();
+        if (json.has("waits")) {
+            json.getAsJsonArray("waits").forEach(wait -> waits.add(wait.getAsString()));
+        }
+        SortedMap<String, String> unheard = new TreeMap<>();
+        if (json.has("unheard")) {
+            json.getAsJsonObject("unheard")
+                    .entrySet()
+                    .forEach(node -> unheard.put(node.getKey(), node.getValue().getAsString()));
+        }
+        return new Status.Condition(
+                json.get("health").getAsInt(),
+                json.get("words").getAsString(),
+                json.get("tiebreaker").getAsString(),
+                waits,
+                unheard);
+    }
+}

@@ -1,0 +1,39 @@
+package heartbeat4j.control.status;
+
+import heartbeat4j.core.status.Status;
+
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+
+/**
+ * Says for how long two nodes can have one address, as it is with the addresses that this host has:
+ * the rules know of leases, but a script of an operator's own may know of none.
+ */
+final class DuplicateAddressRisk {
+    private DuplicateAddressRisk() {}
+
+    static List<StatusDocument.Overlap> of(
+            List<Status.Overlap> overlaps, List<StatusDocument.Address> addresses) {
+        String unleased =
+                addresses.stream()
+                        .filter(address -> address.lease().isEmpty() && !address.on().isEmpty())
+                        .map(StatusDocument.Address::address)
+                        .collect(Collectors.joining(", "));
+        return overlaps.stream()
+                .map(StatusDocument::of)
+                .map(overlap -> unleased.isEmpty() ? overlap : corrected(overlap, unleased))
+                .toList();
+    }
+
+    private static StatusDocument.Overlap corrected(
+            StatusDocument.Overlap overlap, String unleased) {
+        boolean ours = overlap.when().startsWith("this node ");
+        return ours && overlap.atMostMillis().isPresent()
+                ? new StatusDocument.Overlap(
+                        overlap.when(),
+                        OptionalLong.empty(),
+                        "the resource script of %s gives it no lease".formatted(unleased))
+                : overlap;
+    }
+}

@@ -1,0 +1,78 @@
+package heartbeat4j.control.status;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+
+/** Writes and reads what a status says of checks, and of commands that were told. */
+final class HealthJson {
+    private HealthJson() {}
+
+    static JsonObject write(HealthCheckStatus check) {
+        JsonObject json = new JsonObject();
+        json.addProperty("name", check.name());
+        check.good().ifPresent(good -> json.addProperty("good", good));
+        check.sinceMillis().ifPresent(millis -> json.addProperty("sinceMillis", millis));
+        json.addProperty("row", check.row());
+        json.addProperty("fall", check.fall());
+        json.addProperty("rise", check.rise());
+        check.weight().ifPresent(weight -> json.addProperty("weight", weight));
+        JsonArray groups = new JsonArray();
+        check.groups().forEach(groups::add);
+        json.add("groups", groups);
+        json.addProperty("words", check.words());
+        check.answeredMillis().ifPresent(millis -> json.addProperty("answeredMillis", millis));
+        check.nextMillis().ifPresent(millis -> json.addProperty("nextMillis", millis));
+        return json;
+    }
+
+    static HealthCheckStatus readCheck(JsonObject json) {
+        List<String> groups = new ArrayList<>();
+        json.getAsJsonArray("groups").forEach(group -> groups.add(group.getAsString()));
+        JsonElement weight = json.get("weight");
+        return new HealthCheckStatus(
+                json.get("name").getAsString(),
+                Optional.ofNullable(json.get("good")).map(JsonElement::getAsBoolean),
+                millis(json, "sinceMillis"),
+                json.get("row").getAsInt(),
+                json.get("fall").getAsInt(),
+                json.get("rise").getAsInt(),
+                weight == null ? OptionalInt.empty() : OptionalInt.of(weight.getAsInt()),
+                groups,
+                json.get("words").getAsString(),
+                millis(json, "answeredMillis"),
+                millis(json, "nextMillis"));
+    }
+
+    static JsonObject write(NotifyStatus notified) {
+        JsonObject json = new JsonObject();
+        json.addProperty("group", notified.group());
+        json.addProperty("role", notified.role());
+        json.addProperty("command", notified.command());
+        json.addProperty("outcome", notified.outcome());
+        json.addProperty("failed", notified.failed());
+        notified.endedMillis().ifPresent(millis -> json.addProperty("endedMillis", millis));
+        return json;
+    }
+
+    static NotifyStatus readNotified(JsonObject json) {
+        return new NotifyStatus(
+                json.get("group").getAsString(),
+                json.get("role").getAsString(),
+                json.get("command").getAsString(),
+                json.get("outcome").getAsString(),
+                json.get("failed").getAsBoolean(),
+                millis(json, "endedMillis"));
+    }
+
+    private static OptionalLong millis(JsonObject json, String name) {
+        JsonElement millis = json.get(name);
+        return millis == null ? OptionalLong.empty() : OptionalLong.of(millis.getAsLong());
+    }
+}

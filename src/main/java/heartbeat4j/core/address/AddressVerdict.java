@@ -1,0 +1,27 @@
+package heartbeat4j.core.address;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Notice;
+
+import java.util.Optional;
+
+/** Whether one address may be added now. */
+sealed interface AddressVerdict {
+    AddressVerdict FREE = new Take(Optional.empty());
+
+    /** Add it; the notice explains why despite the probe's result. */
+    record Take(Optional<Notice> notice) implements AddressVerdict {}
+
+    /** Probe again, not before that moment. */
+    record Wait(Moment until) implements AddressVerdict {}
+
+    /** The start fails. */
+    record Refuse(String reason, Retry retry) implements AddressVerdict {}
+
+    /** When a refused start is repeated. */
+    enum Retry {
+        LIKE_ANY_FAILED_START,
+        WHEN_UNUSED,
+        WHEN_INTERFACE_EXISTS
+    }
+}

@@ -1,0 +1,459 @@
+package heartbeat4j.core.groups;
+
+import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.ConfigDigest;
+import heartbeat4j.core.message.ConfigDigest.Held;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceIdentity;
+import heartbeat4j.core.step.Outbox;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Whether the nodes have read the same haresources, and what of ours must wait while they have not.
+ * Nodes tell each other sides or group names, which mean the same only then. While the files
+ * differ, each tells besides which resources may run there and which it wants, and starts none that
+ * another one may run, nor any that the others have not heard it wants.
+ */
+public final class ConfigConsistency {
+    /**
+     * What was heard of that node last.
+     *
+     * @param alike its files say the same as ours: found out once, for it is asked in every step
+     */
+    private record Heard(
+            Generation life,
+            ConfigDigest files,
+            long ourBeat,
+            Optional<OwnershipReport> voice,
+            boolean alike) {
+        Heard comparedWith(SortedMap<String, String> sums) {
+            return new Heard(life, files, ourBeat, voice, files.sums().equals(sums));
+        }
+    }
+
+    /** What is to be thought of a difference. */
+    private static final String NORMAL =
+            "%s; while the files are being changed that is normal for a minute";
+
+    /** Asked for in every step. */
+    private static final NavigableMap<String, GroupMoves> MOVES = movesBySum();
+
+    /** So many groups are named; the others are counted. */
+    private static final int NAMED_MAX = 3;
+
+    private final Collection<Peer> peers;
+    private List<Peer> members = List.of();
+    private final Generation ours;
+    private final Map<NodeName, Heard> heard = new TreeMap<>();
+    private final Map<NodeName, Generation> before = new TreeMap<>();
+    private final Set<String> theirs = new TreeSet<>();
+    private final Map<String, Long> toldFrom = new LinkedHashMap<>();
+    private final Map<GroupName, String> lines = new LinkedHashMap<>();
+    private final Map<String, List<String>> known = new LinkedHashMap<>();
+    private List<String> told = List.of();
+    private long lastBeat;
+    private long changedAfter;
+    private Policy policy;
+    private SortedMap<String, String> sums;
+
+    public ConfigConsistency(Policy policy, Collection<Peer> peers, Generation ours) {
+        this.policy = policy;
+        this.peers = peers;
+        this.ours = ours;
+        read(policy);
+    }
+
+    /** What belonged to others until now may still run there, where nobody tells. */
+    public void setPolicy(Policy changed) {
+        Set<String> ownNow = sums(changed, true);
+        theirs.retainAll(ownNow);
+        sums(policy, false).stream()
+                .filter(sum -> changed.nodes().size() <= 2 && ownNow.contains(sum))
+                .forEach(theirs::add);
+        changedAfter = lastBeat;
+        before.clear();
+        peers.forEach(peer -> before.put(peer.name(), peer.generation()));
+        policy = changed;
+        known.clear();
+        read(changed);
+    }
+
+    private void read(Policy changed) {
+        members = peers.stream().filter(peer -> changed.nodes().contains(peer.name())).toList();
+        sums = FileSums.of(changed);
+        heard.replaceAll((_, word) -> word.comparedWith(sums));
+        lines.clear();
+        changed.groups().forEach(line -> lines.put(line.name(), FileSums.line(changed, line)));
+    }
+
+    private SortedSet<String> sums(Policy policy, boolean own) {
+        return sums(
+                policy.groups().stream()
+                        .filter(group -> group.preferred().equals(policy.self()) == own)
+                        .flatMap(group -> group.resources().stream())
+                        .toList());
+    }
+
+    // ---- what others say ----
+
+    /** Only the newest heartbeat of that node counts. */
+    public void heard(Peer peer, Message message) {
+        if (message.body() instanceof Body.Status status
+                && message.header().sequence() == peer.lastStatusSequence()) {
+            heard.put(
+                    peer.name(),
+                    new Heard(
+                                    peer.generation(),
+                                    status.files(),
+                                    echo(status),
+                                    status.voice(),
+                                    false)
+                            .comparedWith(sums));
+        }
+    }
+
+    private long echo(Body.Status status) {
+        return status.claim()
+                .filter(claim -> claim.heard().equals(ours))
+                .map(Body.Claim::heardBeat)
+                .or(
+                        () ->
+                                status.voice()
+                                        .flatMap(voice -> voice.echo(policy.self()))
+                                        .filter(echo -> echo.generation().equals(ours))
+                                        .map(OwnershipReport.Echo::beat))
+                .orElse(0L);
+    }
+
+    private List<Peer> others() {
+        List<Peer> others = new ArrayList<>(members);
+        others.removeIf(peer -> peer.dead() || peer.leaves());
+        return others;
+    }
+
+    /** Of those that live; asked several times in every step. */
+    private boolean any(Predicate<Peer> rule) {
+        for (Peer peer : members) {
+            if (!peer.dead() && !peer.leaves() && rule.test(peer)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Optional<Heard> said(Peer peer) {
+        return Optional.ofNullable(heard.get(peer.name()))
+                .filter(word -> word.life().equals(peer.generation()));
+    }
+
+    /** Its last heartbeat reports another haresources. */
+    public boolean differs(Peer peer) {
+        return said(peer)
+                .filter(word -> !word.alike())
+                .map(word -> word.files().sums())
+                .filter(said -> !said.isEmpty())
+                .filter(
+                        said ->
+                                !said.get(ConfigDigest.GROUPS)
+                                        .equals(sums.get(ConfigDigest.GROUPS)))
+                .isPresent();
+    }
+
+    private boolean differs(Map<String, String> said, String kind) {
+        return said.containsKey(kind)
+                && sums.containsKey(kind)
+                && !said.get(kind).equals(sums.get(kind));
+    }
+
+    /** How that node would move groups; absent before the first heartbeat of its life. */
+    public Optional<GroupMoves> moves(Peer peer) {
+        return said(peer)
+                .map(
+                        word ->
+                                Optional.ofNullable(word.files().sums().get(ConfigDigest.MOVES))
+                                        .map(MOVES::get)
+                                        .orElse(GroupMoves.AS_HEARTBEAT));
+    }
+
+    private static NavigableMap<String, GroupMoves> movesBySum() {
+        NavigableMap<String, GroupMoves> moves = new TreeMap<>();
+        for (GroupMoves each : GroupMoves.values()) {
+            moves.put(FileSums.sum(each.name()), each);
+        }
+        return moves;
+    }
+
+    /** It says nothing of its files, and lives as it did before ours changed. */
+    private boolean keepsSilent(Peer peer) {
+        boolean silent = said(peer).filter(word -> !word.files().sums().isEmpty()).isEmpty();
+        return silent && peer.generation().equals(before.get(peer.name()));
+    }
+
+    /** Another node does not tell what it has read, and lives as it did before ours changed. */
+    boolean silence() {
+        return any(this::keepsSilent);
+    }
+
+    /** Another node says that it may run that group. */
+    boolean occupied(GroupName group) {
+        return others().stream()
+                .flatMap(peer -> said(peer).stream())
+                .flatMap(word -> word.voice().flatMap(voice -> voice.word(group)).stream())
+                .anyMatch(word -> word.stance().occupies());
+    }
+
+    /** The checksum of this node's haresources. */
+    public String haresources() {
+        return sums.get(ConfigDigest.GROUPS);
+    }
+
+    /** All others that live have read the same haresources. */
+    public boolean agreed() {
+        return !any(peer -> differs(peer) || keepsSilent(peer));
+    }
+
+    /** There are others, and all their files say what ours say, to programs like this one. */
+    public boolean alike() {
+        return sums.containsKey(ConfigDigest.MOVES)
+                && any(_ -> true)
+                && !any(peer -> said(peer).filter(Heard::alike).isEmpty());
+    }
+
+    /** All have read the same haresources, and run what it says: nothing of ours has to wait. */
+    boolean complete() {
+        return agreed()
+                && !any(peer -> said(peer).flatMap(word -> word.files().held()).isPresent());
+    }
+
+    /**
+     * Storage has a second checksum, of its device alone: other mount options make no other disk.
+     */
+    private List<String> checksums(Resource resource) {
+        return known.computeIfAbsent(
+                resource.key().what(),
+                what -> {
+                    ResourceIdentity identity = ResourceIdentity.of(resource);
+                    String device =
+                            identity.kind() == ResourceIdentity.Kind.STORAGE
+                                    ? identity.name()
+                                    : what;
+                    return Stream.of(what, device).distinct().map(FileSums::sum).toList();
+                });
+    }
+
+    /** Why that resource must not be started here now, a clause. */
+    Optional<String> elsewhere(Resource resource) {
+        for (Peer peer : others()) {
+            for (String sum : checksums(resource)) {
+                Optional<String> why = elsewhere(peer, sum);
+                if (why.isPresent()) {
+                    return why;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> elsewhere(Peer peer, String sum) {
+        if (keepsSilent(peer)) {
+            return theirs.contains(sum)
+                    ? Optional.of(
+                            "it was %s's until haresources changed here; restart heartbeat there"
+                                    .formatted(peer.name()))
+                    : Optional.empty();
+        }
+        Optional<Heard> last = said(peer).filter(word -> !word.files().sums().isEmpty());
+        if (last.isEmpty()) {
+            return Optional.empty();
+        }
+        Heard word = last.get();
+        if (word.ourBeat() == 0 && word.voice().isPresent()) {
+            // It receives nothing from this node, so it cannot be asked. The ownership rules hold
+            // back all starts while such a peer may run anything by another file.
+            return Optional.empty();
+        }
+        if (word.ourBeat() <= changedAfter && changedAfter > 0) {
+            return Optional.of(peer.name() + " is to hear of the changed haresources first");
+        }
+        if (!differs(peer)) {
+            // It may still have to stop what the file has taken from it.
+            return word.files().held().filter(held -> Held.names(held.runs(), sum)).isPresent()
+                    ? Optional.of(peer.name() + " stops it first")
+                    : Optional.empty();
+        }
+        if (word.files().held().isEmpty()
+                || word.ourBeat() < toldFrom.getOrDefault(sum, Long.MAX_VALUE)) {
+            return Optional.of(
+                    "%s has another haresources and is asked first".formatted(peer.name()));
+        }
+        Held held = word.files().held().get();
+        boolean theirTurn = peer.name().compareTo(policy.self()) < 0;
+        boolean busy = Held.names(held.runs(), sum) || (theirTurn && Held.names(held.wants(), sum));
+        return busy
+                ? Optional.of("%s has it by its own haresources".formatted(peer.name()))
+                : Optional.empty();
+    }
+
+    /** Its haresources differs, and it has yet to notice that and list its resources. */
+    public boolean owesResources(Peer peer) {
+        return differs(peer) && said(peer).orElseThrow().files().held().isEmpty();
+    }
+
+    /** Those of these resources that are meant for one node, and that the peer runs and keeps. */
+    public List<Resource> alsoActiveOn(Peer peer, List<Resource> resources) {
+        Optional<Held> held = said(peer).flatMap(word -> word.files().held());
+        return resources.stream()
+                .filter(it -> held.isPresent() && keeps(held.get(), it) && exclusive(it))
+                .toList();
+    }
+
+    /** The resource is meant for one node, and a live peer reports that it may run it. */
+    boolean activeOnPeer(Resource resource) {
+        Predicate<Held> runs =
+                held -> checksums(resource).stream().anyMatch(sum -> Held.names(held.runs(), sum));
+        return any(peer -> said(peer).flatMap(it -> it.files().held()).filter(runs).isPresent())
+                && exclusive(resource);
+    }
+
+    /** A resource that is only being probed or stopped is not wanted. */
+    private boolean keeps(Held held, Resource resource) {
+        return checksums(resource).stream()
+                .anyMatch(sum -> held.runs().contains(sum) && held.wants().contains(sum));
+    }
+
+    private boolean exclusive(Resource resource) {
+        return switch (ResourceIdentity.of(resource).kind()) {
+            case ADDRESS -> true;
+            case STATELESS -> false;
+            case STORAGE, SERVICE ->
+                    policy.groups().stream()
+                                    .filter(line -> GroupLine.names(line, resource))
+                                    .map(Group::preferred)
+                                    .distinct()
+                                    .count()
+                            <= 1;
+        };
+    }
+
+    // ---- what this node says ----
+
+    public ConfigDigest words(ResourceTable resources) {
+        if (resources.changing() || any(this::differs)) {
+            return files(resources.running(), resources.wanted());
+        }
+        List<Resource> unconfirmed = resources.unconfirmed();
+        return unconfirmed.isEmpty()
+                ? new ConfigDigest(sums, Optional.empty())
+                : files(unconfirmed, List.of());
+    }
+
+    private ConfigDigest files(List<Resource> active, List<Resource> wanted) {
+        Held held = new Held(sums(active), sums(wanted), new TreeSet<>(lines.values()));
+        return new ConfigDigest(sums, Optional.of(held));
+    }
+
+    private SortedSet<String> sums(List<Resource> resources) {
+        SortedSet<String> sums = new TreeSet<>();
+        resources.forEach(resource -> sums.addAll(checksums(resource)));
+        return sums;
+    }
+
+    /** A heartbeat has gone out with these words. */
+    public void sent(ConfigDigest files, long beat) {
+        lastBeat = beat;
+        SortedSet<String> told = new TreeSet<>();
+        files.held().ifPresent(held -> told.addAll(held.runs()));
+        files.held().ifPresent(held -> told.addAll(held.wants()));
+        toldFrom.keySet().retainAll(told);
+        told.forEach(sum -> toldFrom.putIfAbsent(sum, beat));
+    }
+
+    // ---- what operators see ----
+
+    /** Says once what differs, and once that it is over. */
+    public void news(Outbox outbox) {
+        List<String> now = differences();
+        if (now.equals(told)) {
+            return;
+        }
+        now.stream()
+                .filter(line -> !told.contains(line))
+                .forEach(line -> outbox.announce(WARN, line));
+        if (now.isEmpty()) {
+            outbox.announce(INFO, "The files of all live nodes say the same again.");
+        }
+        told = now;
+    }
+
+    /** What differs from other nodes' files, a sentence for each. */
+    public List<String> differences() {
+        List<String> all = new ArrayList<>();
+        for (Peer peer : others()) {
+            said(peer)
+                    .filter(word -> !word.alike())
+                    .ifPresent(word -> compare(peer.name(), word.files(), all));
+        }
+        return all;
+    }
+
+    private void compare(NodeName node, ConfigDigest files, List<String> all) {
+        List<String> kinds = new ArrayList<>();
+        files.sums().keySet().stream()
+                .filter(kind -> differs(files.sums(), kind))
+                .forEach(kinds::add);
+        if (kinds.contains(ConfigDigest.GROUPS)) {
+            // It may follow from haresources.
+            kinds.remove(ConfigDigest.MOVES);
+        }
+        // Which lines differ is told with the next heartbeat.
+        if (kinds.remove(ConfigDigest.GROUPS) && files.held().isPresent()) {
+            String lines = lines(files.held().get());
+            all.add(
+                    NORMAL.formatted(
+                            "haresources differs from that of %s: %s".formatted(node, lines)));
+        }
+        if (!kinds.isEmpty()) {
+            String words = String.join(", ", kinds);
+            all.add(NORMAL.formatted("ha.cf differs from that of %s: %s".formatted(node, words)));
+        }
+    }
+
+    /** Those that only this node has; the other one names its own. */
+    private String lines(Held held) {
+        List<String> names =
+                lines.entrySet().stream()
+                        .filter(line -> !Held.names(held.lines(), line.getValue()))
+                        .map(line -> line.getKey().text())
+                        .toList();
+        String first = String.join(", ", names.subList(0, Math.min(NAMED_MAX, names.size())));
+        String more =
+                names.size() > NAMED_MAX ? " and %d more".formatted(names.size() - NAMED_MAX) : "";
+        return names.isEmpty() ? "it has a line that is not here" : "the line of " + first + more;
+    }
+}

@@ -1,0 +1,44 @@
+package heartbeat4j.core.message;
+
+import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.status.Status;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What a heartbeat reports about administrative settings. Heartbeat 3 and earlier releases send
+ * none. Groups and maintenance targets are named by short checksums.
+ *
+ * @param digest of all settings that the sender knows
+ * @param settings all of them while a live peer reports another digest, otherwise none
+ * @param unprobedOwned maintenance targets of which the sender has not probed the groups it runs
+ * @param unprobedOthers those of which only the other groups are left to probe
+ * @param transitions groups whose state on the sender is not the wanted one
+ */
+public record AdminReport(
+        String digest,
+        List<AdminSetting> settings,
+        List<String> unprobedOwned,
+        List<String> unprobedOthers,
+        SortedMap<String, Status.GroupState> transitions) {
+    /** A report with more settings or targets is rejected. */
+    public static final int ENTRIES_MAX = 128;
+
+    /** Further groups are left out, stopped ones first. */
+    public static final int TRANSITIONS_MAX = 8;
+
+    public AdminReport {
+        settings = List.copyOf(settings);
+        unprobedOwned = List.copyOf(unprobedOwned);
+        unprobedOthers = List.copyOf(unprobedOthers);
+        transitions = Collections.unmodifiableSortedMap(new TreeMap<>(transitions));
+    }
+
+    /** An operator may have started resources there that its daemon does not know of. */
+    public boolean unprobed() {
+        return !unprobedOwned.isEmpty() || !unprobedOthers.isEmpty();
+    }
+}

@@ -1,0 +1,52 @@
+package heartbeat4j.core.message;
+
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.NodeUuid;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What goes over the wire: who says it, what is said, and further text fields that a sender added.
+ *
+ * @param extra text fields beyond those that header and body stand for, in their order
+ */
+public record Message(Header header, Body body, List<Text> extra) {
+    public Message {
+        extra = List.copyOf(extra);
+    }
+
+    /** The last value of that name, as a shell sees the fields of a message. */
+    public static Optional<String> text(List<Text> texts, String name) {
+        for (Text field : texts.reversed()) {
+            if (field.name().equals(name)) {
+                return Optional.of(field.value());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A field of a message whose value is text. */
+    public record Text(String name, String value) {}
+
+    /**
+     * What every message carries.
+     *
+     * @param sequence from 1 within one generation; 0 for the types that have none ("NS_...")
+     * @param sentAt Unix seconds, informational; stamped when the message leaves
+     * @param load first line of /proc/loadavg, informational; may be empty
+     * @param destination absent means "to everybody"
+     * @param destinationUuid decides over the name where known
+     */
+    public record Header(
+            NodeName source,
+            NodeUuid uuid,
+            long sequence,
+            Generation generation,
+            long sentAt,
+            String load,
+            int ttl,
+            Optional<NodeName> destination,
+            NodeUuid destinationUuid) {}
+}

@@ -1,0 +1,2 @@
+/** The messages that nodes exchange. */
+package heartbeat4j.core.message;

@@ -1,0 +1,81 @@
+package heartbeat4j.core.node;
+
+import heartbeat4j.core.Durations;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.membership.Membership;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.StallDetector;
+import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Sees groups coming: what takes time before they may be started here is done in the last part of
+ * their owner's silence, or while it stops them, and not after it.
+ */
+final class TakeoverPredictor {
+    private final Membership membership;
+    private final Outbox outbox;
+
+    /** The last heartbeat before the silence that was told. */
+    private final Map<NodeName, Moment> told = new TreeMap<>();
+
+    private List<GroupName> given = List.of();
+
+    TakeoverPredictor(Membership membership, Outbox outbox) {
+        this.membership = membership;
+        this.outbox = outbox;
+    }
+
+    /** Called when no input is waiting. */
+    void look(Moment now, Policy policy, StallDetector pulse, OwnershipProtocol takeover) {
+        for (Peer peer : membership.peers()) {
+            if (awaited(peer) && now.reached(doubtful(peer, policy))) {
+                told.put(peer.name(), peer.lastStatus());
+                Moment from = takeover.inherited(peer, membership.deathOf(peer, pulse));
+                List<GroupName> groups = takeover.inheritance(peer);
+                if (!groups.isEmpty() && !from.equals(Moment.NEVER)) {
+                    outbox.add(new Action.Foresee(groups, from));
+                }
+            }
+        }
+    }
+
+    /** A message has come, and may have been about a hand-over to this node. */
+    void heard(OwnershipProtocol takeover) {
+        List<GroupName> coming = takeover.coming();
+        if (!coming.isEmpty() && !given.containsAll(coming)) {
+            outbox.add(new Action.AwaitHandOver(coming));
+        }
+        given = coming;
+    }
+
+    private boolean awaited(Peer peer) {
+        return !peer.dead() && !peer.lastStatus().equals(told.get(peer.name()));
+    }
+
+    /** From then on it is more likely dead than late. */
+    private Moment doubtful(Peer peer, Policy policy) {
+        Duration half = Durations.part(membership.limitFor(peer), 2);
+        Duration usual = Durations.part(policy.timing().keepalives(3), 2);
+        return peer.lastStatus().plus(Durations.longer(half, usual));
+    }
+
+    Moment wakeAt(Policy policy) {
+        Moment wake = Moment.NEVER;
+        for (Peer peer : membership.peers()) {
+            if (awaited(peer)) {
+                wake = Moment.earlier(wake, doubtful(peer, policy));
+            }
+        }
+        return wake;
+    }
+}

@@ -1,0 +1,180 @@
+package heartbeat4j.core.ownership;
+
+import heartbeat4j.core.Holdings;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.HealthReport;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.Wait;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Stands before other rules, and leaves to them whatever it does not override. */
+public abstract class ForwardingOwnership implements OwnershipProtocol {
+    protected abstract OwnershipProtocol rules();
+
+    @Override
+    public boolean retire() {
+        return rules().retire();
+    }
+
+    @Override
+    public boolean concerns(Peer whom) {
+        return rules().concerns(whom);
+    }
+
+    @Override
+    public void peerDied(Peer whom) {
+        rules().peerDied(whom);
+    }
+
+    @Override
+    public List<GroupName> coming() {
+        return rules().coming();
+    }
+
+    @Override
+    public List<GroupName> inheritance(Peer silent) {
+        return rules().inheritance(silent);
+    }
+
+    @Override
+    public Moment inherited(Peer silent, Moment death) {
+        return rules().inherited(silent, death);
+    }
+
+    @Override
+    public Optional<String> begin(Holdings scope, Motive motive, String because) {
+        return rules().begin(scope, motive, because);
+    }
+
+    @Override
+    public Optional<String> holdsBack(Holdings scope) {
+        return rules().holdsBack(scope);
+    }
+
+    @Override
+    public Optional<String> askForTakeover(String scope) {
+        return rules().askForTakeover(scope);
+    }
+
+    @Override
+    public Optional<String> move(Event.Order.Move order) {
+        return rules().move(order);
+    }
+
+    @Override
+    public void leave(String why) {
+        rules().leave(why);
+    }
+
+    @Override
+    public void assumeTakenOver(String why) {
+        rules().assumeTakenOver(why);
+    }
+
+    @Override
+    public void heedPings(boolean home, boolean away) {
+        rules().heedPings(home, away);
+    }
+
+    @Override
+    public void settle(boolean communicationUp) {
+        rules().settle(communicationUp);
+    }
+
+    @Override
+    public Moment wakeAt() {
+        return rules().wakeAt();
+    }
+
+    @Override
+    public List<Wait> waits() {
+        return rules().waits();
+    }
+
+    @Override
+    public PeerAcknowledgements listeners() {
+        return rules().listeners();
+    }
+
+    @Override
+    public Duration gathers() {
+        return rules().gathers();
+    }
+
+    @Override
+    public Moment extraBeatAt(Moment lastBeat) {
+        return rules().extraBeatAt(lastBeat);
+    }
+
+    @Override
+    public Body.Status heartbeat(String state, Duration deadtime) {
+        return rules().heartbeat(state, deadtime);
+    }
+
+    @Override
+    public HealthReport fitness(HealthReport alone) {
+        return rules().fitness(alone);
+    }
+
+    @Override
+    public String tiebreakers() {
+        return rules().tiebreakers();
+    }
+
+    @Override
+    public boolean bySides() {
+        return rules().bySides();
+    }
+
+    @Override
+    public Phase phase() {
+        return rules().phase();
+    }
+
+    @Override
+    public Holdings mine() {
+        return rules().mine();
+    }
+
+    @Override
+    public boolean settled() {
+        return rules().settled();
+    }
+
+    @Override
+    public boolean handOverIdle() {
+        return rules().handOverIdle();
+    }
+
+    @Override
+    public Optional<OnlyPeer> other() {
+        return rules().other();
+    }
+
+    @Override
+    public Optional<Holdings> heldBy(Peer whom) {
+        return rules().heldBy(whom);
+    }
+
+    @Override
+    public Fences fences() {
+        return rules().fences();
+    }
+
+    @Override
+    public Optional<Status.Quorate> quorum() {
+        return rules().quorum();
+    }
+
+    @Override
+    public List<Status.GroupView> explained(List<Status.GroupView> views) {
+        return rules().explained(views);
+    }
+}

@@ -1,0 +1,27 @@
+package heartbeat4j.core.ownership;
+
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.resource.GroupName;
+
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * What a peer that knows only sides would say now if it spoke as ours do.
+ *
+ * @param informed it has told this life of ours how it stands
+ * @param ready it would take what is offered to it
+ * @param left it has stopped everything, and will take nothing in its present life
+ * @param words one for each side; none while it may run anything
+ * @param mayStart groups that it cannot have taken unheard of; this node starts no others
+ */
+public record LegacyPeerReport(
+        boolean informed,
+        boolean ready,
+        boolean left,
+        List<OwnershipReport.Word> words,
+        Predicate<GroupName> mayStart) {
+    public LegacyPeerReport {
+        words = List.copyOf(words);
+    }
+}

@@ -1,0 +1,663 @@
+package heartbeat4j.core.ownership;
+
+import static heartbeat4j.core.Notice.Level.ERROR;
+import static heartbeat4j.core.Notice.Level.INFO;
+
+import heartbeat4j.core.Durations;
+import heartbeat4j.core.Holdings;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.groups.Checks;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.membership.Membership;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.StallDetector;
+import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.HealthReport;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.Wait;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Decides which groups this node holds: those for which a majority of all members votes, renewed
+ * with every heartbeat. A node from which the majority is cut off stops its groups before the
+ * others may take them. Of two nodes, and without quorum, a group is taken when all agree that are
+ * heard; there a tie-breaker may say who is cut off.
+ */
+public final class VotingOwnership implements OwnershipProtocol {
+    /** For each answer of a peer that another peer has to read: among 16 nodes there are 210. */
+    private static final Duration GATHERING = Duration.ofMillis(1);
+
+    private final Transmitter transmitter;
+    private final Outbox outbox;
+    private final ResourceTable resources;
+    private final Electorate electorate;
+    private final Checks checks;
+    private final Voter voter;
+    private final Moves moves;
+    private final Sides sides;
+    private final HeartbeatReader heartbeats;
+    private final Fences fences;
+    private final Tiebreak tiebreak;
+    private final DirtyGroups dirty = new DirtyGroups();
+    private final Candidacies candidacies;
+    private Policy policy;
+    private final Stage stage;
+    private Moment now;
+    private boolean wasQuorate;
+
+    private List<OwnershipReport.Word> said = List.of();
+    private Predicate<GroupName> mayStart = _ -> true;
+
+    /**
+     * Begins by asking what runs here.
+     *
+     * @param translated the only peer, where it knows only sides; see {@link #hear}
+     */
+    public VotingOwnership(
+            Policy policy,
+            Collection<Peer> peers,
+            Optional<OnlyPeer> translated,
+            RuleContext context,
+            Moment now) {
+        OwnCondition own = context.condition();
+        this.policy = policy;
+        this.outbox = context.outbox();
+        this.transmitter = context.transmitter();
+        this.resources = context.resources();
+        this.checks = own.checks();
+        this.now = now;
+        this.stage = context.stage();
+        this.electorate = new Electorate(policy, peers, context.accord(), transmitter, own);
+        Optional<PeerOwnershipState> only = electorate.onlyPeer();
+        translated.ifPresent(it -> only.orElseThrow().translate(it));
+        this.candidacies = new Candidacies(policy, electorate, resources, outbox);
+        this.sides = new Sides(electorate, candidacies.all(), resources, outbox);
+        this.voter = new Voter(electorate, now);
+        this.moves = new Moves(electorate, candidacies::of, transmitter, outbox);
+        this.heartbeats = new HeartbeatReader(electorate, sides, moves, dirty, context);
+        this.fences =
+                new Fences(
+                        policy,
+                        electorate,
+                        this::groupsHeldBy,
+                        own.health(),
+                        transmitter,
+                        outbox,
+                        now);
+        BooleanSupplier certain = () -> fences.certain(only.orElseThrow());
+        this.tiebreak = new Tiebreak(policy, other(), certain, own.tiebreaker(), outbox, now);
+        bundle();
+    }
+
+    /** Follows haresources. */
+    private void bundle() {
+        if (candidacies.follow(now, policy, phase())) {
+            checks.colocate(policy);
+            dirty.all();
+            tellFences();
+        }
+    }
+
+    @Override
+    public void setPolicy(Policy changed) {
+        policy = changed;
+        electorate.setPolicy(changed);
+        fences.setPolicy(changed);
+        tiebreak.setPolicy(changed);
+        bundle();
+    }
+
+    @Override
+    public void beginStep(Moment moment, StallDetector pulse, Event event) {
+        now = moment;
+        fences.beginStep(pulse);
+        dirty.happened(event);
+        if (event instanceof Event.ScriptEnds) {
+            dirty.of(
+                    said.stream()
+                            .filter(word -> word.stance() != Stance.IDLE)
+                            .map(OwnershipReport.Word::group)
+                            .toList());
+        }
+        // Before anything else: the end of a script must not let the next one start.
+        boolean lapsed = false;
+        for (Candidacy each : candidacies.all()) {
+            lapsed |= now.reached(each.lookAt()) && each.lapse(now, ownVote(each));
+        }
+        if (lapsed) {
+            want();
+        }
+    }
+
+    @Override
+    public boolean concerns(Peer peer) {
+        return electorate.member(peer.name()).isPresent();
+    }
+
+    @Override
+    public boolean retire() {
+        fences.end();
+        return sides.within(Holdings.FOREIGN).stream().anyMatch(Candidacy::staysByOrder);
+    }
+
+    // ---- what happened ----
+
+    @Override
+    public void peerDied(Peer peer) {
+        // What follows from a silence is derived from the silence.
+        if (!leaving()) {
+            electorate.onlyPeer().ifPresent(fences::died);
+        }
+        if (electorate.onlyPeer().filter(PeerOwnershipState::left).isPresent()) {
+            outbox.announce(INFO, "Dead node %s gave up resources.".formatted(peer.name()));
+        }
+    }
+
+    @Override
+    public void peerChangedLife(Peer peer, Membership.LifeChange change) {
+        if (change != Membership.LifeChange.NONE) {
+            candidacies.all().forEach(each -> each.reconsider(now));
+        }
+        switch (change) {
+            case NONE -> {}
+            case RETURNED -> {
+                electorate.member(peer.name()).orElseThrow().returned();
+                // It may still serve what this node has taken over.
+                electorate.renewal().answerWith(electorate.nextBeat());
+            }
+            case FIRST_HEARD, RESTARTED -> {
+                PeerOwnershipState member = electorate.member(peer.name()).orElseThrow();
+                member.beginLife();
+                candidacies.all().forEach(each -> each.voterRestarted(member));
+            }
+        }
+    }
+
+    @Override
+    public List<GroupName> coming() {
+        return candidacies.bundles().groupsOf(electorate.handedToUs());
+    }
+
+    @Override
+    public List<GroupName> inheritance(Peer silent) {
+        return candidacies.all().stream()
+                .filter(
+                        each ->
+                                concerns(silent)
+                                        && !leaving()
+                                        && electorate.inherits(now, each, silent.name()))
+                .flatMap(each -> each.bundle().names().stream())
+                .toList();
+    }
+
+    @Override
+    public Moment inherited(Peer silent, Moment death) {
+        return electorate
+                .member(silent.name())
+                .map(member -> Moment.later(death, member.goneAt()))
+                .orElse(death);
+    }
+
+    @Override
+    public void arrived(Message message) {
+        PeerOwnershipState member = electorate.member(message.header().source()).orElseThrow();
+        switch (message.body()) {
+            case Body.Status status ->
+                    heartbeats.read(
+                            policy,
+                            candidacies.bundles(),
+                            member,
+                            message.header().sequence(),
+                            status);
+            case Body.MoveRequest request -> {
+                moves.wanted(now, phase(), member.name(), request);
+                dirty.all();
+            }
+            case Body.TakeoverRequest(String scope) -> otherWants(scope);
+            case Body.ShutdownDone _ -> left(member);
+            case Body.Ack _,
+                    Body.Retransmit _,
+                    Body.CannotRetransmit _,
+                    Body.PingStatus _,
+                    Body.RequestNodes _,
+                    Body.ReplyNodes _,
+                    Body.Starting _,
+                    Body.ResourceReport _,
+                    Body.AskResources _,
+                    Body.FenceReport _,
+                    Body.GroupRequest _,
+                    Body.GroupRequestAnswer _,
+                    Body.ClientQuery _,
+                    Body.ClientAnswer _,
+                    Body.Custom _,
+                    Body.Unreadable _ -> {}
+        }
+    }
+
+    /** In place of the messages of a peer that knows only sides. */
+    public void hear(LegacyPeerReport translation) {
+        electorate.onlyPeer().orElseThrow().told(now, translation);
+        mayStart = translation.mayStart();
+        dirty.all();
+    }
+
+    /** Among more than two nodes each group is asked for by its name. */
+    private void otherWants(String scope) {
+        Optional<Holdings> theirs = Holdings.asked(scope);
+        if (theirs.isPresent() && electorate.onlyPeer().isPresent()) {
+            moves.otherWants(now, phase(), sides.within(theirs.get().swapped()));
+            dirty.all();
+        }
+    }
+
+    private void left(PeerOwnershipState member) {
+        outbox.decide(
+                INFO,
+                "Received shutdown notice from '%s'.".formatted(member.name()),
+                "it has stopped all its resources");
+        member.leave();
+    }
+
+    // ---- what operators want ----
+
+    @Override
+    public Optional<String> begin(Holdings scope, Motive motive, String because) {
+        dirty.all();
+        return scope == Holdings.NONE
+                ? Optional.of(Moves.NOTHING)
+                : moves.giveAway(
+                        now, phase(), sides.within(scope), motive == Motive.ORDER, because);
+    }
+
+    @Override
+    public Optional<String> holdsBack(Holdings scope) {
+        return electorate
+                .onlyPeer()
+                .flatMap(
+                        other ->
+                                sides.within(scope).stream()
+                                        .flatMap(it -> it.heldBack(now, other.name()).stream())
+                                        .findFirst());
+    }
+
+    @Override
+    public Optional<String> askForTakeover(String scope) {
+        List<Candidacy> groups = sides.within(Holdings.asked(scope).orElse(Holdings.NONE));
+        return Moves.unknown(scope)
+                .or(
+                        () ->
+                                policy.nodes().size() <= 2
+                                        ? moves.fetch(now, phase(), scope, groups)
+                                        : moves.fetch(phase(), groups));
+    }
+
+    @Override
+    public Optional<String> move(Event.Order.Move order) {
+        return moves.order(now, phase(), order);
+    }
+
+    @Override
+    public void leave(String why) {
+        if (stage.leavesOpenly()) {
+            return;
+        }
+        stage.enter(new Phase.Leaving(false, phase().joined(), why), why);
+    }
+
+    @Override
+    public void assumeTakenOver(String why) {
+        resources.abortAll(why);
+        if (leaving()) {
+            return;
+        }
+        stage.enter(new Phase.Leaving(true, phase().joined(), why), why);
+        outbox.add(new Action.DropAddresses());
+        fences.fallSilent();
+        electorate.lookAtSelf(false);
+        candidacies.all().forEach(each -> each.settle(now, ownVote(each), true));
+        want();
+    }
+
+    @Override
+    public void heedPings(boolean home, boolean away) {
+        // Among more than two nodes they are not counted.
+        if (electorate.onlyPeer().isPresent()) {
+            electorate.heedPings(home, away);
+        }
+    }
+
+    // ---- what follows ----
+
+    @Override
+    public void settle(boolean communicationUp) {
+        bundle();
+        settlePhase(communicationUp);
+        electorate.lookAtSelf(willing());
+        settleTiebreak();
+        settleAdmin();
+        if (phase() instanceof Phase.Init
+                && electorate.majority().expired(now)
+                && resources.held() != Holdings.NONE) {
+            assumeTakenOver("this node has lost quorum while it was starting");
+        }
+        fences.settle(now, tiebreak.undecided(now));
+        electorate.relay().settle(now);
+        Optional<PeerOwnershipState> partner = electorate.onlyPeer().filter(_ -> phase().stable());
+        partner.ifPresent(other -> sides.tellLoss(now, other));
+        tellQuorum();
+        judge();
+        want();
+        partner.filter(other -> !other.translated())
+                .ifPresent(other -> sides.tellHandOver(other, this::settledHere));
+        resources.settle(now);
+        electorate.selfFence().settle(now, electorate, candidacies.all());
+        candidacies.forgetRemoved();
+        switch (phase()) {
+            case Phase.Leaving leaving ->
+                    stage.settleLeaving(
+                            now,
+                            leaving,
+                            electorate.members().stream().anyMatch(PeerOwnershipState::present));
+            case Phase.Left left -> stage.settleLeft(now, left);
+            case Phase.Init _, Phase.Starting _, Phase.Stable _ -> {}
+        }
+    }
+
+    /** In touch with nobody, this node gives up what the other one may take. */
+    private void settleTiebreak() {
+        if (tiebreak.isolated(now) && holdsAnything()) {
+            assumeTakenOver(tiebreak.isolation());
+        }
+        electorate.onlyPeer().ifPresent(it -> it.awaitTiebreak(tiebreak.awaited(now)));
+        tiebreak.settle(now);
+        electorate.settle(now, tiebreak, candidacies.all());
+    }
+
+    /** What a probe after maintenance has found is treated as if found at daemon start. */
+    private void settleAdmin() {
+        for (Candidacy each : candidacies.all()) {
+            if (electorate.admin().pinned(each)
+                    && each.bundle().any(resources::takeDiscovered)
+                    && phase().stable()
+                    && !each.stance().occupies()) {
+                each.found(now, false);
+                dirty.all();
+            }
+        }
+        if (electorate.admin().settle(now, leaving())) {
+            dirty.all();
+        }
+    }
+
+    /** A start that has failed would be tried again. */
+    private boolean holdsAnything() {
+        return resources.runs(Holdings.ALL)
+                || candidacies.all().stream()
+                        .anyMatch(it -> it.stance() == Stance.OWNING && !it.bundle().empty());
+    }
+
+    /** Votes, and stands for votes, where something may have changed. */
+    private void judge() {
+        boolean chooses = phase().joined() && voter.mayChoose(now);
+        DirtyGroups.Circumstances circumstances =
+                electorate.circumstances(now, phase(), willing(), chooses);
+        boolean all = dirty.begin(now, circumstances, policy.timing());
+        Set<GroupName> groups = new LinkedHashSet<>(dirty.news());
+        if (all) {
+            groups.addAll(voter.named(candidacies.byName()));
+        } else {
+            candidacies.all().stream()
+                    .filter(each -> each.underWay() || now.reached(each.lookAt()))
+                    .forEach(each -> groups.add(each.name()));
+        }
+        if (groups.isEmpty() && phase().joined()) {
+            return;
+        }
+        List<Candidacy> judged =
+                candidacies.all().stream().filter(each -> groups.contains(each.name())).toList();
+        judged.forEach(each -> groups.addAll(each.bundle().parts()));
+        boolean changed = true;
+        // A stance and the own vote follow from each other; each changes once or twice.
+        for (int i = 0; changed && i < 4; i++) {
+            changed = voter.settle(now, groups, chooses, candidacies.byPart());
+            for (Candidacy candidacy : judged) {
+                changed |= candidacy.settle(now, ownVote(candidacy), ends(candidacy));
+            }
+        }
+        judged.forEach(each -> each.judged(now, ownVote(each)));
+        List<OwnershipReport.Word> words = candidacies.words(voter, phase(), policy.pair());
+        checks.setFailedStarts(candidacies.bundles().groupsOf(words, Stance.UNFIT::equals));
+        if (!words.equals(said)) {
+            said = List.copyOf(words);
+            tellFences();
+        }
+    }
+
+    private int groupsHeldBy(PeerOwnershipState member) {
+        return candidacies.bundles().groupsOf(member.occupied()).size();
+    }
+
+    private void tellFences() {
+        boolean all = candidacies.all().stream().allMatch(each -> each.stance() == Stance.OWNING);
+        fences.holds(now, candidacies.bundles().groupsOf(said, Stance::occupies), all);
+    }
+
+    /** This node takes groups, once it has a majority. */
+    private boolean willing() {
+        return phase().stable()
+                && !policy.quorum().witnesses().contains(policy.self())
+                && electorate.selfFence().unarmed().isEmpty();
+    }
+
+    private void want() {
+        if (phase().joined() || leaving()) {
+            // A node that leaves stops all that runs here, whoever owned it.
+            candidacies.all().stream()
+                    .filter(each -> !leaving() && !policy.pair() && candidacies.configured(each))
+                    .forEach(each -> each.renamed(now));
+            resources.confirmOwnership(
+                    group ->
+                            candidacies
+                                    .of(group)
+                                    .filter(it -> it.stance() == Stance.OWNING)
+                                    .isPresent());
+            boolean free = electorate.relay().unreachableHolder(now).isEmpty();
+            Predicate<GroupName> ready = mayStart.and(sides.stoppedByPeer(now, policy.moves()));
+            Predicate<GroupName> allowed = free ? ready : ready.and(resources::proven);
+            resources.wantEach(
+                    group -> candidacies.of(group).orElseThrow().wish(group, allowed.test(group)));
+        } else if (resources.probed() && electorate.onlyPeer().isEmpty()) {
+            candidacies.all().forEach(each -> each.yieldWhileStarting(now));
+        }
+    }
+
+    /** Nothing of the group is wanted here any more. */
+    private boolean ends(Candidacy candidacy) {
+        return leaving()
+                || !candidacies.configured(candidacy)
+                || electorate.selfFence().unarmed().isPresent()
+                || electorate.admin().evicts(candidacy);
+    }
+
+    private boolean ownVote(Candidacy candidacy) {
+        return voter.vote(candidacy.name()).equals(Optional.of(policy.self()));
+    }
+
+    @Override
+    public List<Wait> waits() {
+        if (!phase().stable()) {
+            return List.of();
+        }
+        List<Wait> waits = new ArrayList<>(GroupWaits.of(now, electorate, candidacies.all()));
+        waits.addAll(fences.waits(now));
+        electorate.admin().waits().ifPresent(waits::add);
+        electorate
+                .onlyPeer()
+                .map(other -> "Groups of %s are not taken".formatted(other.name()))
+                .flatMap(what -> tiebreak.waits(now, what))
+                .ifPresent(waits::add);
+        return waits;
+    }
+
+    private void settlePhase(boolean communicationUp) {
+        if (!(phase() instanceof Phase.Init) || !communicationUp || !resources.probed()) {
+            return;
+        }
+        candidacies.all().stream()
+                .filter(candidacy -> !candidacy.released())
+                .forEach(candidacy -> candidacy.found(now, stage.keepsByOrder()));
+        stage.joins(electorate.translated() ? new Phase.Starting() : new Phase.Stable());
+    }
+
+    private void tellQuorum() {
+        boolean quorate = electorate.quorate(now);
+        if (phase().joined() && quorate != wasQuorate && policy.nodes().size() > 2) {
+            outbox.decide(
+                    quorate ? INFO : ERROR,
+                    quorate ? "This node has quorum." : "This node has lost quorum.",
+                    electorate.majority().words(now));
+            wasQuorate = quorate;
+        }
+    }
+
+    @Override
+    public Moment wakeAt() {
+        Moment wake = Moment.earlier(resources.wakeAt(), electorate.wakeAt(now));
+        wake = Moment.earlier(wake, voter.wakeAt(now));
+        wake = Moment.earlier(wake, electorate.selfFence().wakeAt());
+        wake = Moment.earlier(wake, fences.wakeAt());
+        wake = Moment.earlier(wake, tiebreak.wakeAt(now, holdsAnything()));
+        for (Candidacy candidacy : candidacies.all()) {
+            wake = Moment.earlier(wake, candidacy.lookAt());
+        }
+        return Moment.earlier(wake, stage.wakeAt());
+    }
+
+    // ---- what others may know ----
+
+    @Override
+    public Duration gathers() {
+        long peers = electorate.members().size();
+        return Durations.shorter(
+                Durations.times(GATHERING, peers * (peers - 1)),
+                Durations.part(policy.timing().keepalive(), 2));
+    }
+
+    @Override
+    public Moment extraBeatAt(Moment lastBeat) {
+        return Moment.later(
+                electorate.renewal().dueAt(now, lastBeat, transmitter.lastBeat()),
+                lastBeat.plus(gathers()));
+    }
+
+    @Override
+    public Body.Status heartbeat(String state, Duration deadtime) {
+        return new Body.Status(
+                state,
+                OptionalLong.of(deadtime.toMillis()),
+                true,
+                speaks().flatMap(_ -> sides.claim(settledHere())),
+                speaks().map(_ -> electorate.voice(now, said)));
+    }
+
+    /** Before the scripts have been asked, nothing true can be said. */
+    private Optional<Phase> speaks() {
+        return phase().joined() || resources.probed() ? Optional.of(phase()) : Optional.empty();
+    }
+
+    @Override
+    public Phase phase() {
+        return stage.phase();
+    }
+
+    @Override
+    public HealthReport fitness(HealthReport alone) {
+        return new HealthReport(
+                alone.health(),
+                alone.unfit(),
+                tiebreak.patience(),
+                alone.points(),
+                alone.undecided());
+    }
+
+    @Override
+    public String tiebreakers() {
+        return tiebreak.words(now);
+    }
+
+    @Override
+    public Holdings mine() {
+        return sides.mine(phase());
+    }
+
+    @Override
+    public Optional<Holdings> heldBy(Peer peer) {
+        return sides.heldBy(now, peer);
+    }
+
+    @Override
+    public boolean settled() {
+        return settledHere() && sides.peerSettled(now);
+    }
+
+    private boolean settledHere() {
+        return phase().stable() && handOverIdle() && resources.settled(Holdings.ALL);
+    }
+
+    @Override
+    public boolean handOverIdle() {
+        return candidacies.all().stream().allMatch(Candidacy::settled);
+    }
+
+    @Override
+    public Optional<Status.Quorate> quorum() {
+        return policy.nodes().size() > 2
+                ? Optional.of(
+                        new Status.Quorate(
+                                electorate.quorate(now), electorate.majority().words(now)))
+                : Optional.empty();
+    }
+
+    @Override
+    public List<Status.GroupView> explained(List<Status.GroupView> views) {
+        return candidacies.explained(now, views);
+    }
+
+    @Override
+    public PeerAcknowledgements listeners() {
+        return electorate.listeners();
+    }
+
+    @Override
+    public Optional<OnlyPeer> other() {
+        return electorate.onlyPeer().map(PeerOwnershipState::asHeard);
+    }
+
+    @Override
+    public Fences fences() {
+        return fences;
+    }
+
+    public Sides sides() {
+        return sides;
+    }
+}

@@ -1,0 +1,52 @@
+package heartbeat4j.core.policy;
+
+import static heartbeat4j.core.Invariants.check;
+
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The {@code status} of running resources is asked again and again.
+ *
+ * @param resource the only one that is asked; absent: all of the group, left to right
+ * @param interval from the answer of a resource to the next question to it
+ * @param timeout of each script run; one that takes longer is killed and counts as failed
+ * @param fall so many failures in a row are too many
+ * @param rise this node is fit for the group again after so many good answers in a row
+ * @param restarts so often the resource is started again in place before the group is handed over
+ * @param grace failures do not count for this long after a start of the resource, or until its
+ *     first successful check; zero: they always count
+ */
+public record Monitor(
+        GroupName group,
+        Optional<Resource> resource,
+        Duration interval,
+        Duration timeout,
+        int fall,
+        int rise,
+        int restarts,
+        Duration grace) {
+    public Monitor {
+        check(interval.isPositive(), "%s: interval %s", group, interval);
+        check(timeout.isPositive(), "%s: timeout %s", group, timeout);
+        check(1 <= fall && fall <= Check.ROW_MAX, "%s: fall %d", group, fall);
+        check(1 <= rise && rise <= Check.ROW_MAX, "%s: rise %d", group, rise);
+        check(0 <= restarts && restarts <= Check.ROW_MAX, "%s: %d restarts", group, restarts);
+        check(!grace.isNegative(), "%s: grace %s", group, grace);
+    }
+
+    /** Without a grace period. */
+    public Monitor(
+            GroupName group,
+            Optional<Resource> resource,
+            Duration interval,
+            Duration timeout,
+            int fall,
+            int rise,
+            int restarts) {
+        this(group, resource, interval, timeout, fall, rise, restarts, Duration.ZERO);
+    }
+}

@@ -1,0 +1,32 @@
+package heartbeat4j.core.policy;
+
+import heartbeat4j.core.NodeName;
+
+import java.util.List;
+
+/**
+ * Who may own anything in a cluster of more than two members.
+ *
+ * @param required only those whom a majority of all members hears; otherwise whoever it can reach
+ * @param witnesses members that vote and never own anything
+ * @param selfFence {@code self_fence watchdog}: an owner without a majority is reset by its
+ *     watchdog
+ */
+public record Quorum(boolean required, List<NodeName> witnesses, boolean selfFence) {
+    /** A majority is required, and every member may own something. */
+    public static final Quorum OF_ALL = new Quorum(true, List.of());
+
+    public Quorum {
+        witnesses = List.copyOf(witnesses);
+    }
+
+    /** Without self-fencing. */
+    public Quorum(boolean required, List<NodeName> witnesses) {
+        this(required, witnesses, false);
+    }
+
+    /** So many of that number are more than half. */
+    public static int majority(int members) {
+        return members / 2 + 1;
+    }
+}

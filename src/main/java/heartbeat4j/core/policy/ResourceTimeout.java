@@ -1,0 +1,16 @@
+package heartbeat4j.core.policy;
+
+import static heartbeat4j.core.Invariants.check;
+
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.Verb;
+
+import java.time.Duration;
+
+/** The time limit of one resource's start or stop, which overrides the general one. */
+public record ResourceTimeout(Resource resource, Verb verb, Duration limit) {
+    public ResourceTimeout {
+        check(verb != Verb.STATUS, "%s: timeout for status", resource);
+        check(limit.isPositive(), "%s: %s timeout %s", resource, verb, limit);
+    }
+}

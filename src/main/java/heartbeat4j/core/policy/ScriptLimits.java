@@ -1,0 +1,120 @@
+package heartbeat4j.core.policy;
+
+import static heartbeat4j.core.Invariants.check;
+
+import heartbeat4j.core.Durations;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.Verb;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Bounds on resource scripts; on reaching a time limit the script's process group is killed and the
+ * run counts as failed.
+ *
+ * @param stopRetries how often a failed stop is tried again before the group is blocked
+ * @param timeouts at most one for each resource and verb
+ */
+public record ScriptLimits(
+        Duration start,
+        Duration stop,
+        Duration status,
+        int stopRetries,
+        Duration stopRetryDelay,
+        List<ResourceTimeout> timeouts) {
+    /** Heartbeat has no limits; these leave room for a file system check. */
+    public static final ScriptLimits DEFAULT =
+            new ScriptLimits(
+                    Duration.ofMinutes(5),
+                    Duration.ofMinutes(5),
+                    Duration.ofMinutes(1),
+                    10,
+                    Duration.ofSeconds(1));
+
+    public ScriptLimits {
+        check(start.isPositive() && stop.isPositive() && status.isPositive(), "script limits");
+        check(stopRetries >= 0, "stop retries %d", stopRetries);
+        check(stopRetryDelay.isPositive(), "stop retry delay %s", stopRetryDelay);
+        timeouts = List.copyOf(timeouts);
+    }
+
+    /** The same limits for all resources. */
+    public ScriptLimits(
+            Duration start,
+            Duration stop,
+            Duration status,
+            int stopRetries,
+            Duration stopRetryDelay) {
+        this(start, stop, status, stopRetries, stopRetryDelay, List.of());
+    }
+
+    /** For resources without a timeout of their own. */
+    public Duration of(Verb verb) {
+        return switch (verb) {
+            case START -> start;
+            case STOP -> stop;
+            case STATUS -> status;
+        };
+    }
+
+    public Duration of(Resource resource, Verb verb) {
+        return own(resource, verb).orElse(of(verb));
+    }
+
+    public Optional<Duration> own(Resource resource, Verb verb) {
+        for (ResourceTimeout timeout : timeouts) {
+            if (timeout.verb() == verb && timeout.resource().same(resource)) {
+                return Optional.of(timeout.limit());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * These limits, plus the earlier timeouts of resources that a reload takes out of a group: they
+     * have yet to stop, and ha.cf can no longer name them.
+     */
+    public ScriptLimits retaining(ScriptLimits earlier, Group present, Group wanted) {
+        List<ResourceTimeout> all = new ArrayList<>(timeouts);
+        for (ResourceTimeout timeout : earlier.timeouts) {
+            Resource resource = timeout.resource();
+            if (present.resources().stream().anyMatch(resource::same)
+                    && wanted.resources().stream().noneMatch(resource::same)
+                    && own(resource, timeout.verb()).isEmpty()) {
+                all.add(timeout);
+            }
+        }
+        return new ScriptLimits(start, stop, status, stopRetries, stopRetryDelay, all);
+    }
+
+    /**
+     * How long the scripts of a shutdown may take without retries: a start that is under way, then
+     * each stop. Groups stop in parallel. Only groups with a limit above the default count, so this
+     * is zero unless ha.cf raises one.
+     */
+    public Duration raisedShutdownTime(List<Group> groups) {
+        Duration longest = Duration.ZERO;
+        for (Group group : groups) {
+            Duration starting = Duration.ZERO;
+            Duration stopping = Duration.ZERO;
+            boolean raised = false;
+            for (Resource resource : group.resources()) {
+                starting = Durations.longer(starting, of(resource, Verb.START));
+                stopping = stopping.plus(of(resource, Verb.STOP));
+                raised |= raised(resource, Verb.START) || raised(resource, Verb.STOP);
+            }
+            if (raised) {
+                longest = Durations.longer(longest, starting.plus(stopping));
+            }
+        }
+        return longest;
+    }
+
+    private boolean raised(Resource resource, Verb verb) {
+        return of(resource, verb).compareTo(DEFAULT.of(verb)) > 0;
+    }
+}

@@ -1,0 +1,2 @@
+/** The configuration that the protocol works with: timing, quorum, fencing, health checks. */
+package heartbeat4j.core.policy;

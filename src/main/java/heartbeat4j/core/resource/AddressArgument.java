@@ -1,0 +1,79 @@
+package heartbeat4j.core.resource;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * What a resource says to the script of an address, taken apart as the scripts IPaddr, IPaddr2 and
+ * IPv6addr do; the manual of haresources lists the forms. The parts are texts: whether they are
+ * sound is for the reader. Each is empty where nothing is written.
+ *
+ * @param v6 the address is to be read as IPv6
+ * @param mask number of bits, or dotted
+ * @param label what follows the colon after the interface
+ */
+public record AddressArgument(
+        boolean v6,
+        String address,
+        String mask,
+        String interfaceName,
+        String label,
+        String broadcast) {
+    private static final List<String> SCRIPTS = List.of("IPaddr", "IPaddr2");
+    private static final String SCRIPT_V6 = "IPv6addr";
+    private static final Pattern SLASHES = Pattern.compile("/+");
+    private static final Pattern MASK_V4 = Pattern.compile("[\\d.]*");
+    private static final Pattern MASK_V6 = Pattern.compile("\\d*");
+    private static final Pattern DOTTED = Pattern.compile("\\d+(\\.\\d+){3}");
+
+    /**
+     * Empty for a resource of another kind, and for what those scripts refuse as too many words.
+     */
+    public static Optional<AddressArgument> of(Resource resource) {
+        List<String> words = resource.arguments();
+        boolean ours = SCRIPTS.contains(resource.script());
+        if (words.isEmpty() || !(ours || resource.script().equals(SCRIPT_V6))) {
+            return Optional.empty();
+        }
+        // haresources tears "2001:db8::10" apart at its "::".
+        boolean v6 = !ours || SLASHES.split(words.getFirst(), 2)[0].contains(":");
+        return v6 ? Optional.of(read(String.join("::", words), true)) : v4(words);
+    }
+
+    /** The same at that interface. */
+    public AddressArgument at(String otherInterface) {
+        return new AddressArgument(v6, address, mask, otherInterface, label, broadcast);
+    }
+
+    /** "::" may stand before the broadcast address, and does so in files that Heartbeat reads. */
+    private static Optional<AddressArgument> v4(List<String> words) {
+        List<String> parts =
+                words.stream().flatMap(word -> Arrays.stream(word.split("::"))).toList();
+        boolean sound =
+                parts.size() == 1
+                        || (parts.size() == 2 && DOTTED.matcher(parts.getLast()).matches());
+        return sound ? Optional.of(read(String.join("/", parts), false)) : Optional.empty();
+    }
+
+    private static AddressArgument read(String text, boolean v6) {
+        Deque<String> parts = new ArrayDeque<>(List.of(SLASHES.split(text)));
+        String address = next(parts);
+        Pattern masks = v6 ? MASK_V6 : MASK_V4;
+        // "address/eth0": the mask may be left out altogether.
+        boolean masked = !parts.isEmpty() && masks.matcher(parts.getFirst()).matches();
+        String mask = masked ? next(parts) : "";
+        // Who names a broadcast address in place of the interface has nothing more to say.
+        boolean device = parts.isEmpty() || v6 || !DOTTED.matcher(parts.getFirst()).matches();
+        String[] on = (device ? next(parts) : "").split(":", 2);
+        return new AddressArgument(
+                v6, address, mask, on[0], on.length > 1 ? on[1] : "", v6 ? "" : next(parts));
+    }
+
+    private static String next(Deque<String> parts) {
+        return parts.isEmpty() ? "" : parts.removeFirst();
+    }
+}

@@ -1,0 +1,26 @@
+package heartbeat4j.core.resource;
+
+import java.util.List;
+
+/**
+ * Which addresses the daemon adds, finds and removes by itself: those whose scripts stand as they
+ * were shipped. Nothing between such addresses depends on their order.
+ *
+ * @param scripts names of scripts for IPv4 addresses
+ * @param scriptsV6 the same for IPv6 addresses
+ */
+public record BuiltInAddresses(List<String> scripts, List<String> scriptsV6) {
+    /** All are left to their scripts. */
+    public static final BuiltInAddresses NONE = new BuiltInAddresses(List.of(), List.of());
+
+    public BuiltInAddresses {
+        scripts = List.copyOf(scripts);
+        scriptsV6 = List.copyOf(scriptsV6);
+    }
+
+    public boolean includes(Resource resource) {
+        return AddressArgument.of(resource)
+                .filter(it -> (it.v6() ? scriptsV6 : scripts).contains(resource.script()))
+                .isPresent();
+    }
+}

@@ -1,0 +1,55 @@
+package heartbeat4j.core.resource;
+
+import static heartbeat4j.core.Invariants.check;
+
+import heartbeat4j.core.NodeName;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Resources that live together: started left to right, stopped right to left.
+ *
+ * @param order the nodes of its haresources line, best first; one alone is only preferred
+ */
+public record Group(GroupName name, List<NodeName> order, List<Resource> resources) {
+    public Group {
+        order = List.copyOf(order);
+        resources = List.copyOf(resources);
+        check(!order.isEmpty(), "group %s has no node", name);
+        check(!resources.isEmpty(), "group %s has no resource", name);
+    }
+
+    public Group(GroupName name, NodeName preferred, List<Resource> resources) {
+        this(name, List.of(preferred), resources);
+    }
+
+    /** The node that should run it. */
+    public NodeName preferred() {
+        return order.getFirst();
+    }
+
+    /** As a line of haresources. */
+    public String line() {
+        String texts = resources.stream().map(Resource::text).collect(Collectors.joining(" "));
+        return preferred().text() + " " + texts;
+    }
+
+    /** From a line of haresources, if it is one. */
+    public static Optional<Group> parse(GroupName name, String line) {
+        List<String> words = Arrays.stream(line.strip().split("\\s+")).toList();
+        boolean sound =
+                words.size() > 1
+                        && NodeName.isValid(words.getFirst())
+                        && words.stream().noneMatch(word -> word.replace(":", "").isEmpty());
+        return sound
+                ? Optional.of(
+                        new Group(
+                                name,
+                                new NodeName(words.getFirst()),
+                                words.stream().skip(1).map(Resource::parse).toList()))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,38 @@
+package heartbeat4j.core.resource;
+
+import static heartbeat4j.core.Invariants.check;
+
+import java.util.Collection;
+
+/** The key of a resource group: the first resource of its haresources line, as written. */
+public record GroupName(String text) implements Comparable<GroupName> {
+    public GroupName {
+        check(!text.isEmpty(), "empty group name");
+    }
+
+    // What Java makes for a record is slow in code that is translated quickly, as the daemon's is.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof GroupName that && text.equals(that.text);
+    }
+
+    @Override
+    public int hashCode() {
+        return text.hashCode();
+    }
+
+    @Override
+    public int compareTo(GroupName other) {
+        return text.compareTo(other.text);
+    }
+
+    @Override
+    public String toString() {
+        return text;
+    }
+
+    /** For an operator who has named a group that haresources lacks. */
+    public String notAmong(Collection<GroupName> groups) {
+        return "there is no group %s; haresources has %s".formatted(this, groups);
+    }
+}

@@ -1,0 +1,73 @@
+package heartbeat4j.core.resource;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a resource occupies, without the arguments that only say how: an address without its mask, a
+ * device without its mount options. Two lines with an equal identity share a resource.
+ */
+public record ResourceIdentity(Kind kind, String name) {
+    /** Decides whether lines of different nodes may both name the resource. */
+    public enum Kind {
+        /** Unique in the cluster. */
+        ADDRESS,
+        /** Loses data if it is active on two nodes. */
+        STORAGE,
+        /** May run once on each node. */
+        SERVICE,
+        /** Acts on every call, and holds nothing that another line could depend on. */
+        STATELESS
+    }
+
+    private static final List<String> ADDRESSES =
+            List.of("IPaddr", "IPaddr2", "IPv6addr", "floatip");
+    private static final List<String> STATELESS = List.of("MailTo", "Delay", "SendArp");
+    private static final List<String> STORAGE =
+            List.of("Filesystem", "drbddisk", "drbd", "LVM", "LVM-activate", "Raid1");
+
+    public static ResourceIdentity of(Resource resource) {
+        String key = resource.key().what();
+        Optional<AddressArgument> address = AddressArgument.of(resource);
+        if (address.isPresent()) {
+            // A router has the same link-local address on each of its links.
+            String zone = key.startsWith("fe80:") ? "%" + address.get().interfaceName() : "";
+            return new ResourceIdentity(Kind.ADDRESS, key + zone);
+        }
+        String script = resource.script();
+        List<String> arguments = resource.arguments();
+        if (script.equals("OCF") && arguments.size() >= 2) {
+            // [provider] type instance: the last two select the parameter file.
+            String type = arguments.get(arguments.size() - 2);
+            return new ResourceIdentity(kind(type), "OCF::" + type + "::" + arguments.getLast());
+        }
+        boolean device =
+                script.equals("Filesystem")
+                        && !arguments.isEmpty()
+                        && arguments.getFirst().matches("(/dev/|UUID=|LABEL=|-[LU]).+");
+        return new ResourceIdentity(kind(script), device ? arguments.getFirst() : key);
+    }
+
+    private static Kind kind(String agent) {
+        if (ADDRESSES.contains(agent)) {
+            return Kind.ADDRESS;
+        }
+        if (STATELESS.contains(agent)) {
+            return Kind.STATELESS;
+        }
+        return STORAGE.contains(agent) || agent.endsWith(".mount") ? Kind.STORAGE : Kind.SERVICE;
+    }
+
+    /**
+     * Lines that have one of these keys in common need the same owner: any lines with the same
+     * address, and lines of one node with the same resource.
+     */
+    public static List<String> exclusiveKeys(Group line) {
+        return line.resources().stream()
+                .map(ResourceIdentity::of)
+                .filter(it -> it.kind != Kind.STATELESS)
+                .map(it -> it.kind == Kind.ADDRESS ? it.name : line.preferred() + " " + it.name)
+                .distinct()
+                .toList();
+    }
+}

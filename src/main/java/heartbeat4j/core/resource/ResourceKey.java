@@ -1,0 +1,83 @@
+package heartbeat4j.core.resource;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * What a resource is, however it is written: {@code 192.0.2.10/24/eth0} and {@code
+ * IPaddr2::192.0.2.10/255.255.255.0/eth0:1} are the same.
+ *
+ * @param what may run on one node only: an address, or a script with its arguments
+ * @param place where on that node; an address with another mask or interface is put anew
+ */
+public record ResourceKey(String what, String place) {
+    private static final Pattern V4 = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}");
+    private static final Pattern V6 = Pattern.compile("[0-9a-fA-F:]*:[0-9a-fA-F:]*");
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,3}");
+    private static final int V6_PARTS = 8;
+
+    static ResourceKey of(Resource resource) {
+        return AddressArgument.of(resource).flatMap(ResourceKey::of).orElse(resource.key());
+    }
+
+    /** Of what is no address. */
+    static ResourceKey plain(String script, List<String> arguments) {
+        return new ResourceKey(script + "::" + String.join("::", arguments), "");
+    }
+
+    /** Label and broadcast address make no difference. */
+    private static Optional<ResourceKey> of(AddressArgument written) {
+        String place = bits(written.mask()) + "/" + written.interfaceName();
+        return (written.v6() ? v6(written.address()) : v4(written.address()))
+                .map(address -> new ResourceKey(address, place));
+    }
+
+    private static Optional<String> v4(String text) {
+        return V4.matcher(text).matches()
+                ? Optional.of(
+                        Arrays.stream(text.split("\\."))
+                                .map(part -> "" + Integer.parseInt(part))
+                                .collect(Collectors.joining(".")))
+                : Optional.empty();
+    }
+
+    /** All eight parts, without leading zeros. */
+    private static Optional<String> v6(String text) {
+        if (!V6.matcher(text).matches()) {
+            return Optional.empty();
+        }
+        int gap = text.indexOf("::");
+        List<String> all = new ArrayList<>(parts(gap < 0 ? text : text.substring(0, gap)));
+        List<String> tail = parts(gap < 0 ? "" : text.substring(gap + 2));
+        // "2001:db8::" has lost its end when nothing follows it.
+        IntStream.range(0, V6_PARTS - all.size() - tail.size()).forEach(_ -> all.add("0"));
+        all.addAll(tail);
+        return all.size() == V6_PARTS ? Optional.of(String.join(":", all)) : Optional.empty();
+    }
+
+    private static List<String> parts(String text) {
+        return text.isEmpty()
+                ? List.of()
+                : Arrays.stream(text.split(":"))
+                        .map(part -> part.toLowerCase(Locale.ROOT))
+                        .map(part -> part.replaceFirst("^0+(?=.)", ""))
+                        .toList();
+    }
+
+    /** Dotted masks are counted. */
+    private static String bits(String mask) {
+        if (!V4.matcher(mask).matches()) {
+            return NUMBER.matcher(mask).matches() ? "" + Integer.parseInt(mask) : mask;
+        }
+        return ""
+                + Arrays.stream(mask.split("\\."))
+                        .mapToInt(part -> Integer.bitCount(Integer.parseInt(part)))
+                        .sum();
+    }
+}

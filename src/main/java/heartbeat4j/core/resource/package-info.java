@@ -1,0 +1,2 @@
+/** Resources, resource groups and script results. */
+package heartbeat4j.core.resource;

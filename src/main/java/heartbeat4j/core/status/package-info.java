@@ -1,0 +1,2 @@
+/** The snapshot of a node's state that operators see. */
+package heartbeat4j.core.status;

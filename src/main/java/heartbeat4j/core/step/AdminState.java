@@ -1,0 +1,35 @@
+package heartbeat4j.core.step;
+
+import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.Durations;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The administrative state that a node keeps across reboots.
+ *
+ * @param unprobed checksums of the maintenance targets whose groups have yet to be probed here
+ */
+public record AdminState(List<AdminSetting> settings, List<String> unprobed) {
+    public static final AdminState NONE = new AdminState(List.of(), List.of());
+
+    public AdminState {
+        settings = List.copyOf(settings);
+        unprobed = List.copyOf(unprobed);
+    }
+
+    /** The same state so many seconds later. A clock that was set back extends no setting. */
+    public AdminState after(long seconds) {
+        Duration passed = Duration.ofSeconds(Math.max(0, seconds));
+        return new AdminState(
+                settings.stream()
+                        .map(it -> it.withLeft(it.left().map(left -> minus(left, passed))))
+                        .toList(),
+                unprobed);
+    }
+
+    private static Duration minus(Duration left, Duration passed) {
+        return Durations.longer(Duration.ZERO, left.minus(passed));
+    }
+}

@@ -1,0 +1,74 @@
+package heartbeat4j.core.step;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.status.Status;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+/** Gathers the actions of one step in order, and the last decisions with their reasons. */
+public final class Outbox {
+    /** On reaching it the oldest decision is forgotten. */
+    static final int DECISIONS_MAX = 50;
+
+    private final List<Action> actions = new ArrayList<>();
+    private final Deque<Status.Decision> decisions = new ArrayDeque<>();
+    private Moment now = new Moment(0);
+
+    public void beginStep(Moment moment) {
+        now = moment;
+    }
+
+    public void add(Action action) {
+        actions.add(action);
+    }
+
+    /** What others have to know before this life is over, decided as that may be. */
+    public void addBeforeEnd(Action action) {
+        int end = 0;
+        while (end < actions.size() && !endsLife(actions.get(end))) {
+            end++;
+        }
+        actions.add(end, action);
+    }
+
+    private static boolean endsLife(Action action) {
+        return action instanceof Action.Exit
+                || action instanceof Action.LeaveRunning
+                || action instanceof Action.Rejoin;
+    }
+
+    /** Tells a fact that is no decision. */
+    public void announce(Notice.Level level, String line) {
+        add(new Action.Announce(new Notice(level, line, "")));
+    }
+
+    /** Tells a decision and keeps it, with its reason, for {@code ha status}. */
+    public void decide(Notice.Level level, String line, String because) {
+        add(new Action.Announce(new Notice(level, line, because)));
+        if (decisions.size() == DECISIONS_MAX) {
+            decisions.removeFirst();
+        }
+        decisions.addLast(new Status.Decision(now, line, because));
+    }
+
+    /** Nothing may follow in this life. */
+    public boolean ending() {
+        return !actions.isEmpty()
+                && (actions.getLast() instanceof Action.Exit
+                        || actions.getLast() instanceof Action.LeaveRunning);
+    }
+
+    public List<Action> drain() {
+        List<Action> drained = List.copyOf(actions);
+        actions.clear();
+        return drained;
+    }
+
+    public List<Status.Decision> decisions() {
+        return List.copyOf(decisions);
+    }
+}

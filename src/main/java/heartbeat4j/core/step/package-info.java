@@ -1,0 +1,2 @@
+/** The inputs and outputs of one protocol step: events and actions. */
+package heartbeat4j.core.step;

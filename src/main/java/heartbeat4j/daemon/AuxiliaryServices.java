@@ -1,0 +1,181 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.Notice.Level;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.daemon.config.ConfigMapper;
+import heartbeat4j.daemon.resource.TakeoverCheck;
+import heartbeat4j.fencing.Fencer;
+import heartbeat4j.fencing.Reboot;
+import heartbeat4j.fencing.WatchdogManager;
+import heartbeat4j.host.Outcome;
+import heartbeat4j.host.netlink.RouteBackups;
+import heartbeat4j.host.process.RespawnedPrograms;
+import heartbeat4j.host.process.ScriptRunner;
+import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.runtime.SystemdNotifier;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What ha.cf puts beside the event loop on this machine: the watchdog, the device that resets
+ * others, the programs of respawn lines, route backups, and the takeover check. Called on the event
+ * loop's thread.
+ */
+final class AuxiliaryServices {
+    /** The daemon's exit code when it has told the machine to reboot. */
+    private static final int REBOOTING = 1;
+
+    private final DaemonContext context;
+    private final SystemdNotifier systemd;
+    private final WatchdogManager watchdog;
+    private final Fencer fencer;
+    private final RespawnedPrograms programs;
+    private final Reboot reboot;
+    private final RouteBackups routes;
+    private final TakeoverCheck takeover;
+    private boolean joined;
+
+    AuxiliaryServices(DaemonContext context, SystemdNotifier systemd, Path run, Path state) {
+        this.context = context;
+        this.systemd = systemd;
+        this.watchdog = new WatchdogManager(context, systemd);
+        this.fencer = new Fencer(context, state, run);
+        this.reboot = new Reboot(System.getenv().getOrDefault("HA_REBOOT", ""));
+        this.programs =
+                new RespawnedPrograms(
+                        run.resolve("respawn"), state.resolve("cores"), context::say, this::reboot);
+        this.routes = RouteBackups.start(context::floats, context::say);
+        this.takeover = new TakeoverCheck(context);
+        programs.endedAtStart().forEach(this::ended);
+    }
+
+    private void ended(ScriptRunner.Ended left) {
+        context.say(
+                left.gone() ? Level.WARN : Level.CRIT,
+                "program %s (pid %d) was left running by a heartbeat that was killed; it %s"
+                        .formatted(
+                                left.script(),
+                                left.pid(),
+                                left.gone() ? "has been ended" : "does not die"));
+    }
+
+    private boolean reboot(String why) {
+        if (reboot.now(why) instanceof Outcome.Failed(String reason)) {
+            context.say(Level.CRIT, "Unable to force reboot: " + reason);
+            return false;
+        }
+        return true;
+    }
+
+    /**
+     * As {@link #reboot}, and the heart stops, even on a machine that takes its time. Where it does
+     * not reboot at all, the watchdog starves; without one this node goes on, for others would take
+     * what it cannot stop.
+     */
+    void rebootForGood(String why) {
+        watchdog.starve();
+        Thread.ofPlatform()
+                .daemon()
+                .start(
+                        () -> {
+                            if (reboot(why)) {
+                                Runtime.getRuntime().halt(REBOOTING);
+                            }
+                        });
+    }
+
+    WatchdogManager guard() {
+        return watchdog;
+    }
+
+    Fencer fencer() {
+        return fencer;
+    }
+
+    /** This node is a member; also said by each later life of the daemon. */
+    void joined() {
+        if (!joined) {
+            joined = true;
+            fencer.watch();
+            keepPrograms();
+            takeover.start();
+        }
+    }
+
+    private void keepPrograms() {
+        programs.keep(
+                ConfigMapper.programs(context.configuration()),
+                context.environment().forResources());
+    }
+
+    /** After a reload. */
+    void changed(Configuration old) {
+        Configuration now = context.configuration();
+        watchdog.changed();
+        systemd.limit(context.configuration().timing().deadtime());
+        boolean opensNow = now.quorum().selfFence() && old.daemon().watchdog().isEmpty();
+        if (!opensNow && !now.daemon().watchdog().equals(old.daemon().watchdog())) {
+            context.say(Level.WARN, "the watchdog changed; it takes effect at the next start");
+        }
+        if (joined) {
+            if (!now.fencing().equals(old.fencing())) {
+                fencer.watch();
+            }
+            keepPrograms();
+            takeover.start();
+        }
+    }
+
+    /** This node was told to stop. */
+    void leave() {
+        Configuration configuration = context.configuration();
+        systemd.extendStop(configuration.limits().raisedShutdownTime(configuration.groups()));
+        programs.leave();
+    }
+
+    List<StatusDocument.Helper> view(Status status, Optional<String> unarmed) {
+        List<StatusDocument.Helper> all = new ArrayList<>();
+        watchdog.view(unarmed).ifPresent(all::add);
+        fencer.view(status.fences()).ifPresent(all::add);
+        programs.view().forEach(program -> all.add(view(program)));
+        all.addAll(takeover.view());
+        return all;
+    }
+
+    private static StatusDocument.Helper view(RespawnedPrograms.View program) {
+        RespawnedPrograms.Line line = program.line();
+        String name =
+                "%s %s %s"
+                        .formatted(
+                                line.failfast() ? "failfast" : "respawn",
+                                line.user(),
+                                line.command());
+        return switch (program.state()) {
+            case RespawnedPrograms.State.Running(long pid, int restarts) ->
+                    new StatusDocument.Helper(
+                            name,
+                            "runs",
+                            "pid " + pid + (restarts == 0 ? "" : ", restarted " + restarts + "x"),
+                            false);
+            case RespawnedPrograms.State.Waiting(String reason) ->
+                    new StatusDocument.Helper(name, "starting", reason, false);
+            case RespawnedPrograms.State.Over(String reason) ->
+                    new StatusDocument.Helper(name, "ended", reason, false);
+            case RespawnedPrograms.State.GivenUp(String reason) ->
+                    new StatusDocument.Helper(name, "given up", reason, true);
+        };
+    }
+
+    /** The programs end now, in reverse order; blocks until they have. */
+    void close() {
+        takeover.close();
+        programs.close();
+        fencer.close();
+        routes.close();
+    }
+}

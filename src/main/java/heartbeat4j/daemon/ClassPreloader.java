@@ -1,0 +1,97 @@
+package heartbeat4j.daemon;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.jar.JarFile;
+
+/**
+ * Loads every class that the daemon may need one day while its jars are still those that it was
+ * started from: an upgrade exchanges them below a running daemon, and a class that is read only at
+ * a takeover would then be missed, or come from another version.
+ */
+final class ClassPreloader {
+    /** Names of classes begin so; of the other libraries only a few classes are used. */
+    static final List<String> WANTED =
+            List.of(
+                    "heartbeat4j/",
+                    "com/google/gson/",
+                    "org/apache/commons/exec/",
+                    "org/apache/commons/compress/compressors/bzip2/",
+                    "org/apache/commons/compress/utils/BitInputStream",
+                    "org/bouncycastle/crypto/digests/GeneralDigest",
+                    "org/bouncycastle/crypto/digests/LongDigest",
+                    "org/bouncycastle/crypto/digests/MD5Digest",
+                    "org/bouncycastle/crypto/digests/SHA1Digest",
+                    "org/bouncycastle/crypto/digests/SHA256Digest",
+                    "org/bouncycastle/crypto/digests/SHA512Digest",
+                    "org/bouncycastle/crypto/macs/HMac",
+                    "org/bouncycastle/crypto/params/KeyParameter",
+                    "org/slf4j/",
+                    "ch/qos/logback/classic/spi/",
+                    "ch/qos/logback/core/spi/",
+                    "ch/qos/logback/core/status/");
+
+    /** What only commands with a life of their own use; the others the daemon runs itself, too. */
+    static final List<String> UNWANTED = List.of("heartbeat4j/cli/demo/", "heartbeat4j/migrate/");
+
+    private static final String SUFFIX = ".class";
+
+    private final CountDownLatch loaded = new CountDownLatch(1);
+
+    private ClassPreloader() {}
+
+    /** Begins at once, beside what else a start has to do. */
+    static ClassPreloader begin() {
+        ClassPreloader preloader = new ClassPreloader();
+        Thread.ofPlatform().daemon().name("provisions").start(preloader::load);
+        return preloader;
+    }
+
+    /** Blocks until everything is there. */
+    void await() throws InterruptedException {
+        loaded.await();
+    }
+
+    private void load() {
+        try {
+            for (String entry : System.getProperty("java.class.path").split(":")) {
+                if (entry.endsWith(".jar")) {
+                    load(Path.of(entry));
+                }
+            }
+        } finally {
+            loaded.countDown();
+        }
+    }
+
+    private static void load(Path file) {
+        try (JarFile jar = new JarFile(file.toFile())) {
+            jar.stream()
+                    .map(entry -> entry.getName())
+                    .filter(ClassPreloader::wanted)
+                    .forEach(ClassPreloader::loadClass);
+        } catch (IOException e) {
+            // The class path may name what is not there.
+            return;
+        }
+    }
+
+    static boolean wanted(String entry) {
+        return entry.endsWith(SUFFIX)
+                && !entry.endsWith("-info" + SUFFIX)
+                && WANTED.stream().anyMatch(entry::startsWith)
+                && UNWANTED.stream().noneMatch(entry::startsWith);
+    }
+
+    private static void loadClass(String entry) {
+        String name = entry.substring(0, entry.length() - SUFFIX.length()).replace('/', '.');
+        try {
+            Class<?> unused = Class.forName(name, false, ClassPreloader.class.getClassLoader());
+        } catch (ClassNotFoundException | LinkageError e) {
+            // A part of a library that needs another library: nobody here can have used it.
+            return;
+        }
+    }
+}

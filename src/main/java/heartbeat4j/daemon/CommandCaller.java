@@ -1,0 +1,22 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.control.ControlRequest;
+import heartbeat4j.control.ControlResult;
+import heartbeat4j.control.DaemonEndpoint;
+import heartbeat4j.control.clientapi.ClientConnection;
+import heartbeat4j.control.clientapi.ClientCredentials;
+import heartbeat4j.control.clientapi.InProcessCommands;
+
+/** What the daemon is to a command that it runs for somebody else. */
+record CommandCaller(ClientCredentials caller, DaemonEndpoint asked, ClientApiAdapter clients)
+        implements InProcessCommands.Daemon {
+    @Override
+    public ControlResult ask(ControlRequest request) {
+        return asked.ask(request);
+    }
+
+    @Override
+    public ClientConnection.SignOn signOn() {
+        return clients.signOn(caller);
+    }
+}

@@ -1,0 +1,143 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.config.ConfigResult;
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.Problem;
+import heartbeat4j.config.model.Severity;
+import heartbeat4j.control.ControlAnswer;
+import heartbeat4j.core.NodeUuid;
+import heartbeat4j.core.Notice;
+import heartbeat4j.daemon.config.ConfigMapper;
+import heartbeat4j.daemon.config.ConfigProblemLog;
+import heartbeat4j.daemon.config.ConfigReader;
+import heartbeat4j.engine.Engine;
+import heartbeat4j.link.LinkSet;
+import heartbeat4j.runtime.DaemonContext;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Reads the configuration again while the daemon runs. A bad one changes nothing; a good one takes
+ * effect at once, except what needs a restart, which is said.
+ */
+final class ConfigReloader {
+    private final DaemonContext context;
+    private final DaemonComponents components;
+    private final NodeUuid uuid;
+
+    ConfigReloader(DaemonContext context, DaemonComponents components, NodeUuid uuid) {
+        this.context = context;
+        this.components = components;
+        this.uuid = uuid;
+    }
+
+    /** Returns at once; reading may wait for a name server. */
+    void ask(Consumer<ControlAnswer> reply) {
+        Thread.ofPlatform()
+                .daemon()
+                .start(
+                        () -> {
+                            ConfigResult checked =
+                                    ConfigReader.read(
+                                            context.options().paths().configuration(),
+                                            Optional.empty());
+                            context.loop().post(engine -> reply.accept(apply(engine, checked)));
+                        });
+    }
+
+    private ControlAnswer apply(Engine engine, ConfigResult checked) {
+        checked.problems().forEach(problem -> ConfigProblemLog.say(context.journal(), problem));
+        return switch (checked) {
+            case ConfigResult.Rejected(List<Problem> problems) -> keepOld(first(problems));
+            case ConfigResult.Accepted(Configuration changed, List<Problem> problems) ->
+                    switch (takeOver(engine, changed)) {
+                        case ControlAnswer.Ok _ -> accepted(problems);
+                        case ControlAnswer refused -> refused;
+                    };
+        };
+    }
+
+    /** With what the files say that will not work, as ha check tells it. */
+    private static ControlAnswer accepted(List<Problem> problems) {
+        return new ControlAnswer.Ok(
+                Stream.concat(
+                                Stream.of("configuration reloaded"),
+                                problems.stream()
+                                        .filter(it -> it.severity() == Severity.WARNING)
+                                        .map(Problem::toString))
+                        .toList());
+    }
+
+    private static String first(List<Problem> problems) {
+        return problems.stream()
+                .filter(problem -> problem.severity() == Severity.ERROR)
+                .findFirst()
+                .map(Problem::toString)
+                .orElse("no problem");
+    }
+
+    private ControlAnswer keepOld(String reason) {
+        context.journal()
+                .write(
+                        new Notice(
+                                Notice.Level.ERROR,
+                                "Configuration not reloaded; the old one stays in force",
+                                reason));
+        return new ControlAnswer.Refused(reason);
+    }
+
+    private ControlAnswer takeOver(Engine engine, Configuration changed) {
+        Configuration old = context.configuration();
+        if (!changed.self().equals(old.self()) || !changed.nodes().equals(old.nodes())) {
+            return keepOld("the nodes changed; restart heartbeat for that");
+        }
+        boolean otherDevice =
+                old.daemon().watchdog().isPresent()
+                        && !old.daemon().watchdog().equals(changed.daemon().watchdog());
+        if (otherDevice && changed.quorum().selfFence() && components.helpers().guard().isOpen()) {
+            return keepOld("the watchdog of self_fence changed; stop and start heartbeat for that");
+        }
+        LinkSet links = components.links();
+        PingLinks pings = components.pings();
+        if (!changed.media().equals(old.media())) {
+            LinkSet before = links;
+            LinkSet after = components.linksOf(changed);
+            links = after;
+            PingLinks pingsBefore = pings;
+            PingLinks pingsAfter = components.pingsOf(changed);
+            pings = pingsAfter;
+            // Closing sends what is queued first; the loop must not wait for that.
+            Thread.ofPlatform()
+                    .daemon()
+                    .start(
+                            () -> {
+                                before.close();
+                                after.start();
+                            });
+            Thread.ofPlatform()
+                    .daemon()
+                    .start(
+                            () -> {
+                                pingsAfter.start();
+                                pingsBefore.close();
+                            });
+        }
+        if (!changed.logging().equals(old.logging())) {
+            context.say(
+                    Notice.Level.WARN,
+                    "the log directives changed; they take effect at the next start");
+        }
+        components.change(changed, links, pings);
+        components.helpers().changed(old);
+        components.addresses().changed();
+        components.health().changed();
+        components.director().changed();
+        engine.reload(
+                context.now(),
+                ConfigMapper.setup(changed, uuid, context.options().manageResources()));
+        return ControlAnswer.Ok.of("configuration reloaded");
+    }
+}

@@ -1,0 +1,149 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.control.CommandInvocation;
+import heartbeat4j.control.ControlAnswer;
+import heartbeat4j.control.ControlHandler;
+import heartbeat4j.control.ControlRequest;
+import heartbeat4j.control.DaemonEndpoint;
+import heartbeat4j.control.Version;
+import heartbeat4j.control.status.StatusJson;
+import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.engine.Engine;
+import heartbeat4j.runtime.DaemonContext;
+
+import java.io.IOException;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Carries operators' requests to the event loop and its answers back. */
+final class ControlDispatcher implements ControlHandler {
+    private final DaemonContext context;
+    private final DaemonComponents components;
+    private final RealEffects effects;
+    private final ReloadCommandHandler rereading;
+
+    ControlDispatcher(
+            DaemonContext context,
+            DaemonComponents components,
+            RealEffects effects,
+            ConfigReloader reload) {
+        this.context = context;
+        this.components = components;
+        this.effects = effects;
+        this.rereading = new ReloadCommandHandler(context, reload);
+    }
+
+    @Override
+    public void handle(ControlRequest request, Consumer<ControlAnswer> reply) {
+        switch (request) {
+            case ControlRequest.Status _ ->
+                    context.loop().post(engine -> reply.accept(status(engine)));
+            case ControlRequest.Standby standby ->
+                    order(new Event.Order.Standby(standby.scope().holdings()), reply);
+            case ControlRequest.Takeover takeover ->
+                    order(new Event.Order.Takeover(takeover.scope().word()), reply);
+            case ControlRequest.Stop _ ->
+                    context.loop()
+                            .post(
+                                    engine -> {
+                                        components.stop(engine, "an operator asked");
+                                        reply.accept(ControlAnswer.Ok.of("stopping"));
+                                    });
+            case ControlRequest.Restart(int seconds) -> restart(seconds, reply);
+            case ControlRequest.Reload _ -> rereading.ask(reply);
+            case ControlRequest.ConfirmFence(String node) ->
+                    order(new Event.Order.ConfirmFence(NodeName.of(node)), reply);
+            case ControlRequest.Fence(String node, boolean dryRun) ->
+                    fence(NodeName.of(node), dryRun, reply);
+            case ControlRequest.Move(String group, String node, long seconds, String reason) ->
+                    order(
+                            new Event.Order.Move(
+                                    new GroupName(group),
+                                    NodeName.of(node),
+                                    Duration.ofSeconds(seconds),
+                                    reason),
+                            reply);
+            case ControlRequest.Clear(String group) ->
+                    order(new Event.Order.Clear(new GroupName(group)), reply);
+            case ControlRequest.Administer command -> order(administer(command), reply);
+            case ControlRequest.Balancer _ -> components.director().view(reply);
+            case ControlRequest.Weigh order -> components.director().weigh(order, reply);
+            case ControlRequest.Parameter(String name) ->
+                    context.loop().post(_ -> reply.accept(parameter(name)));
+            case ControlRequest.Debug(int step) -> reply.accept(debug(step));
+            case ControlRequest.Version _ -> reply.accept(ControlAnswer.Ok.of(Version.text()));
+            case ControlRequest.Ping _ ->
+                    context.loop().post(_ -> reply.accept(ControlAnswer.Ok.of("pong")));
+        }
+    }
+
+    @Override
+    public Optional<List<String>> run(
+            CommandInvocation call, SocketChannel client, DaemonEndpoint asked) throws IOException {
+        CommandCaller caller =
+                new CommandCaller(ClientApiAdapter.credentials(client), asked, effects.clients());
+        return context.options().commands().run(call, caller);
+    }
+
+    private Event.Order administer(ControlRequest.Administer command) {
+        return new Event.Order.Administer(
+                AdminSetting.Kind.parse(command.kind()).orElseThrow(),
+                command.target(),
+                command.on(),
+                Optional.of(Duration.ofSeconds(command.seconds())).filter(Duration::isPositive),
+                command.user(),
+                effects.wallSeconds());
+    }
+
+    private void fence(NodeName node, boolean dryRun, Consumer<ControlAnswer> reply) {
+        if (dryRun) {
+            context.loop()
+                    .post(
+                            engine ->
+                                    components
+                                            .helpers()
+                                            .fencer()
+                                            .rehearse(
+                                                    node,
+                                                    engine.fenceAdvice(context.now(), node),
+                                                    reply));
+        } else {
+            order(new Event.Order.Fence(node), reply);
+        }
+    }
+
+    private void order(Event.Order order, Consumer<ControlAnswer> reply) {
+        context.loop()
+                .post(engine -> engine.operatorAsked(context.now(), effects.asks(reply), order));
+    }
+
+    private void restart(int seconds, Consumer<ControlAnswer> reply) {
+        Optional<String> obstacle = RestartPrecheck.obstacle(context);
+        if (obstacle.isPresent()) {
+            reply.accept(new ControlAnswer.Refused(obstacle.get()));
+        } else {
+            context.loop().post(e -> e.restartAsked(context.now(), effects.asks(reply), seconds));
+        }
+    }
+
+    private ControlAnswer status(Engine engine) {
+        return ControlAnswer.Ok.of(StatusJson.write(components.status(engine)));
+    }
+
+    private ControlAnswer parameter(String name) {
+        return context.parameter(name)
+                .<ControlAnswer>map(ControlAnswer.Ok::of)
+                .orElseGet(() -> new ControlAnswer.Refused("parameter " + name + " is not set"));
+    }
+
+    private ControlAnswer debug(int step) {
+        int level = context.journal().debugLevel(context.journal().debugLevel() + step);
+        return ControlAnswer.Ok.of("debug now set to " + level);
+    }
+}

@@ -1,0 +1,330 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.control.Version;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.LinkName;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.membership.Membership;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.daemon.config.ConfigMapper;
+import heartbeat4j.daemon.resource.DirectorManager;
+import heartbeat4j.daemon.resource.GroupMarkerFiles;
+import heartbeat4j.engine.DropReason;
+import heartbeat4j.engine.Engine;
+import heartbeat4j.engine.SignedMessageCodec;
+import heartbeat4j.health.HealthManager;
+import heartbeat4j.host.process.HookRunner;
+import heartbeat4j.host.process.ScriptRunner;
+import heartbeat4j.host.state.GenerationFile;
+import heartbeat4j.link.Datagram;
+import heartbeat4j.link.Link;
+import heartbeat4j.link.LinkCounts;
+import heartbeat4j.link.LinkFailure;
+import heartbeat4j.link.LinkListener;
+import heartbeat4j.link.LinkSet;
+import heartbeat4j.log.Counters;
+import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.runtime.SystemdNotifier;
+import heartbeat4j.vip.KernelLeases;
+import heartbeat4j.vip.KnownInterfaces;
+import heartbeat4j.vip.VipManager;
+
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Builds the parts of a daemon, and gives each what it needs. Only what speaks to all of them knows
+ * this: the start, a reload, orders and effects.
+ */
+final class DaemonComponents implements LinkListener {
+
+    private static final Duration HANDLER_LIMIT = Duration.ofMinutes(5);
+
+    private final DaemonContext context;
+    private final SystemdNotifier systemd;
+    private final Counters counters = new Counters();
+    private final ScriptRunner runner;
+    private final HookRunner handlers;
+    private final GroupMarkerFiles marks;
+    private final GenerationFile generations;
+    private final AuxiliaryServices helpers;
+    private final HealthManager health;
+    private final KernelLeases leases;
+    private final DirectorManager director;
+    private final KnownInterfaces interfaces = new KnownInterfaces();
+    private final SilentPeerDiagnosis silentHosts;
+    private final VipManager vips;
+
+    private final AtomicLong loopedBack = new AtomicLong();
+    private volatile Optional<byte[]> lastSent = Optional.empty();
+    private LinkSet links;
+    private PingLinks pings;
+
+    DaemonComponents(DaemonContext context, SystemdNotifier systemd) {
+        this.context = context;
+        this.systemd = systemd;
+
+        Path etc = context.options().paths().configuration();
+        Path run = context.options().paths().controlSocket().toAbsolutePath().getParent();
+
+        runner = new ScriptRunner(context.options().paths().state(), run.resolve("scripts"));
+        runner.endedAtStart().forEach(context::ended);
+        handlers =
+                new HookRunner(
+                        etc.resolve("rc.d"),
+                        etc.resolve("harc"),
+                        runner,
+                        HANDLER_LIMIT,
+                        this::handled);
+        marks = new GroupMarkerFiles(run.resolve("groups"));
+        generations =
+                new GenerationFile(context.options().paths().state().resolve("hb_generation"));
+        helpers = new AuxiliaryServices(context, systemd, run, context.options().paths().state());
+        health = new HealthManager(context, interfaces, run, context.options().paths().state());
+        director = new DirectorManager(context, marks, run, context.options().paths().state());
+        silentHosts = new SilentPeerDiagnosis(context);
+        links = linksOf(context.configuration());
+        pings = pingsOf(context.configuration());
+        vips = new VipManager(context);
+        leases = new KernelLeases(context, vips);
+    }
+
+    @Override
+    public void carries() {
+        context.beUrgent();
+    }
+
+    private void handled(HookRunner.Report report) {
+        if (!report.result().succeeded()) {
+            String how =
+                    report.result().timedOut()
+                            ? "was killed at its time limit"
+                            : "ended with code " + report.result().exitCode();
+            context.say(Notice.Level.WARN, report.script() + " " + how);
+        }
+    }
+
+    LinkSet linksOf(Configuration changed) {
+        return new LinkSet(
+                ConfigMapper.media(changed),
+                new LinkDevices(context::floats),
+                this,
+                () -> context.now().nanos());
+    }
+
+    PingLinks pingsOf(Configuration changed) {
+        return new PingLinks(
+                ConfigMapper.pings(changed), context.loop(), context::now, context.journal());
+    }
+
+    ScriptRunner runner() {
+        return runner;
+    }
+
+    HookRunner handlers() {
+        return handlers;
+    }
+
+    GroupMarkerFiles marks() {
+        return marks;
+    }
+
+    GenerationFile generations() {
+        return generations;
+    }
+
+    AuxiliaryServices helpers() {
+        return helpers;
+    }
+
+    HealthManager health() {
+        return health;
+    }
+
+    DirectorManager director() {
+        return director;
+    }
+
+    KernelLeases leases() {
+        return leases;
+    }
+
+    VipManager addresses() {
+        return vips;
+    }
+
+    KnownInterfaces interfaces() {
+        return interfaces;
+    }
+
+    SilentPeerDiagnosis silentHosts() {
+        return silentHosts;
+    }
+
+    LinkSet links() {
+        return links;
+    }
+
+    void send(byte[] packet) {
+        lastSent = Optional.of(packet);
+        links.send(packet);
+    }
+
+    PingLinks pings() {
+        return pings;
+    }
+
+    /** On the loop's thread. */
+    void change(Configuration changed, LinkSet changedLinks, PingLinks changedPings) {
+        context.change(changed);
+        links = changedLinks;
+        pings = changedPings;
+    }
+
+    /** On the loop's thread. */
+    void stop(Engine engine, String why) {
+        // Before the groups stop, which may take long.
+        systemd.stopping();
+        helpers.leave();
+        health.leave();
+        engine.shutdownAsked(context.now(), why);
+    }
+
+    // ---- what the links tell, on their threads ----
+
+    @Override
+    public void packet(Datagram packet) {
+        byte[] bytes = packet.bytes();
+        // Broadcasts loop back, and each would cost the event loop as much as a peer's packet.
+        if (lastSent.filter(sent -> Arrays.equals(sent, bytes)).isPresent()) {
+            loopedBack.incrementAndGet();
+            return;
+        }
+        LinkName link = new LinkName(packet.link());
+        boolean waits =
+                context.loop()
+                        .offer(
+                                packet.sender(),
+                                bytes.length,
+                                engine ->
+                                        engine.packetArrived(
+                                                context.now(),
+                                                bytes,
+                                                link,
+                                                packet.sender().getHostAddress(),
+                                                opening -> came(opening, packet.sender())));
+        if (!waits) {
+            String from = packet.sender().getHostAddress();
+            packetDropped(link, DropReason.FLOODED, from + " sends more than can be looked at");
+        }
+    }
+
+    /** On the loop's thread. */
+    private void came(SignedMessageCodec.Opening opening, InetAddress sender) {
+        switch (opening) {
+            case SignedMessageCodec.Opening.Let(Message message) ->
+                    silentHosts.heard(message, sender);
+            case SignedMessageCodec.Opening.Kept(DropReason reason, _) -> {
+                if (reason == DropReason.BAD_SIGNATURE) {
+                    silentHosts.refused(sender);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void opened(Link link) {
+        context.say(
+                Notice.Level.INFO, "UDP heartbeat started on %s (%s)".formatted(link.name(), link));
+    }
+
+    @Override
+    public void failed(Link link, LinkFailure failure) {
+        context.journal()
+                .write(
+                        new Notice(
+                                Notice.Level.ERROR,
+                                "Link %s cannot be used: %s".formatted(link, failure.cause()),
+                                failure.fix()));
+    }
+
+    /** On any thread. */
+    void packetDropped(LinkName link, DropReason reason, String text) {
+        counters.count(reason.counter());
+        if (context.configuration().logging().badPackets()) {
+            String line = "packet from %s dropped: %s".formatted(link, text);
+            String kind = "packets dropped: " + reason.counter().words();
+            context.journal().write(new Notice(Notice.Level.WARN, line, ""), kind);
+        }
+    }
+
+    // ---- what operators see ----
+
+    StatusDocument status(Engine engine) {
+        Moment now = context.now();
+        Status status = engine.status(now);
+        List<StatusDocument.Counters> carried =
+                linkCounts().entrySet().stream()
+                        .map(e -> new StatusDocument.Counters(e.getKey(), e.getValue()))
+                        .toList();
+        StatusDocument.Surroundings surroundings =
+                new StatusDocument.Surroundings(
+                        Version.text(),
+                        ProcessHandle.current().pid(),
+                        parameters(),
+                        carried,
+                        helpers().view(status, engine.unarmed()),
+                        director().summary(),
+                        vips.view(engine),
+                        health.watches()::nextMillis,
+                        health.notified(),
+                        counters.counted(),
+                        ignored(engine));
+        return StatusDocument.of(status, now, surroundings);
+    }
+
+    private SortedMap<String, Long> ignored(Engine engine) {
+        SortedMap<String, Long> ignored = new TreeMap<>(engine.ignored());
+        if (loopedBack.get() > 0) {
+            ignored.merge(Membership.OWN_PACKET, loopedBack.get(), Long::sum);
+        }
+        return ignored;
+    }
+
+    private SortedMap<String, String> parameters() {
+        return new TreeMap<>(context.configuration().parameters());
+    }
+
+    /** What was dropped since the start, by reason. */
+    Counters counters() {
+        return counters;
+    }
+
+    /** Per link: what it carried. */
+    private Map<String, SortedMap<String, Long>> linkCounts() {
+        Map<String, SortedMap<String, Long>> all = new TreeMap<>();
+        links.links().forEach(link -> all.put(link.toString(), values(link.counts())));
+        pings.counts().forEach((line, counts) -> all.put(line, values(counts)));
+        return all;
+    }
+
+    private static SortedMap<String, Long> values(LinkCounts counts) {
+        SortedMap<String, Long> values = new TreeMap<>();
+        values.put("sent", counts.sent());
+        values.put("received", counts.received());
+        values.put("send_errors", counts.sendErrors());
+        values.put("dropped", counts.dropped());
+        return values;
+    }
+}

@@ -1,0 +1,123 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.core.Notice;
+import heartbeat4j.daemon.config.HostName;
+import heartbeat4j.host.JournalStream;
+import heartbeat4j.host.NativeSyslog;
+import heartbeat4j.log.Journal;
+import heartbeat4j.log.JournalAppender;
+import heartbeat4j.log.JournalSettings;
+import heartbeat4j.log.LogIdentity;
+import heartbeat4j.log.Syslog;
+import heartbeat4j.runtime.DaemonOptions;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Optional;
+
+/** Makes the daemon's journal as ha.cf wants it. */
+public final class LogSetup {
+    private static final String DAEMON = "heartbeat";
+    private static final String OBSERVER = "heartbeat-observe";
+
+    private LogSetup() {}
+
+    /** To standard error alone, until ha.cf has been read. */
+    static Journal beforeConfiguration(DaemonOptions options) {
+        return new Journal(
+                new JournalSettings(
+                        identity(DAEMON),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        true,
+                        options.debug()),
+                InstantSource.system());
+    }
+
+    /** Standard error is written too, unless the systemd journal would get each line twice. */
+    static Journal asConfigured(DaemonOptions options, Configuration configuration) {
+        Configuration.Logging logging = configuration.logging();
+        Optional<Syslog> syslog = syslog(logging, DAEMON);
+        Journal journal =
+                new Journal(
+                        new JournalSettings(
+                                identity(DAEMON),
+                                logging.logfile().map(Path::of),
+                                logging.debugfile().map(Path::of),
+                                syslog,
+                                syslog.isEmpty() || !JournalStream.duplicatesSyslog(),
+                                Math.max(logging.debug(), options.debug())),
+                        InstantSource.system());
+        JournalAppender.install(journal);
+        return journal;
+    }
+
+    /**
+     * An observer's own places, beside those of the daemon that it listens to: no line of its may
+     * stand in a log that others read as Heartbeat's.
+     */
+    public static Journal forObserver(DaemonOptions options, Configuration configuration) {
+        Configuration.Logging logging = configuration.logging();
+        LogIdentity identity = identity(OBSERVER);
+        Journal journal =
+                new Journal(
+                        new JournalSettings(
+                                identity,
+                                logging.logfile().map(file -> Path.of(file + "-observe")),
+                                Optional.empty(),
+                                syslog(logging, OBSERVER),
+                                true,
+                                Math.max(logging.debug(), options.debug())),
+                        InstantSource.system());
+        JournalAppender.install(journal);
+        return journal;
+    }
+
+    /** The facility of ha.cf; without any log directive the system log, as Heartbeat's logd. */
+    private static Optional<Syslog> syslog(Configuration.Logging logging, String program) {
+        boolean nothingSaid =
+                logging.facility().isEmpty()
+                        && logging.logfile().isEmpty()
+                        && logging.debugfile().isEmpty();
+        String facility = nothingSaid ? "daemon" : logging.facility().orElse("none");
+        return NativeSyslog.facility(facility)
+                .map(number -> NativeSyslog.open(program, number))
+                .map(log -> (severity, text) -> log.log(severityOf(severity), text));
+    }
+
+    private static NativeSyslog.Severity severityOf(int number) {
+        return switch (number) {
+            case 2 -> NativeSyslog.Severity.CRITICAL;
+            case 3 -> NativeSyslog.Severity.ERROR;
+            case 4 -> NativeSyslog.Severity.WARNING;
+            case 7 -> NativeSyslog.Severity.DEBUG;
+            default -> NativeSyslog.Severity.INFO;
+        };
+    }
+
+    private static LogIdentity identity(String program) {
+        return new LogIdentity(HostName.read(), program, ProcessHandle.current().pid());
+    }
+
+    static Notice notice(Notice.Level level, String line) {
+        return new Notice(level, line, "");
+    }
+
+    /** A thread has ended by a mistake of ours; the daemon goes on without it. */
+    static void crashed(Journal journal, String thread, Throwable e) {
+        journal.write(notice(Notice.Level.CRIT, "thread \"%s\" has ended".formatted(thread)));
+        crashed(journal, e);
+    }
+
+    static void crashed(Journal journal, Throwable e) {
+        StringWriter text = new StringWriter();
+        e.printStackTrace(new PrintWriter(text));
+        for (String line : text.toString().split("\n")) {
+            journal.write(notice(Notice.Level.CRIT, line.stripTrailing().replace('\t', ' ')));
+        }
+    }
+}

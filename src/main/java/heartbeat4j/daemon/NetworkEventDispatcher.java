@@ -1,0 +1,120 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.core.LinkName;
+import heartbeat4j.core.Notice;
+import heartbeat4j.engine.Engine;
+import heartbeat4j.health.HealthManager;
+import heartbeat4j.host.netlink.InterfaceAddress;
+import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.host.netlink.NetlinkMonitor;
+import heartbeat4j.host.netlink.NetworkEvent;
+import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.vip.KernelLeases;
+import heartbeat4j.vip.KnownInterfaces;
+import heartbeat4j.vip.VipManager;
+
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Tells all parts of the daemon what happens to addresses and interfaces of this machine, whoever
+ * does it.
+ */
+final class NetworkEventDispatcher implements AutoCloseable {
+    private final DaemonContext context;
+    private final KnownInterfaces interfaces;
+    private final KernelLeases leases;
+    private final VipManager vips;
+    private final HealthManager health;
+    private Optional<NetlinkMonitor> monitor = Optional.empty();
+
+    NetworkEventDispatcher(
+            DaemonContext context,
+            KnownInterfaces interfaces,
+            KernelLeases leases,
+            VipManager vips,
+            HealthManager health) {
+        this.context = context;
+        this.interfaces = interfaces;
+        this.leases = leases;
+        this.vips = vips;
+        this.health = health;
+    }
+
+    void start() {
+        try {
+            monitor =
+                    Optional.of(
+                            NetlinkMonitor.start(
+                                    event ->
+                                            context.loop()
+                                                    .post(engine -> happened(engine, event))));
+        } catch (IOException e) {
+            context.say(
+                    Notice.Level.WARN,
+                    "Changes of the network are not seen; addresses that others remove are put"
+                            + " back when their lease is refreshed, or never without one, and"
+                            + " track_interface lines are without effect: "
+                            + e.getMessage());
+        }
+    }
+
+    private void happened(Engine engine, NetworkEvent event) {
+        switch (event) {
+            case NetworkEvent.AddressAdded(InterfaceAddress address) ->
+                    leases.added(engine, address, known().name(address), known().all());
+            case NetworkEvent.AddressRemoved(InterfaceAddress address) ->
+                    leases.removed(engine, address, known().name(address), known().all());
+            case NetworkEvent.InterfaceAdded(InterfaceState state) -> {
+                known().is(state);
+                carrier(engine, state, state.carrier());
+            }
+            case NetworkEvent.InterfaceRenamed(InterfaceState before, InterfaceState state) -> {
+                known().is(state);
+                before.names().stream()
+                        .filter(name -> !state.isCalled(name))
+                        .forEach(name -> carrier(engine, name, false));
+                carrier(engine, state, state.carrier());
+            }
+            case NetworkEvent.LookAgain(String _, var all, var addresses) -> {
+                known().are(all);
+                all.forEach(state -> carrier(engine, state, state.carrier()));
+                leases.reconcile(engine, addresses, all);
+            }
+            case NetworkEvent.InterfaceUp(InterfaceState state) -> {
+                known().is(state);
+                carrier(engine, state, true);
+            }
+            case NetworkEvent.InterfaceDown(InterfaceState state) -> {
+                known().is(state);
+                carrier(engine, state, false);
+            }
+            case NetworkEvent.InterfaceRemoved(InterfaceState state) -> {
+                known().gone(state);
+                carrier(engine, state, false);
+            }
+            case NetworkEvent.AddressChanged _, NetworkEvent.MacChanged _ -> {}
+        }
+        vips.happened(event);
+        health.happened(event);
+    }
+
+    /** By each of its names: ha.cf may use any. */
+    private void carrier(Engine engine, InterfaceState state, boolean present) {
+        state.names().forEach(name -> carrier(engine, name, present));
+    }
+
+    /** Of other interfaces than those of heartbeat links the core takes no notice. */
+    private void carrier(Engine engine, String name, boolean present) {
+        engine.carrierChanged(context.now(), new LinkName(name), present);
+    }
+
+    private KnownInterfaces known() {
+        return interfaces;
+    }
+
+    @Override
+    public void close() {
+        monitor.ifPresent(NetlinkMonitor::close);
+    }
+}

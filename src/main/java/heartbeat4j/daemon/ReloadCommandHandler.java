@@ -1,0 +1,62 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.control.ControlAnswer;
+import heartbeat4j.core.Notice.Level;
+import heartbeat4j.runtime.DaemonContext;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Reads the configuration again because an operator asked, and logs that in the words by which
+ * Heartbeat's monitoring knows it.
+ */
+final class ReloadCommandHandler {
+    private final DaemonContext context;
+    private final ConfigReloader reload;
+    private Optional<FileTime> known;
+
+    ReloadCommandHandler(DaemonContext context, ConfigReloader reload) {
+        this.context = context;
+        this.reload = reload;
+        known = changed();
+    }
+
+    private Optional<FileTime> changed() {
+        Path file = context.options().paths().configuration().resolve(ConfigFiles.HA_CF);
+        try {
+            return Optional.of(Files.getLastModifiedTime(file));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    void ask(Consumer<ControlAnswer> reply) {
+        long pid = ProcessHandle.current().pid();
+        context.say(
+                Level.INFO, "Signalling heartbeat pid %d to reread config files".formatted(pid));
+        reload.ask(
+                answer -> {
+                    if (answer instanceof ControlAnswer.Ok) {
+                        say();
+                    }
+                    reply.accept(answer);
+                });
+    }
+
+    /** On the loop's thread. */
+    private void say() {
+        Optional<FileTime> now = changed();
+        context.say(
+                Level.INFO,
+                now.equals(known)
+                        ? "Rereading authentication file."
+                        : "ha.cf is in force as it is now, without a heartbeat restart exec");
+        known = now;
+    }
+}

@@ -1,0 +1,55 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.config.ConfigResult;
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.Problem;
+import heartbeat4j.config.model.Severity;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.daemon.config.ConfigReader;
+import heartbeat4j.runtime.DaemonContext;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Whether the daemon that starts next would know what this one leaves running. */
+final class RestartPrecheck {
+    private RestartPrecheck() {}
+
+    /** Why nothing may be left to it, if so. */
+    static Optional<String> obstacle(DaemonContext context) {
+        return switch (ConfigReader.read(
+                context.options().paths().configuration(), Optional.empty())) {
+            case ConfigResult.Rejected(List<Problem> problems) ->
+                    Optional.of(
+                            "heartbeat could not start again: "
+                                    + problems.stream()
+                                            .filter(p -> p.severity() == Severity.ERROR)
+                                            .findFirst()
+                                            .map(Problem::toString)
+                                            .orElse("see ha check"));
+            case ConfigResult.Accepted accepted ->
+                    difference(context.configuration(), accepted.configuration());
+        };
+    }
+
+    private static Optional<String> difference(Configuration now, Configuration next) {
+        if (!now.policy().nodes().equals(next.policy().nodes())) {
+            return Optional.of("the nodes of ha.cf are others than those of this daemon");
+        }
+        if (now.quorum().selfFence() != next.quorum().selfFence()) {
+            return Optional.of("self_fence has changed in ha.cf; reread it first (heartbeat -r)");
+        }
+        if (now.quorum().selfFence() && !now.daemon().watchdog().equals(next.daemon().watchdog())) {
+            return Optional.of("ha.cf names another watchdog, so nobody would feed the armed one");
+        }
+        return now.groups().stream()
+                .filter(group -> !next.groups().contains(group))
+                .map(Group::name)
+                .findFirst()
+                .map(
+                        group ->
+                                "haresources has changed and says otherwise of group %s;"
+                                                .formatted(group)
+                                        + " reread it first (heartbeat -r)");
+    }
+}

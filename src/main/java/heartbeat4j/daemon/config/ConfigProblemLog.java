@@ -1,0 +1,31 @@
+package heartbeat4j.daemon.config;
+
+import heartbeat4j.config.ConfigResult;
+import heartbeat4j.config.model.Problem;
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.log.Journal;
+
+/** Writes the problems of a configuration as log lines. */
+public final class ConfigProblemLog {
+    private ConfigProblemLog() {}
+
+    /** What is worth knowing of files that are good enough; legacy has Heartbeat's own line. */
+    public static void say(Journal journal, ConfigResult.Accepted files) {
+        if (files.configuration().policy().failback() == Failback.LEGACY) {
+            String line = "Deprecated 'legacy' auto_failback option selected.";
+            journal.write(new Notice(Notice.Level.WARN, line, ""));
+        }
+        files.problems().forEach(problem -> say(journal, problem));
+    }
+
+    public static void say(Journal journal, Problem problem) {
+        Notice.Level level =
+                switch (problem.severity()) {
+                    case ERROR -> Notice.Level.ERROR;
+                    case WARNING -> Notice.Level.WARN;
+                    case NOTE -> Notice.Level.INFO;
+                };
+        journal.write(new Notice(level, problem.toString(), ""));
+    }
+}

@@ -1,0 +1,180 @@
+package heartbeat4j.daemon.config;
+
+import heartbeat4j.config.ConfigFiles;
+import heartbeat4j.config.ConfigResult;
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.Problem;
+import heartbeat4j.config.model.Severity;
+import heartbeat4j.config.syntax.PlainText;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.director.config.DirectorExplanation;
+import heartbeat4j.director.config.DirectorFileParser;
+import heartbeat4j.director.config.ServiceCache;
+import heartbeat4j.director.model.DataPlaneKind;
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.Finding;
+import heartbeat4j.director.nft.Firewall;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds and judges the files of load balancers that haresources names, and ldirectord.cf. */
+public final class DirectorFiles {
+    static final String USUAL = "ldirectord.cf";
+
+    /** Thousands of servers have a line each; a larger file is none of a load balancer. */
+    private static final int BYTES_MAX = 4_000_000;
+
+    private static final List<Path> NFT =
+            List.of(Path.of("/usr/sbin/nft"), Path.of("/sbin/nft"), Path.of("/usr/bin/nft"));
+
+    private DirectorFiles() {}
+
+    /**
+     * The verdict on one file.
+     *
+     * @param used a group needs it
+     * @param words what it means, in sentences; empty when it is invalid
+     */
+    public record Verdict(
+            Path file, boolean used, boolean valid, List<Problem> problems, List<String> words) {
+        public Verdict {
+            problems = List.copyOf(problems);
+            words = List.copyOf(words);
+        }
+    }
+
+    /**
+     * Validates all files that exist or are named in haresources.
+     *
+     * @param live they are this host's own files, so its firewall matters
+     */
+    public static List<Verdict> read(Path folder, ConfigResult checked, boolean live) {
+        boolean installed =
+                new LocalHostFacts(folder, Optional.empty())
+                        .resourceScriptPath("ldirectord")
+                        .isPresent();
+        Map<Path, Boolean> used = new LinkedHashMap<>();
+        if (checked instanceof ConfigResult.Accepted accepted) {
+            accepted.configuration().groups().stream()
+                    .flatMap(group -> group.resources().stream())
+                    .filter(DirectorFiles::balances)
+                    .forEach(
+                            resource ->
+                                    used.put(
+                                            file(folder, resource),
+                                            !installed || resource.script().equals("director")));
+        }
+        List<Verdict> verdicts = new ArrayList<>();
+        used.forEach((file, ours) -> verdicts.add(judged(file, true, ours, live)));
+        Path usual = folder.resolve(USUAL);
+        if (!used.containsKey(usual) && Files.isRegularFile(usual)) {
+            verdicts.add(judged(usual, false, !installed, false));
+        }
+        return verdicts;
+    }
+
+    static boolean balances(Resource resource) {
+        return resource.script().equals("director") || resource.script().equals("ldirectord");
+    }
+
+    /** Where ldirectord looks for it. */
+    public static Path file(Path folder, Resource resource) {
+        String name = resource.arguments().isEmpty() ? USUAL : resource.arguments().getFirst();
+        Path below = folder.resolve("conf").resolve(name);
+        return !Files.exists(folder.resolve(name)) && Files.exists(below)
+                ? below
+                : folder.resolve(name);
+    }
+
+    /** Asks name servers where the file has names. */
+    public static DirectorFile.Read read(Path file, ServiceCache before) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+            if (bytes.length > BYTES_MAX) {
+                throw new IOException("it has more than " + BYTES_MAX + " bytes");
+            }
+            String text = ConfigFiles.text(bytes);
+            return DirectorFileParser.read(PlainText.of(text), new LocalHostResolver(), before);
+        }
+    }
+
+    /**
+     * @param ours no ldirectord reads it, but the daemon
+     */
+    private static Verdict judged(Path file, boolean used, boolean ours, boolean live) {
+        String name = file.getFileName().toString();
+        DirectorFile.Read read;
+        try {
+            read = read(file, new ServiceCache());
+        } catch (IOException e) {
+            Problem problem =
+                    e instanceof NoSuchFileException
+                            ? new Problem(
+                                    name,
+                                    0,
+                                    Severity.WARNING,
+                                    "there is no such file; starting its resource fails")
+                            : new Problem(
+                                    name, 0, Severity.ERROR, "cannot be read: " + e.getMessage());
+            return new Verdict(file, used, false, List.of(problem), List.of());
+        }
+        List<Finding> findings = new ArrayList<>(read.findings());
+        boolean valid = read instanceof DirectorFile.Read.Accepted;
+        List<String> words = List.of();
+        List<Problem> firewall = List.of();
+        if (read instanceof DirectorFile.Read.Accepted(DirectorFile all, _)) {
+            findings.addAll(ours ? all.limits() : List.of());
+            valid = !ours || all.possible();
+            boolean nftables = ours && used && all.dataPlane() == DataPlaneKind.NFTABLES;
+            firewall = nftables && live ? firewall(name, all) : firewall;
+            if (nftables && NFT.stream().noneMatch(Files::isExecutable)) {
+                findings.add(
+                        new Finding(
+                                1,
+                                Finding.Weight.WARNING,
+                                "there is no nft here, without which nothing is shared: install"
+                                        + " nftables"));
+            }
+            words = valid ? visible(DirectorExplanation.of(all)) : words;
+        }
+        List<Problem> problems =
+                Stream.concat(
+                                findings.stream().sorted().map(finding -> problem(name, finding)),
+                                firewall.stream())
+                        .toList();
+        return new Verdict(file, used, valid, problems, words);
+    }
+
+    private static List<Problem> firewall(String name, DirectorFile file) {
+        Firewall.Report report = Firewall.inspect(file);
+        return Stream.concat(
+                        report.blocks().stream()
+                                .map(it -> new Problem(name, 0, Severity.WARNING, it)),
+                        report.notes().stream().map(it -> new Problem(name, 0, Severity.NOTE, it)))
+                .toList();
+    }
+
+    private static List<String> visible(List<String> lines) {
+        return lines.stream().map(ConfigText::visible).toList();
+    }
+
+    private static Problem problem(String file, Finding finding) {
+        Severity severity =
+                switch (finding.weight()) {
+                    case ERROR -> Severity.ERROR;
+                    case WARNING -> Severity.WARNING;
+                    case NOTE -> Severity.NOTE;
+                };
+        return new Problem(file, finding.line(), severity, ConfigText.visible(finding.text()));
+    }
+}

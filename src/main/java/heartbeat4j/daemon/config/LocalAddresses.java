@@ -1,0 +1,67 @@
+package heartbeat4j.daemon.config;
+
+import heartbeat4j.config.model.HostAddress;
+import heartbeat4j.host.netlink.InterfaceAddress;
+import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.host.netlink.Netlink;
+import heartbeat4j.host.netlink.NetlinkAnswer;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The addresses of this machine, as the checks of a configuration want to know them. */
+final class LocalAddresses {
+    private LocalAddresses() {}
+
+    /** None where the kernel does not tell. */
+    static List<HostAddress> read() {
+        try (Netlink netlink = Netlink.open()) {
+            return of(told(netlink.interfaces()), told(netlink.addresses()));
+        } catch (IOException _) {
+            return List.of();
+        }
+    }
+
+    private static <T> List<T> told(NetlinkAnswer<List<T>> answer) {
+        return switch (answer) {
+            case NetlinkAnswer.Told<List<T>>(List<T> list) -> list;
+            case NetlinkAnswer.Refused<List<T>> _ -> List.of();
+        };
+    }
+
+    static List<HostAddress> of(List<InterfaceState> interfaces, List<InterfaceAddress> addresses) {
+        Map<Integer, InterfaceState> byIndex = new HashMap<>();
+        interfaces.forEach(state -> byIndex.put(state.index(), state));
+        Map<String, InterfaceAddress> firsts = new HashMap<>();
+        for (InterfaceAddress address : addresses) {
+            if (address.ipv4()) {
+                firsts.putIfAbsent(family(address), address);
+            } else if (address.scope() == 0) {
+                // The kernel lists the youngest of them first.
+                firsts.put(family(address), address);
+            }
+        }
+        List<HostAddress> all = new ArrayList<>();
+        for (InterfaceAddress address : addresses) {
+            InterfaceState state = byIndex.get(address.index());
+            if (state != null) {
+                boolean first = address.equals(firsts.get(family(address)));
+                all.add(
+                        new HostAddress(
+                                state.name(),
+                                state.loopback(),
+                                address.address(),
+                                address.prefix(),
+                                first));
+            }
+        }
+        return all;
+    }
+
+    private static String family(InterfaceAddress address) {
+        return address.index() + (address.ipv4() ? " 4" : " 6");
+    }
+}

@@ -1,0 +1,301 @@
+package heartbeat4j.daemon.config;
+
+import heartbeat4j.config.model.AgentInterface;
+import heartbeat4j.config.model.Capability;
+import heartbeat4j.config.model.HostAddress;
+import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.host.UnixUser;
+import heartbeat4j.host.address.AddressScripts;
+import heartbeat4j.host.address.NetworkSnapshot;
+import heartbeat4j.host.netlink.InterfaceAddress;
+import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.host.netlink.Netlink;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipalLookupService;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
+/** The facts about the machine it runs on, asked when they are needed. */
+public final class LocalHostFacts implements HostFacts {
+    private static final Path INIT_D = Path.of("/etc/init.d");
+
+    private final Path folder;
+    private final Optional<String> nodeName;
+    private final boolean runsAgents;
+    private final Map<String, Optional<AgentInterface>> metadata = new HashMap<>();
+
+    /**
+     * Looks at a configuration folder on this machine.
+     *
+     * @param folder of ha.cf, usually /etc/ha.d
+     * @param nodeName instead of this machine's own name
+     */
+    public LocalHostFacts(Path folder, Optional<String> nodeName) {
+        this(folder, nodeName, false);
+    }
+
+    LocalHostFacts(Path folder, Optional<String> nodeName, boolean runsAgents) {
+        this.folder = folder;
+        this.nodeName = nodeName;
+        this.runsAgents = runsAgents;
+    }
+
+    @Override
+    public String nodeName() {
+        return nodeName.orElseGet(
+                () -> HostFacts.nodeName(HostName.read(), read(folder.resolve("nodeinfo"))));
+    }
+
+    @Override
+    public Optional<NetworkInterface> networkInterface(String name) {
+        try (Netlink netlink = Netlink.open()) {
+            NetworkSnapshot here = NetworkSnapshot.read(netlink);
+            return InterfaceState.named(name, here.interfaces())
+                    .map(state -> described(state, here.addresses()));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
+    private static NetworkInterface described(InterfaceState there, List<InterfaceAddress> all) {
+        List<NetworkInterface.V4> v4 = new ArrayList<>();
+        List<Inet6Address> v6 = new ArrayList<>();
+        for (InterfaceAddress own : all) {
+            if (own.index() != there.index()) {
+                continue;
+            }
+            switch (own.address()) {
+                case Inet4Address address ->
+                        v4.add(
+                                new NetworkInterface.V4(
+                                        address, own.broadcast().map(Inet4Address.class::cast)));
+                case Inet6Address address -> v6.add(address);
+                default -> {}
+            }
+        }
+        return new NetworkInterface(there.name(), there.loopback(), v4, v6);
+    }
+
+    @Override
+    public Optional<Inet4Address> resolve(String host) {
+        return NameResolver.find(host, Inet4Address.class::isInstance)
+                .map(Inet4Address.class::cast);
+    }
+
+    @Override
+    public boolean userExists(String name) {
+        try {
+            return principals().lookupPrincipalByName(name) != null;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    @Override
+    public boolean groupExists(String name) {
+        try {
+            return principals().lookupPrincipalByGroupName(name) != null;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private UserPrincipalLookupService principals() {
+        return folder.getFileSystem().getUserPrincipalLookupService();
+    }
+
+    @Override
+    public FileKind file(String name) {
+        Path path;
+        try {
+            path = Path.of(name);
+        } catch (java.nio.file.InvalidPathException _) {
+            return FileKind.MISSING;
+        }
+        if (!Files.exists(path)) {
+            return FileKind.MISSING;
+        }
+        if (Files.isDirectory(path)) {
+            return FileKind.DIRECTORY;
+        }
+        if (Files.isRegularFile(path)) {
+            return anyMayExecute(path) ? FileKind.EXECUTABLE : FileKind.PLAIN;
+        }
+        return isTerminal(path) ? FileKind.TERMINAL : FileKind.DEVICE;
+    }
+
+    @Override
+    public Optional<Entry> entry(String name) {
+        try {
+            return entry(Path.of(name), LinkOption.NOFOLLOW_LINKS);
+        } catch (java.nio.file.InvalidPathException _) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<Entry> entry(Path path, LinkOption... options) {
+        try {
+            Map<String, Object> all =
+                    Files.readAttributes(path, "unix:mode,uid,gid,owner,group", options);
+            return Optional.of(
+                    new Entry(
+                            (int) all.get("mode"),
+                            (int) all.get("uid"),
+                            all.get("owner").toString(),
+                            (int) all.get("gid"),
+                            all.get("group").toString(),
+                            Files.isSymbolicLink(path)
+                                    ? Files.readSymbolicLink(path).toString()
+                                    : ""));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public Optional<User> user(String name) {
+        return UnixUser.named(name).map(account -> new User(account.userId(), account.groupIds()));
+    }
+
+    /** Any of the three bits: who asks may be another user than the daemon. */
+    private static boolean anyMayExecute(Path path) {
+        return (unixAttribute(path, "unix:mode").orElse(0) & 0111) != 0;
+    }
+
+    /** By its device number: opening a serial port could block or drop a line. */
+    private static boolean isTerminal(Path path) {
+        int mode = unixAttribute(path, "unix:mode").orElse(0);
+        if ((mode & 0170000) != 0020000) {
+            return false;
+        }
+        try {
+            long device = ((Number) Files.getAttribute(path, "unix:rdev")).longValue();
+            String major = "" + (device >>> 8 & 0xfff);
+            return read(Path.of("/proc/tty/drivers"))
+                    .orElse("")
+                    .lines()
+                    .map(line -> line.strip().split("\\s+"))
+                    .anyMatch(columns -> columns.length > 2 && columns[2].equals(major));
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private static OptionalInt unixAttribute(Path path, String name) {
+        try {
+            return OptionalInt.of(((Number) Files.getAttribute(path, name)).intValue());
+        } catch (IOException _) {
+            return OptionalInt.empty();
+        }
+    }
+
+    @Override
+    public Optional<String> resourceScriptPath(String name) {
+        return List.of(folder.resolve("resource.d"), INIT_D).stream()
+                .map(scripts -> scripts + "/" + name)
+                .filter(path -> file(path) == FileKind.EXECUTABLE)
+                .findFirst()
+                .map(path -> AddressScripts.installed().inPlaceOf(Path.of(path)).toString());
+    }
+
+    @Override
+    public Optional<String> resourceScript(String name) {
+        return resourceScriptPath(name).flatMap(this::text);
+    }
+
+    @Override
+    public Optional<AgentInterface> agentInterface(String agent, List<String> arguments) {
+        return runsAgents
+                ? metadata.computeIfAbsent(agent, _ -> AgentMetadata.read(agent, arguments))
+                : Optional.empty();
+    }
+
+    @Override
+    public OptionalInt servicePort(String service) {
+        return udpServices()
+                .filter(line -> Arrays.asList(line).indexOf(service) >= 0)
+                .filter(line -> !line[1].equals(service))
+                .mapToInt(LocalHostFacts::port)
+                .findFirst();
+    }
+
+    @Override
+    public Optional<String> serviceOf(int port) {
+        return udpServices().filter(line -> port(line) == port).map(line -> line[0]).findFirst();
+    }
+
+    /** Lines of /etc/services without comments: name, port/udp, aliases. */
+    private static Stream<String[]> udpServices() {
+        return read(Path.of("/etc/services"))
+                .orElse("")
+                .lines()
+                .map(line -> line.replaceFirst("#.*", "").strip().split("\\s+"))
+                .filter(line -> line.length > 1 && line[1].matches("\\d{1,5}/udp"));
+    }
+
+    private static int port(String[] line) {
+        return Integer.parseInt(line[1].substring(0, line[1].indexOf('/')));
+    }
+
+    @Override
+    public Optional<Entry> authkeys() {
+        return entry(folder.resolve("authkeys"));
+    }
+
+    @Override
+    public String folder() {
+        return folder.toAbsolutePath().normalize().toString();
+    }
+
+    @Override
+    public String runsAs() {
+        return System.getProperty("user.name");
+    }
+
+    /** The capabilities of this process say nothing about a node that was named. */
+    @Override
+    public boolean lacks(Capability capability) {
+        return nodeName.isEmpty() && ProcessCapabilities.ofThisProcess().lacksAsRoot(capability);
+    }
+
+    @Override
+    public List<HostAddress> addresses() {
+        return LocalAddresses.read();
+    }
+
+    @Override
+    public List<String> filesIn(String name) {
+        try (Stream<Path> files = Files.list(Path.of(name))) {
+            return files.map(Path::toString).sorted().toList();
+        } catch (IOException | UncheckedIOException _) {
+            return List.of();
+        }
+    }
+
+    @Override
+    public Optional<String> text(String path) {
+        return read(Path.of(path));
+    }
+
+    private static Optional<String> read(Path path) {
+        try {
+            return Optional.of(Files.readString(path, StandardCharsets.ISO_8859_1));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+}

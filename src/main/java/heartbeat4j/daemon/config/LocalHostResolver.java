@@ -1,0 +1,59 @@
+package heartbeat4j.daemon.config;
+
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.director.config.HostResolver;
+
+import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** Names of hosts and ports as this machine knows them, for the reader of ldirectord.cf. */
+final class LocalHostResolver implements HostResolver {
+    @Override
+    public String name() {
+        return HostName.read();
+    }
+
+    @Override
+    public Optional<InetAddress> resolve(String host, boolean v6) {
+        return NameResolver.find(host, address -> address instanceof Inet6Address == v6);
+    }
+
+    @Override
+    public OptionalInt port(String service, String protocol) {
+        try {
+            return Files.readString(Path.of("/etc/services"), StandardCharsets.ISO_8859_1)
+                    .lines()
+                    .map(line -> line.replaceFirst("#.*", "").strip().split("\\s+"))
+                    .filter(line -> line.length > 1 && line[1].matches("\\d{1,5}/\\w+"))
+                    .filter(line -> line[1].endsWith("/" + protocol) || protocol.isEmpty())
+                    .filter(line -> Arrays.asList(line).indexOf(service) >= 0)
+                    .mapToInt(line -> Integer.parseInt(line[1].replaceFirst("/.*", "")))
+                    .findFirst();
+        } catch (IOException _) {
+            return OptionalInt.empty();
+        }
+    }
+
+    @Override
+    public boolean has(String file) {
+        return Files.exists(Path.of(file));
+    }
+
+    @Override
+    public boolean hasIpvsModule(String module) {
+        return IpvsModules.available(Path.of("/"), module);
+    }
+
+    @Override
+    public String didYouMean(String word, Collection<String> known) {
+        return ConfigText.didYouMean(word, known);
+    }
+}

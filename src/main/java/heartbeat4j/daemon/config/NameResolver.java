@@ -1,0 +1,41 @@
+package heartbeat4j.daemon.config;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+
+/** Finds the addresses of names, and does not wait for long. */
+final class NameResolver {
+    /** One that does not answer must not keep a node from starting. */
+    private static final int ANSWER_SECONDS_MAX = 5;
+
+    private NameResolver() {}
+
+    /** The first address of that kind. */
+    static Optional<InetAddress> find(String host, Predicate<InetAddress> kind) {
+        CompletableFuture<Optional<InetAddress>> answer = new CompletableFuture<>();
+        Thread.ofPlatform().daemon().start(() -> answer.complete(ask(host, kind)));
+        try {
+            return answer.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (TimeoutException | ExecutionException _) {
+            return Optional.empty();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<InetAddress> ask(String host, Predicate<InetAddress> kind) {
+        try {
+            return Arrays.stream(InetAddress.getAllByName(host)).filter(kind).findFirst();
+        } catch (UnknownHostException _) {
+            return Optional.empty();
+        }
+    }
+}

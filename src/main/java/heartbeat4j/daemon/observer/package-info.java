@@ -1,0 +1,2 @@
+/** The process of {@code heartbeat --observe}. */
+package heartbeat4j.daemon.observer;

@@ -1,0 +1,550 @@
+package heartbeat4j.daemon.resource;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.gson.Gson;
+
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.control.ControlAnswer;
+import heartbeat4j.control.ControlRequest;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.daemon.config.DirectorFiles;
+import heartbeat4j.director.Director;
+import heartbeat4j.director.config.ServiceCache;
+import heartbeat4j.director.health.WeightOverride;
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.Finding;
+import heartbeat4j.director.runtime.DirectorContext;
+import heartbeat4j.director.runtime.ProgramRunner;
+import heartbeat4j.engine.Engine;
+import heartbeat4j.host.address.ScriptLocator;
+import heartbeat4j.host.process.OperatorCommands;
+import heartbeat4j.host.process.OperatorCommands.Command;
+import heartbeat4j.runtime.DaemonContext;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Runs the load balancer that haresources names: from the daemon's start on, so that a takeover
+ * begins with known servers, and as a resource, which is started where the address is.
+ */
+public final class DirectorManager implements AutoCloseable {
+    /** Of a resource's call, beside the limit that it has itself. */
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(60);
+
+    private static final Duration VIEW_MAX = Duration.ofSeconds(4);
+
+    private static final String NONE = "no load balancer runs here";
+
+    /** Where a status says so, the resource is there. */
+    private static final String RUNNING = "running";
+
+    private static final int STOPPED = 3;
+
+    /** Of a message, and of its field with {@link Director}'s words. */
+    private static final String ORDERS = "h4j_servers";
+
+    /** In one message. */
+    private static final int ORDERS_MAX = 15;
+
+    /** For each server, while a file is read anew. */
+    private static final long SERVER_BYTES = 4000;
+
+    /** For all that a daemon does besides. */
+    private static final long OTHER_BYTES = 12_000_000;
+
+    private final DaemonContext context;
+    private final GroupMarkerFiles marks;
+    private final Path run;
+    private final Path state;
+
+    /**
+     * Reads files one after the other, and may wait for a disk or a name server. What needs none of
+     * them does not come here once the load balancer runs.
+     */
+    private final ExecutorService desk =
+            Executors.newSingleThreadExecutor(
+                    Thread.ofPlatform().daemon().name("director-desk").factory());
+
+    private final ScheduledExecutorService timer =
+            new ScheduledThreadPoolExecutor(
+                    1,
+                    Thread.ofPlatform().daemon().name("director-check").factory(),
+                    new ThreadPoolExecutor.DiscardPolicy());
+
+    private final DataPlaneCheck dataPlaneCheck = new DataPlaneCheck();
+
+    private volatile Optional<Director> running = Optional.empty();
+    private Optional<OperatorCommands> commands = Optional.empty();
+
+    /** Those that are used, and when each was read. */
+    private final Map<Path, DirectorFile> files = new LinkedHashMap<>();
+
+    private final Map<Path, ServiceCache> known = new HashMap<>();
+    private final Map<Path, Optional<FileTime>> readAt = new ConcurrentHashMap<>();
+
+    /** Those of them that the load balancer knows already; read on other threads. */
+    private volatile Set<Path> used = Set.of();
+
+    private volatile boolean leaves;
+
+    /** Nodes that understand more than Heartbeat 3. */
+    private final Set<String> listeners = ConcurrentHashMap.newKeySet();
+
+    private boolean begun;
+
+    public DirectorManager(DaemonContext context, GroupMarkerFiles marks, Path run, Path state) {
+        this.context = context;
+        this.marks = marks;
+        this.run = run;
+        this.state = state;
+    }
+
+    // --- which one -----------------------------------------------------------------------------
+
+    /** The configuration has been read; on the loop's thread. */
+    public void changed() {
+        List<Path> wanted = files(context.configuration().groups());
+        // These run here since the life of a former daemon.
+        List<Path> left = begun ? List.of() : files(marks.all(context.configuration().groups()));
+        begun = true;
+        if (!wanted.isEmpty() || running.isPresent()) {
+            desk.execute(() -> changed(wanted, left));
+        }
+    }
+
+    private List<Path> files(List<Group> groups) {
+        return groups.stream()
+                .flatMap(group -> group.resources().stream())
+                .filter(this::takes)
+                .map(this::file)
+                .distinct()
+                .toList();
+    }
+
+    /** Another node is about to give groups to this one, or may be dead. */
+    public void expect() {
+        tell(Director::expect);
+    }
+
+    /** At once where it runs already. */
+    private void tell(Consumer<Director> word) {
+        running.ifPresentOrElse(word, () -> desk.execute(() -> running.ifPresent(word)));
+    }
+
+    /** An ldirectord that is installed goes on as it did. */
+    boolean takes(Resource resource) {
+        return resource.script().equals("director")
+                || (resource.script().equals("ldirectord")
+                        && context.scripts().locate("ldirectord")
+                                instanceof ScriptLocator.Located.Missing);
+    }
+
+    private Path file(Resource resource) {
+        return DirectorFiles.file(context.options().paths().configuration(), resource);
+    }
+
+    private void changed(List<Path> wanted, List<Path> left) {
+        files.keySet().retainAll(wanted);
+        known.keySet().retainAll(wanted);
+        if (wanted.isEmpty()) {
+            running.ifPresent(Director::close);
+            running = Optional.empty();
+        } else {
+            wanted.forEach(this::take);
+            use(left);
+        }
+        used = Set.copyOf(files.keySet());
+    }
+
+    /** Reads the file; a wrong one changes nothing. */
+    private void take(Path file) {
+        readAt.put(file, changedAt(file));
+        DirectorFile.Read read = read(file);
+        Optional<String> obstacle = obstacle(file, read);
+        if (obstacle.isPresent()) {
+            say(true, file + " is not used: " + obstacle.get());
+        } else if (read instanceof DirectorFile.Read.Accepted(DirectorFile good, _)) {
+            files.put(file, good);
+        }
+    }
+
+    /**
+     * The launcher gives the daemon so much for each server in its files, and the usual besides.
+     */
+    static long serversMax(long memory) {
+        return (memory - OTHER_BYTES) / SERVER_BYTES;
+    }
+
+    private Optional<String> obstacle(Path file, DirectorFile.Read read) {
+        if (!(read instanceof DirectorFile.Read.Accepted(DirectorFile good, _))
+                || !good.possible()) {
+            return Optional.of(first(read));
+        }
+        int servers =
+                good.servers()
+                        + files.entrySet().stream()
+                                .filter(other -> !other.getKey().equals(file))
+                                .mapToInt(other -> other.getValue().servers())
+                                .sum();
+        if (servers > serversMax(Runtime.getRuntime().maxMemory())) {
+            return Optional.of(
+                    servers + " servers need more memory than this daemon has: ha restart");
+        }
+        return files.entrySet().stream()
+                .filter(other -> !other.getKey().equals(file))
+                .flatMap(
+                        other ->
+                                good.common(other.getValue()).stream()
+                                        .map(it -> it + " is a service of " + other.getKey()))
+                .findFirst();
+    }
+
+    /**
+     * All at once: tables of a former daemon have the services of all.
+     *
+     * @param adopted the files that were active under that daemon
+     */
+    private void use(List<Path> adopted) {
+        if (!files.isEmpty()) {
+            Map<String, DirectorFile> all = new LinkedHashMap<>();
+            files.forEach((file, read) -> all.put(file.toString(), read));
+            running.ifPresentOrElse(
+                    it -> it.change(all), () -> running = Optional.of(director(all, adopted)));
+        }
+    }
+
+    private DirectorFile.Read read(Path file) {
+        try {
+            return DirectorFiles.read(file, known.computeIfAbsent(file, _ -> new ServiceCache()));
+        } catch (IOException e) {
+            return new DirectorFile.Read.Refused(
+                    List.of(new Finding(1, Finding.Weight.ERROR, "cannot be read: " + e)));
+        }
+    }
+
+    private static String first(DirectorFile.Read refused) {
+        List<Finding> findings =
+                refused instanceof DirectorFile.Read.Accepted(DirectorFile file, _)
+                        ? file.limits()
+                        : refused.findings();
+        return findings.stream()
+                .filter(finding -> finding.weight() == Finding.Weight.ERROR)
+                .findFirst()
+                .map(
+                        finding ->
+                                "line "
+                                        + finding.line()
+                                        + ": "
+                                        + ConfigText.visible(finding.text()))
+                .orElse("it has mistakes");
+    }
+
+    private Director director(Map<String, DirectorFile> all, List<Path> adopted) {
+        if (commands.isEmpty()) {
+            commands = Optional.of(new OperatorCommands(state, run.resolve("director")));
+            var _ =
+                    timer.scheduleWithFixedDelay(
+                            () -> context.loop().post(this::checkDataPlane),
+                            1,
+                            1,
+                            TimeUnit.SECONDS);
+        }
+        return new Director(
+                all,
+                adopted.stream().map(Path::toString).toList(),
+                new DirectorContext(
+                        context.configuration().self().text(),
+                        context::now,
+                        programs(commands.get()),
+                        this::say,
+                        run.resolve("director.settings"),
+                        state.resolve("director.orders"),
+                        this::tellOthers,
+                        this::reread,
+                        new HostNetfilter(line -> say(true, line))));
+    }
+
+    private ProgramRunner programs(OperatorCommands runner) {
+        return (line, further, limit) -> {
+            ScriptResult result =
+                    runner.run(
+                            new Command(line, "root"),
+                            further,
+                            context.environment().forResources(),
+                            limit);
+            return new ProgramRunner.Ended(result.succeeded(), OperatorCommands.words(result));
+        };
+    }
+
+    /** For autoreload. */
+    private void reread(String name) {
+        Path file = Path.of(name);
+        Optional<FileTime> now = changedAt(file);
+        if (now.isPresent() && !now.equals(readAt.get(file))) {
+            readAt.put(file, now);
+            desk.execute(
+                    () -> {
+                        take(file);
+                        use(List.of());
+                    });
+        }
+    }
+
+    private static Optional<FileTime> changedAt(Path file) {
+        try {
+            return Optional.of(Files.getLastModifiedTime(file));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
+    /** On the event loop. */
+    private void checkDataPlane(Engine engine) {
+        Optional<String> error = running.flatMap(it -> it.summary().error());
+        List<GroupName> groups =
+                error.isEmpty()
+                        ? List.of()
+                        : context.configuration().groups().stream()
+                                .filter(group -> group.resources().stream().anyMatch(this::takes))
+                                .map(Group::name)
+                                .toList();
+        dataPlaneCheck
+                .sample(error, groups)
+                .ifPresent(it -> engine.builtInCheck(context.now(), it));
+    }
+
+    private void say(boolean worse, String line) {
+        context.say(worse ? Notice.Level.WARN : Notice.Level.INFO, "director: " + line);
+    }
+
+    // --- as a resource -------------------------------------------------------------------------
+
+    /** Returns at once. No takeover waits for files that are read meanwhile. */
+    void run(Action.RunScript job, Consumer<ScriptResult> then) {
+        if (job.verb() != Verb.STATUS) {
+            context.say(Notice.Level.INFO, "director: " + job.verb().word() + " " + job.resource());
+        }
+        Path file = file(job.resource());
+        if (used.contains(file)) {
+            ask(job.verb(), file, then);
+        } else {
+            desk.execute(
+                    () -> {
+                        Optional<String> obstacle =
+                                job.verb() == Verb.START ? prepared(file) : Optional.empty();
+                        obstacle.ifPresentOrElse(
+                                why -> then.accept(done(why)), () -> ask(job.verb(), file, then));
+                    });
+        }
+    }
+
+    /** Says what keeps the file from being used. */
+    private Optional<String> prepared(Path file) {
+        if (!files.containsKey(file)) {
+            take(file);
+            use(List.of());
+            used = Set.copyOf(files.keySet());
+        }
+        return files.containsKey(file)
+                ? Optional.empty()
+                : Optional.of(
+                        file + " is not used: " + obstacle(file, read(file)).orElse("try again"));
+    }
+
+    private void ask(Verb verb, Path file, Consumer<ScriptResult> then) {
+        Optional<Director> director = running;
+        String name = file.toString();
+        CompletableFuture<ScriptResult> answer =
+                switch (verb) {
+                    case START ->
+                            director.map(it -> it.begin(name).thenApply(DirectorManager::ended))
+                                    .orElseGet(() -> completedFuture(done(NONE)));
+                    case STOP ->
+                            director.map(it -> it.finish(name).thenApply(DirectorManager::ended))
+                                    .orElseGet(() -> completedFuture(done("")));
+                    case STATUS ->
+                            director.map(it -> it.owns(name))
+                                    .orElseGet(() -> completedFuture(false))
+                                    .thenApply(DirectorManager::status);
+                };
+        // A status without an answer counts as timed out; plain exit code 1 would mean stopped.
+        var _ =
+                within(
+                                ANSWER_MAX,
+                                answer,
+                                e -> new ScriptResult(1, verb == Verb.STATUS, "", why(e)))
+                        .thenAccept(then);
+    }
+
+    private static ScriptResult status(boolean here) {
+        return here
+                ? new ScriptResult(0, false, RUNNING, "")
+                : new ScriptResult(STOPPED, false, "stopped", "");
+    }
+
+    private static ScriptResult ended(Optional<String> problem) {
+        return done(problem.orElse(""));
+    }
+
+    private static ScriptResult done(String problem) {
+        return new ScriptResult(problem.isEmpty() ? 0 : 1, false, "", problem);
+    }
+
+    /** No thread waits for it. */
+    private static <T> CompletableFuture<T> within(
+            Duration limit, CompletableFuture<T> answer, Function<Throwable, T> otherwise) {
+        return answer.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).exceptionally(otherwise);
+    }
+
+    private static String why(Throwable e) {
+        return e instanceof TimeoutException ? "no answer" : "" + e;
+    }
+
+    // --- operators -----------------------------------------------------------------------------
+
+    /** Absent where no load balancer runs. */
+    public Optional<StatusDocument.Balancer> summary() {
+        return running.map(Director::summary).map(DirectorManager::summary);
+    }
+
+    private static StatusDocument.Balancer summary(Director.Summary summary) {
+        List<String> problems =
+                Stream.concat(
+                                summary.error().map(it -> "not operational: " + it).stream(),
+                                summary.problems().stream())
+                        .toList();
+        return new StatusDocument.Balancer(
+                summary.services(), summary.idle(), problems, summary.notes());
+    }
+
+    public void view(Consumer<ControlAnswer> reply) {
+        // Thousands of servers make a long text, which nobody else waits for.
+        reply(
+                reply,
+                director ->
+                        director.view()
+                                .thenApplyAsync(
+                                        view -> ControlAnswer.Ok.of(new Gson().toJson(view)),
+                                        work -> Thread.ofPlatform().daemon().start(work)));
+    }
+
+    public void weigh(ControlRequest.Weigh order, Consumer<ControlAnswer> reply) {
+        Moment end =
+                order.seconds() == 0
+                        ? Moment.NEVER
+                        : context.now().plus(Duration.ofSeconds(order.seconds()));
+        Optional<WeightOverride> wanted =
+                order.weight() == ControlRequest.Weigh.AS_WRITTEN
+                        ? Optional.empty()
+                        : Optional.of(new WeightOverride(order.weight(), end));
+        reply(
+                reply,
+                director ->
+                        director.order(order.server(), wanted)
+                                .thenApply(
+                                        meant ->
+                                                meant.isEmpty()
+                                                        ? new ControlAnswer.Refused(
+                                                                "no server "
+                                                                        + order.server()
+                                                                        + " here")
+                                                        : new ControlAnswer.Ok(meant)));
+    }
+
+    private void reply(
+            Consumer<ControlAnswer> reply,
+            Function<Director, CompletableFuture<ControlAnswer>> question) {
+        CompletableFuture<ControlAnswer> answer =
+                running.map(question)
+                        .orElseGet(() -> completedFuture(new ControlAnswer.Refused(NONE)));
+        var _ =
+                within(VIEW_MAX, answer, e -> new ControlAnswer.Failed("load balancer: " + why(e)))
+                        .thenAccept(reply);
+    }
+
+    // --- other nodes ---------------------------------------------------------------------------
+
+    /** A message or a change of state, as scripts hear of it; on the loop's thread. */
+    public void heard(String type, Map<String, String> texts) {
+        String node = texts.getOrDefault("src", "");
+        if (node.equals(context.configuration().self().text())) {
+            return;
+        }
+        if (type.equals(ORDERS)) {
+            List<String> orders = List.of(texts.getOrDefault(ORDERS, "").split(","));
+            tell(it -> it.hearOrders(node, orders));
+        } else if (type.equals("status")) {
+            // One of Heartbeat 3 is told nothing that it does not know.
+            boolean listens = texts.keySet().stream().anyMatch(name -> name.startsWith("h4j_"));
+            if (!listens || "dead".equals(texts.get("st"))) {
+                listeners.remove(node);
+            } else {
+                listeners.add(node);
+                tell(Director::tellOrders);
+            }
+        }
+    }
+
+    /** Few in each message: a packet is to arrive as a whole. */
+    private void tellOthers(List<String> orders) {
+        for (String node : listeners) {
+            for (int i = 0; i < orders.size(); i += ORDERS_MAX) {
+                List<String> some = orders.subList(i, Math.min(i + ORDERS_MAX, orders.size()));
+                List<Message.Text> texts =
+                        List.of(
+                                new Message.Text("t", ORDERS),
+                                new Message.Text("dest", node),
+                                new Message.Text(ORDERS, String.join(",", some)));
+                context.loop().later(engine -> engine.scriptSaid(context.now(), texts));
+            }
+        }
+    }
+
+    // --- the end -------------------------------------------------------------------------------
+
+    /** What the kernel does goes on without us, until the next daemon. */
+    public void leave() {
+        leaves = true;
+    }
+
+    @Override
+    public void close() {
+        desk.shutdown();
+        timer.shutdownNow();
+        running.ifPresent(it -> it.end(leaves));
+        running = Optional.empty();
+        commands.ifPresent(OperatorCommands::close);
+    }
+}

@@ -1,0 +1,90 @@
+package heartbeat4j.daemon.resource;
+
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Remembers below /run which groups this machine may be running: a daemon that starts again knows
+ * them even when their status does not tell, and a reboot clears them.
+ */
+public final class GroupMarkerFiles {
+    /** No node has that name: a group of it belongs to another one. */
+    private static final NodeName NOBODY = NodeName.of("nobody");
+
+    private final Path folder;
+
+    public GroupMarkerFiles(Path folder) {
+        this.folder = folder;
+    }
+
+    /**
+     * What may be running, by group.
+     *
+     * @param known the lines of haresources now: an older daemon has left the names only
+     */
+    public List<Group> all(List<Group> known) {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(file -> read(file, known))
+                    .sorted(Comparator.comparing(Group::name))
+                    .toList();
+        } catch (IOException _) {
+            return List.of();
+        }
+    }
+
+    private static Group read(Path file, List<Group> known) {
+        String text = URLDecoder.decode(file.getFileName().toString(), StandardCharsets.UTF_8);
+        GroupName name = new GroupName(text);
+        return Group.parse(name, contents(file))
+                .or(() -> known.stream().filter(group -> group.name().equals(name)).findFirst())
+                .orElseGet(() -> new Group(name, NOBODY, List.of(Resource.parse(text))));
+    }
+
+    private static String contents(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException _) {
+            return "";
+        }
+    }
+
+    /** Of that group these resources may be running; returns why that cannot be kept, if so. */
+    public Optional<String> set(Group group) {
+        try {
+            // For an existing directory the JDK throws and catches an exception, once per group.
+            if (!Files.isDirectory(folder)) {
+                Files.createDirectories(folder);
+            }
+            Files.writeString(file(group.name()), group.line() + "\n");
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("cannot mark group " + group.name() + " as running: " + e);
+        }
+    }
+
+    public void remove(GroupName group) {
+        try {
+            Files.deleteIfExists(file(group));
+        } catch (IOException _) {
+            // It costs one needless claim at the next start.
+        }
+    }
+
+    private Path file(GroupName group) {
+        String name = URLEncoder.encode(group.text(), StandardCharsets.UTF_8);
+        return folder.resolve(name.replace(".", "%2E"));
+    }
+}

@@ -1,0 +1,80 @@
+package heartbeat4j.daemon.resource;
+
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.runtime.Netfilter;
+import heartbeat4j.host.Outcome;
+import heartbeat4j.host.netlink.ConnectionMonitor;
+import heartbeat4j.host.netlink.NftablesMonitor;
+import heartbeat4j.host.netlink.TrackedConnections;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Gives the load balancer access to this host's netfilter, through netlink. */
+final class HostNetfilter implements Netfilter {
+    private final Consumer<String> warnings;
+
+    HostNetfilter(Consumer<String> warnings) {
+        this.warnings = warnings;
+    }
+
+    @Override
+    public void forget(int mark, int mask) {
+        if (TrackedConnections.forget(mark, mask) instanceof Outcome.Failed(String reason)) {
+            warnings.accept(reason);
+        }
+    }
+
+    @Override
+    public void forgetUnmarked(Set<Endpoint> destinations, int mark, int mask) {
+        try {
+            TrackedConnections.forgetUdp(
+                    (to, its) ->
+                            (its & mask) != mark
+                                    && destinations.contains(
+                                            new Endpoint(to.getAddress(), to.getPort())));
+        } catch (IOException e) {
+            warnings.accept("cannot delete stale UDP flows: " + e.getMessage());
+        }
+    }
+
+    @Override
+    public Map<Integer, Integer> count(int mark, int mask) {
+        try {
+            return TrackedConnections.count(mark, mask);
+        } catch (IOException e) {
+            warnings.accept("connections cannot be counted: " + e.getMessage());
+            return Map.of();
+        }
+    }
+
+    @Override
+    public Optional<Runnable> listen(int mark, int mask, Listener listener, Runnable round) {
+        try {
+            return Optional.of(ConnectionMonitor.start(mark, mask, listener::heard, round)::close);
+        } catch (IOException e) {
+            warnings.accept("connections cannot be watched: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public Monitor monitor(String table) throws IOException {
+        NftablesMonitor monitor = new NftablesMonitor(table);
+        return new Monitor() {
+            @Override
+            public Transactions poll() throws IOException {
+                NftablesMonitor.Transactions seen = monitor.poll();
+                return new Transactions(seen.all(), seen.ofTable(), seen.process());
+            }
+
+            @Override
+            public void close() {
+                monitor.close();
+            }
+        };
+    }
+}

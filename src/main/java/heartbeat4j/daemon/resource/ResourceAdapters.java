@@ -1,0 +1,67 @@
+package heartbeat4j.daemon.resource;
+
+import heartbeat4j.config.host.SystemdUnits;
+import heartbeat4j.config.model.AgentAdapter;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.runtime.DaemonContext;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Builds the commands for resources that are OCF agents or systemd units. */
+final class ResourceAdapters {
+    private static final String OCF = "etc/ha.d/resource.d/OCF";
+    private static final String SYSTEMD = "share/heartbeat/systemd-resource";
+
+    /** A script and its arguments, without the action. */
+    record Command(Path script, List<String> arguments) {
+        List<String> arguments(Verb verb) {
+            List<String> all = new ArrayList<>(arguments);
+            all.add(verb.word());
+            return all;
+        }
+    }
+
+    private final Optional<Path> home;
+    private final SystemdUnits units;
+    private final boolean underSystemd;
+
+    /**
+     * Uses the scripts of one installation.
+     *
+     * @param underSystemd the daemon runs as a systemd service
+     */
+    ResourceAdapters(Optional<Path> home, SystemdUnits units, boolean underSystemd) {
+        this.home = home;
+        this.units = units;
+        this.underSystemd = underSystemd;
+    }
+
+    /** For a resource that has no script in resource.d or init.d. */
+    Optional<Command> withoutScript(Resource resource) {
+        Optional<AgentAdapter> agent = AgentAdapter.named(resource.script());
+        if (agent.isPresent()) {
+            return agent.get().translate(resource.arguments()).flatMap(it -> shipped(OCF, it));
+        }
+        return units.unitOf(resource).flatMap(unit -> shipped(SYSTEMD, List.of(unit)));
+    }
+
+    /** An init script may redirect to its unit, which must not stop before the daemon asks. */
+    Command ordered(Command command, Verb verb) {
+        if (!underSystemd
+                || verb == Verb.STATUS
+                || !command.script().startsWith(DaemonContext.INIT_D)) {
+            return command;
+        }
+        List<String> arguments = new ArrayList<>(List.of("--init", command.script().toString()));
+        arguments.addAll(command.arguments());
+        return shipped(SYSTEMD, arguments).orElse(command);
+    }
+
+    private Optional<Command> shipped(String script, List<String> arguments) {
+        return home.map(it -> new Command(it.resolve(script), arguments));
+    }
+}

@@ -1,0 +1,299 @@
+package heartbeat4j.daemon.resource;
+
+import heartbeat4j.config.host.SystemdUnits;
+import heartbeat4j.config.model.AgentAdapter;
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.address.AddressAction;
+import heartbeat4j.core.policy.ScriptLimits;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.daemon.config.LocalHostFacts;
+import heartbeat4j.daemon.resource.ResourceAdapters.Command;
+import heartbeat4j.host.address.AddressActions;
+import heartbeat4j.host.address.AddressResource;
+import heartbeat4j.host.address.ScriptLocator;
+import heartbeat4j.host.netlink.Netlink;
+import heartbeat4j.host.process.ScriptRunner;
+import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.runtime.SystemdNotifier;
+import heartbeat4j.vip.AddressWorker;
+import heartbeat4j.vip.KernelLeases;
+import heartbeat4j.vip.VipManager;
+
+import java.net.Inet4Address;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Has a resource started, stopped or asked: by its script, or, where that is one of ours for an
+ * address, by the daemon itself. Called on the event loop's thread.
+ */
+public final class ResourceExecutor implements AutoCloseable {
+    private static final ScriptResult ABORTED = new ScriptResult(1, true, "", "aborted");
+
+    /** One call of a script; {@link AddressAction.Add} explains the flags. */
+    private record Call(Action.RunScript job, Command command, boolean leased, boolean force) {}
+
+    private final DaemonContext context;
+    private final ScriptRunner runner;
+    private final VipManager vips;
+    private final KernelLeases leases;
+    private final DirectorManager director;
+    private final AddressWorker desk;
+    private final ScriptCache scripts;
+    private final ResourceAdapters adapters;
+
+    /** Built-in calls under way that were not aborted, and so may fall back to their script. */
+    private final Set<JobId> mayFallBack = new TreeSet<>();
+
+    private boolean toldRefusal;
+
+    public ResourceExecutor(
+            DaemonContext context,
+            ScriptRunner runner,
+            VipManager vips,
+            KernelLeases leases,
+            DirectorManager director) {
+        this.context = context;
+        this.runner = runner;
+        this.vips = vips;
+        this.leases = leases;
+        this.director = director;
+        this.scripts = new ScriptCache(context.scripts()::locate, context::later);
+        Path configuration = context.options().paths().configuration();
+        this.adapters =
+                new ResourceAdapters(
+                        DaemonContext.HOME,
+                        new SystemdUnits(new LocalHostFacts(configuration, Optional.empty())),
+                        SystemdNotifier.ofThisProcess().present());
+        this.desk = new AddressWorker(Netlink::open, context::beUrgent);
+    }
+
+    /** For a resource that is not an address; its end comes back to the engine. */
+    public void run(Action.RunScript job) {
+        if (director.takes(job.resource())) {
+            director.run(job, result -> ended(job, result));
+        } else {
+            run(List.of(job), false, false);
+        }
+    }
+
+    public void query(AddressAction.Query command) {
+        run(command.jobs(), false, false);
+    }
+
+    public void add(AddressAction.Add command) {
+        run(command.jobs(), command.leased(), command.force());
+        command.jobs().forEach(job -> leases.expectAdded(address(job)));
+    }
+
+    public void remove(AddressAction.Remove command) {
+        vips.stopping(
+                command.jobs().stream().map(Action.RunScript::resource).toList(),
+                () -> run(command.jobs(), false, false));
+    }
+
+    /** Kills a running script. Built-in calls are short and finish. */
+    public void abort(JobId job) {
+        if (!mayFallBack.remove(job)) {
+            runner.abort(job);
+        }
+    }
+
+    public boolean supportsLease(Resource address) {
+        return scripts.named(address.script()).heeds();
+    }
+
+    private void run(List<Action.RunScript> jobs, boolean leased, boolean force) {
+        List<Call> builtIn = new ArrayList<>();
+        for (Action.RunScript job : jobs) {
+            String name = job.resource().script();
+            switch (scripts.named(name).located()) {
+                case ScriptLocator.Located.Missing(String reason) -> runWithoutScript(job, reason);
+                case ScriptLocator.Located.Found(Path script) -> {
+                    Call call =
+                            new Call(
+                                    job,
+                                    new Command(script, job.resource().arguments()),
+                                    leased,
+                                    force);
+                    if (isBuiltIn(job.resource())) {
+                        builtIn.add(call);
+                    } else {
+                        log(call);
+                        runScript(call);
+                    }
+                }
+            }
+        }
+        if (!builtIn.isEmpty()) {
+            runBuiltIn(builtIn);
+            builtIn.forEach(this::log);
+        }
+    }
+
+    private void runWithoutScript(Action.RunScript job, String missing) {
+        Optional<Command> adapter = adapters.withoutScript(job.resource());
+        if (adapter.isPresent()) {
+            Call call = new Call(job, adapter.get(), false, false);
+            log(call);
+            runScript(call);
+            return;
+        }
+        String name = job.resource().script();
+        String reason =
+                AgentAdapter.named(name)
+                        .map(it -> "wrong number of arguments; write " + it.usage())
+                        .orElse(missing);
+        String line = "Cannot locate resource script " + name;
+        context.journal().write(new Notice(Notice.Level.ERROR, line, reason));
+        ended(job, new ScriptResult(ScriptResult.NOT_FOUND, false, "", reason));
+    }
+
+    /** If the daemon may not send announcements, the script has to. */
+    private boolean isBuiltIn(Resource resource) {
+        return vips.announces()
+                && vips.of(resource)
+                        .filter(it -> scripts.named(resource.script()).asShipped(!v4(it)))
+                        .isPresent();
+    }
+
+    private void log(Call call) {
+        if (call.job().verb() != Verb.STATUS) {
+            String arguments = String.join(" ", call.command().arguments(call.job().verb()));
+            context.say(Notice.Level.INFO, "Running " + call.command().script() + " " + arguments);
+        }
+    }
+
+    private void runScript(Call call) {
+        Action.RunScript job = call.job();
+        Optional<AddressResource> address = vips.of(job.resource());
+        Map<String, String> environment =
+                vips.environment(
+                        address.filter(_ -> supportsLease(job.resource())), environment(job));
+        Command command = adapters.ordered(call.command(), job.verb());
+        runner.run(
+                job.job(),
+                command.script(),
+                command.arguments(job.verb()),
+                () -> call.leased() ? leases.with(environment) : environment,
+                job.limit(),
+                result -> {
+                    if (address.isPresent() && job.verb() == Verb.START && result.succeeded()) {
+                        vips.addedByScript(
+                                address.get(),
+                                call.force(),
+                                why ->
+                                        ended(
+                                                job,
+                                                why.map(ResourceExecutor::failed).orElse(result)));
+                    } else {
+                        ended(job, result);
+                    }
+                });
+    }
+
+    /** Agents spend much of their limit on a graceful stop, so the long default is not passed. */
+    private Map<String, String> environment(Action.RunScript job) {
+        return context.parameter("script_timeout").isPresent() || hasOwnTimeout(job)
+                ? context.environment().forResource(job.limit())
+                : context.environment().forResources();
+    }
+
+    /** A resource that a reload has removed still has its timeout, but no line in ha.cf. */
+    private boolean hasOwnTimeout(Action.RunScript job) {
+        ScriptLimits limits = context.configuration().limits();
+        return job.verb() != Verb.STATUS
+                && (limits.own(job.resource(), job.verb()).isPresent()
+                        || !job.limit().equals(limits.of(job.verb())));
+    }
+
+    private void runBuiltIn(List<Call> calls) {
+        List<AddressActions.Task> tasks = new ArrayList<>();
+        for (Call call : calls) {
+            mayFallBack.add(call.job().job());
+            tasks.add(
+                    new AddressActions.Task(
+                            call.job().verb(),
+                            address(call.job()),
+                            call.leased() ? leases::current : Optional::empty));
+        }
+        desk.order(new AddressWorker.Order(tasks, answers -> answered(calls, answers)));
+    }
+
+    /** On the desk's thread, so that the announcements do not wait for the event loop. */
+    private void answered(List<Call> calls, List<AddressActions.Answer> answers) {
+        List<AddressResource> added = new ArrayList<>();
+        for (int i = 0; i < calls.size(); i++) {
+            Action.RunScript job = calls.get(i).job();
+            if (job.verb() == Verb.START
+                    && answers.get(i) instanceof AddressActions.Answer.Done(ScriptResult result)
+                    && result.succeeded()) {
+                added.add(address(job));
+            }
+        }
+        vips.added(added);
+        context.loop()
+                .post(engine -> engine.scriptsFinished(context.now(), finish(calls, answers)));
+    }
+
+    /** Returns the calls that have ended, and hands the others to their scripts. */
+    private List<Event.ScriptFinished> finish(
+            List<Call> calls, List<AddressActions.Answer> answers) {
+        List<Event.ScriptFinished> ended = new ArrayList<>();
+        for (int i = 0; i < calls.size(); i++) {
+            JobId job = calls.get(i).job().job();
+            boolean aborted = !mayFallBack.remove(job);
+            switch (answers.get(i)) {
+                case AddressActions.Answer.Done(ScriptResult result) ->
+                        ended.add(new Event.ScriptFinished(job, result));
+                case AddressActions.Answer.ForScript _ when aborted ->
+                        ended.add(new Event.ScriptFinished(job, ABORTED));
+                case AddressActions.Answer.ForScript(String refusal) -> {
+                    tellOnce(refusal);
+                    runScript(calls.get(i));
+                }
+            }
+        }
+        return ended;
+    }
+
+    private void tellOnce(String refusal) {
+        if (!refusal.isEmpty() && !toldRefusal) {
+            toldRefusal = true;
+            String what = "addresses are left to their scripts where this is refused: ";
+            context.say(Notice.Level.WARN, what + refusal);
+        }
+    }
+
+    /** On any thread. */
+    private void ended(Action.RunScript job, ScriptResult result) {
+        context.loop().later(engine -> engine.scriptFinished(context.now(), job.job(), result));
+    }
+
+    private AddressResource address(Action.RunScript job) {
+        return vips.of(job.resource()).orElseThrow();
+    }
+
+    private static ScriptResult failed(String why) {
+        return new ScriptResult(1, false, "", why);
+    }
+
+    private static boolean v4(AddressResource address) {
+        return address.address() instanceof Inet4Address;
+    }
+
+    @Override
+    public void close() {
+        desk.close();
+    }
+}

@@ -1,0 +1,97 @@
+package heartbeat4j.daemon.resource;
+
+import heartbeat4j.config.host.Prerequisites;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.Notice.Level;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.daemon.config.LocalHostFacts;
+import heartbeat4j.daemon.config.ProcessCapabilities;
+import heartbeat4j.runtime.DaemonContext;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Reports what this node lacks to start its groups, before a failover needs it. It has no effect on
+ * ownership. Files are examined on a thread of its own; its state belongs to the event loop.
+ */
+public final class TakeoverCheck implements AutoCloseable {
+    /** Packages and scripts come and go without a reload. */
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+    private final DaemonContext context;
+    private final ProcessCapabilities capabilities = ProcessCapabilities.ofThisProcess();
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().daemon().name("takeover check").factory());
+    private Optional<ScheduledFuture<?>> schedule = Optional.empty();
+    private Map<String, Set<GroupName>> findings = Map.of();
+
+    public TakeoverCheck(DaemonContext context) {
+        this.context = context;
+    }
+
+    /** Checks at once and then periodically; called again after each reload. */
+    public void start() {
+        if (context.options().manageResources()) {
+            schedule.ifPresent(earlier -> earlier.cancel(false));
+            schedule =
+                    Optional.of(
+                            thread.scheduleWithFixedDelay(
+                                    this::check, 0, INTERVAL.toSeconds(), TimeUnit.SECONDS));
+        }
+    }
+
+    private void check() {
+        var host = new LocalHostFacts(context.options().paths().configuration(), Optional.empty());
+        var found =
+                Prerequisites.missing(context.configuration().policy(), host, capabilities::lacks);
+        context.loop().post(_ -> report(found));
+    }
+
+    private void report(Map<String, Set<GroupName>> found) {
+        found.forEach(
+                (finding, groups) -> {
+                    if (!findings.containsKey(finding)) {
+                        context.say(
+                                Level.WARN,
+                                "Takeover of %s is at risk: %s".formatted(named(groups), finding));
+                    }
+                });
+        if (found.isEmpty() && !findings.isEmpty()) {
+            context.say(
+                    Level.INFO, "Takeover is no longer at risk: nothing is missing on this node");
+        }
+        findings = found;
+    }
+
+    /** One row for each finding. */
+    public List<StatusDocument.Helper> view() {
+        return findings.entrySet().stream()
+                .map(
+                        it ->
+                                new StatusDocument.Helper(
+                                        "takeover of " + named(it.getValue()),
+                                        "at risk",
+                                        it.getKey(),
+                                        true))
+                .toList();
+    }
+
+    private static String named(Set<GroupName> groups) {
+        String first = "group " + groups.iterator().next();
+        return groups.size() == 1 ? first : "%s and %d more".formatted(first, groups.size() - 1);
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

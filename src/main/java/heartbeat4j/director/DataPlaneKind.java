@@ -1,7 +1,0 @@
-package heartbeat4j.director;
-
-/** The kernel mechanism that forwards the connections of one file's services. */
-public enum DataPlaneKind {
-    NFTABLES,
-    IPVS
-}

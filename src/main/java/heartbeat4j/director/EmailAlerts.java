@@ -1,0 +1,157 @@
+package heartbeat4j.director;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.director.health.ServerHealthTracker;
+import heartbeat4j.director.health.ServerState;
+import heartbeat4j.director.health.ServiceEvent;
+import heartbeat4j.director.model.AlertSettings;
+import heartbeat4j.director.model.AlertSettings.State;
+import heartbeat4j.director.model.CheckResult;
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.model.RealServer;
+import heartbeat4j.director.model.ServiceAddress;
+import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.director.probe.ProbeRunner;
+import heartbeat4j.director.runtime.DirectorLog;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Tells people which servers have gone or come back, and again while they are out. What happens at
+ * the same time stands in one mail.
+ */
+final class EmailAlerts implements AutoCloseable {
+    /** At the same time; what comes while so many are on their way is left to the log. */
+    private static final int SENDERS_MAX = 10;
+
+    /** So long the end waits for those that are on their way. */
+    private static final Duration LEFT_MAX = Duration.ofSeconds(5);
+
+    private record Seat(ServiceAddress virtual, Endpoint server) {}
+
+    private final Mailer mailer;
+    private final Predicate<ServiceAddress> ours;
+    private final DirectorLog log;
+    private final Map<AlertSettings, List<String>> waiting = new LinkedHashMap<>();
+
+    /** Servers that are out, and when that was told last. */
+    private final Map<Seat, Moment> told = new HashMap<>();
+
+    private final List<Thread> senders = new ArrayList<>();
+
+    /**
+     * Of one node.
+     *
+     * @param ours services of which it tells: the other one watches all of them too
+     */
+    EmailAlerts(Mailer mailer, Predicate<ServiceAddress> ours, DirectorLog log) {
+        this.mailer = mailer;
+        this.ours = ours;
+        this.log = log;
+    }
+
+    void news(State state, List<ServiceEvent> news) {
+        for (ServiceEvent one : news) {
+            AlertSettings alerts = one.service().alerts();
+            if (one.kind() == ServiceEvent.Kind.SERVER
+                    && alerts.wantedIn(state)
+                    && ours.test(one.service().virtual())) {
+                waiting.computeIfAbsent(alerts, _ -> new ArrayList<>()).add(one.text());
+            }
+        }
+    }
+
+    /** The virtual addresses of these services leave this node, with its director. */
+    void stopped(String node, List<VirtualService> services) {
+        for (VirtualService service : services) {
+            if (service.alerts().wantedIn(State.STOPPING)) {
+                waiting.computeIfAbsent(service.alerts(), _ -> new ArrayList<>())
+                        .add(node + " no longer balances " + service.virtual());
+            }
+        }
+    }
+
+    /** Called again and again; then the mails go out. */
+    void round(Moment now, ServerHealthTracker verdicts) {
+        Set<Seat> out = new HashSet<>();
+        for (VirtualService service : verdicts.file().services()) {
+            if (service.alerts().repeatSeconds() > 0
+                    && service.alerts().wantedIn(State.RUNNING)
+                    && ours.test(service.virtual())) {
+                service.servers().stream()
+                        .filter(it -> verdicts.standing(service, it) == ServerState.OUT)
+                        .forEach(server -> out.add(repeat(now, verdicts, service, server)));
+            }
+        }
+        told.keySet().retainAll(out);
+        send();
+    }
+
+    private void send() {
+        waiting.forEach(this::send);
+        waiting.clear();
+    }
+
+    private Seat repeat(
+            Moment now, ServerHealthTracker verdicts, VirtualService service, RealServer server) {
+        Seat seat = new Seat(service.virtual(), server.endpoint());
+        Duration pause = Duration.ofSeconds(service.alerts().repeatSeconds());
+        Moment last = told.putIfAbsent(seat, now);
+        if (last != null && now.reached(last.plus(pause))) {
+            told.put(seat, now);
+            String why = verdicts.streak(server).map(it -> ": " + it.last()).orElse("");
+            waiting.computeIfAbsent(service.alerts(), _ -> new ArrayList<>())
+                    .add(server.endpoint() + " is still out of " + service.virtual() + why);
+        }
+        return seat;
+    }
+
+    private void send(AlertSettings alerts, List<String> lines) {
+        senders.removeIf(thread -> !thread.isAlive());
+        if (senders.size() >= SENDERS_MAX) {
+            log.say(true, "a mail of " + lines.size() + " lines is not sent: others wait");
+            return;
+        }
+        String more = lines.size() == 1 ? "" : " (and " + (lines.size() - 1) + " more)";
+        String subject = lines.getFirst() + more;
+        String text = String.join("\r\n", lines) + "\r\n";
+        senders.add(
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("mail")
+                        .start(
+                                () -> {
+                                    try {
+                                        mailer.send(alerts, subject, text);
+                                    } catch (IOException e) {
+                                        log.say(
+                                                true,
+                                                "a mail is not sent: "
+                                                        + CheckResult.shown(ProbeRunner.words(e)));
+                                    }
+                                }));
+    }
+
+    /** The director's thread has ended. */
+    @Override
+    public void close() {
+        send();
+        long end = System.nanoTime() + LEFT_MAX.toNanos();
+        try {
+            for (Thread sender : senders) {
+                sender.join(Duration.ofNanos(Math.max(1, end - System.nanoTime())));
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

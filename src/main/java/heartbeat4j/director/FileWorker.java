@@ -1,0 +1,108 @@
+package heartbeat4j.director;
+
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.model.RealServer;
+import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.director.runtime.DirectorContext;
+import heartbeat4j.director.runtime.SerialWorker;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Looks at files and writes them on a thread of its own: the disk may be busy, or that of a host
+ * that is away.
+ */
+final class FileWorker implements AutoCloseable {
+    /** So long the end waits for orders that are being written. */
+    private static final Duration END_MAX = Duration.ofSeconds(3);
+
+    private final DirectorContext host;
+    private final AtomicBoolean looks = new AtomicBoolean();
+    private final SerialWorker worker = new SerialWorker("director-disk");
+
+    FileWorker(DirectorContext host) {
+        this.host = host;
+    }
+
+    /**
+     * Does nothing while the last look is not over.
+     *
+     * @param maintained gets the servers that are named in a maintenance folder, on another thread
+     */
+    void look(Map<String, DirectorFile> files, Consumer<Set<Endpoint>> maintained) {
+        if (!looks.getAndSet(true)) {
+            worker.order(
+                    () -> {
+                        try {
+                            maintained.accept(look(files));
+                        } finally {
+                            looks.set(false);
+                        }
+                    });
+        }
+    }
+
+    private Set<Endpoint> look(Map<String, DirectorFile> files) {
+        Set<Endpoint> maintained = new LinkedHashSet<>();
+        files.forEach(
+                (name, file) -> {
+                    if (file.autoreload()) {
+                        host.reread().accept(name);
+                    }
+                    Optional<String> folder = file.maintenanceFolder();
+                    folder.ifPresent(it -> maintained.addAll(maintained(Path.of(it), file)));
+                });
+        return maintained;
+    }
+
+    private static Set<Endpoint> maintained(Path folder, DirectorFile file) {
+        Set<String> names = Set.of();
+        if (Files.isDirectory(folder)) {
+            try (Stream<Path> all = Files.list(folder)) {
+                names = all.map(f -> f.getFileName().toString()).collect(Collectors.toSet());
+            } catch (IOException | java.io.UncheckedIOException _) {
+                // It has just gone, or is not for us.
+            }
+        }
+        Set<Endpoint> maintained = new LinkedHashSet<>();
+        for (VirtualService service : file.services()) {
+            for (RealServer server : service.servers()) {
+                String address = Endpoint.shown(server.endpoint().address());
+                if (names.contains(address) || names.contains(server.endpoint().toString())) {
+                    maintained.add(server.endpoint());
+                }
+            }
+        }
+        return maintained;
+    }
+
+    /** What operators have said, for the next daemon. */
+    void keep(WeightOverrides orders, List<String> lines) {
+        worker.order(
+                () -> {
+                    try {
+                        orders.write(lines);
+                    } catch (IOException e) {
+                        host.log().say(true, "orders end with this daemon: " + e);
+                    }
+                });
+    }
+
+    @Override
+    public void close() {
+        worker.end(END_MAX);
+    }
+}

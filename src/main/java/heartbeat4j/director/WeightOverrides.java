@@ -1,0 +1,177 @@
+package heartbeat4j.director;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.director.health.WeightOverride;
+import heartbeat4j.director.model.RealServer;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What operators have said about servers, here or at another node. The newest word on a server
+ * counts, "ready" is one too, and all are kept over a restart.
+ *
+ * <p>A word in text is {@code SERVER WEIGHT END NUMBER}: the weight "-" stands for that in the
+ * file, the end 0 for none. In the file the end is a second of this host's clock, between nodes it
+ * is what is left.
+ */
+final class WeightOverrides {
+    /** Further servers are refused: nobody has said so much by hand. */
+    private static final int SERVERS_MAX = 10_000;
+
+    /** So long a word that has ended is remembered, or an old one of another node would return. */
+    private static final Duration ENDED_MAX = Duration.ofDays(30);
+
+    private static final Pattern WORD =
+            Pattern.compile("(\\S{1,60}) (-|\\d{1,5}) (\\d{1,12})(?: (\\d{1,18}))?");
+
+    /**
+     * On one server.
+     *
+     * @param order absent: the file counts
+     * @param number higher than that of the word before, whoever said that: a time of the day in
+     *     milliseconds, or the next one
+     */
+    private record Word(Optional<WeightOverride> order, long number) {}
+
+    private final Path file;
+    private final LongSupplier wallMillis;
+    private final Map<String, Word> words = new LinkedHashMap<>();
+
+    /**
+     * Of the machine's disk.
+     *
+     * @param wallMillis the clock that goes on while the machine is off
+     */
+    WeightOverrides(Path file, LongSupplier wallMillis) {
+        this.file = file;
+        this.wallMillis = wallMillis;
+    }
+
+    /** An operator says something here. */
+    void say(String server, Optional<WeightOverride> order) {
+        long last = words.values().stream().mapToLong(Word::number).max().orElse(0);
+        words.put(server, new Word(order, Math.max(wallMillis.getAsLong(), last + 1)));
+    }
+
+    /** Those that count now, by server. */
+    Map<String, WeightOverride> now(Moment now) {
+        Map<String, WeightOverride> orders = new LinkedHashMap<>();
+        words.forEach(
+                (server, word) ->
+                        word.order()
+                                .filter(order -> !now.reached(order.until()))
+                                .ifPresent(order -> orders.put(server, order)));
+        return orders;
+    }
+
+    // --- in text -------------------------------------------------------------------------------
+
+    /** For other nodes. */
+    List<String> text(Moment now) {
+        return text(now, 0);
+    }
+
+    private List<String> text(Moment now, long seconds) {
+        List<String> lines = new ArrayList<>();
+        words.forEach(
+                (server, word) -> {
+                    Optional<WeightOverride> order =
+                            word.order().filter(it -> !now.reached(it.until()));
+                    String weight = order.map(it -> "" + it.weight()).orElse("-");
+                    long end =
+                            order.filter(it -> !it.until().equals(Moment.NEVER))
+                                    .map(it -> seconds + left(it.until(), now))
+                                    .orElse(0L);
+                    lines.add("%s %s %d %d".formatted(server, weight, end, word.number()));
+                });
+        return lines;
+    }
+
+    /** In seconds, and not 0. */
+    private static long left(Moment until, Moment now) {
+        return (until.since(now).toMillis() + 999) / 1000;
+    }
+
+    /**
+     * Another node says what it knows.
+     *
+     * @return the servers of which that was news; what is no word is left out
+     */
+    List<String> hear(Moment now, List<String> lines) {
+        return lines.stream()
+                .filter(line -> hear(now, line, 0))
+                .map(line -> line.split(" ")[0])
+                .toList();
+    }
+
+    /** What counts for a server, for people. */
+    String inWords(Moment now, String server) {
+        WeightOverride order = now(now).get(server);
+        return order == null
+                ? server + " has its weight in the file"
+                : order.drains()
+                        ? server + " is drained"
+                        : server + " has weight " + order.weight();
+    }
+
+    private boolean hear(Moment now, String line, long seconds) {
+        Matcher word = WORD.matcher(line);
+        if (!word.matches()) {
+            return false;
+        }
+        String server = word.group(1);
+        int weight = word.group(2).equals("-") ? 0 : Integer.parseInt(word.group(2));
+        long end = Long.parseLong(word.group(3));
+        long number = word.group(4) == null ? 0 : Long.parseLong(word.group(4));
+        Word before = words.get(server);
+        if (weight > RealServer.WEIGHT_MAX
+                || (before == null ? words.size() >= SERVERS_MAX : before.number() >= number)) {
+            return false;
+        }
+        boolean over = word.group(2).equals("-") || (end > 0 && end <= seconds);
+        Moment until = end == 0 ? Moment.NEVER : now.plus(Duration.ofSeconds(end - seconds));
+        words.put(
+                server,
+                new Word(
+                        over ? Optional.empty() : Optional.of(new WeightOverride(weight, until)),
+                        number));
+        return true;
+    }
+
+    // --- on disk -------------------------------------------------------------------------------
+
+    /** What a file keeps of them. */
+    List<String> kept(Moment now) {
+        long old = wallMillis.getAsLong() - ENDED_MAX.toMillis();
+        Map<String, WeightOverride> left = now(now);
+        words.entrySet()
+                .removeIf(it -> !left.containsKey(it.getKey()) && it.getValue().number() < old);
+        return text(now, wallMillis.getAsLong() / 1000);
+    }
+
+    /** On any thread. */
+    void write(List<String> kept) throws IOException {
+        Path whole = file.resolveSibling(file.getFileName() + ".new");
+        Files.write(whole, kept);
+        Files.move(whole, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    void read(Moment now) throws IOException {
+        if (Files.exists(file)) {
+            long seconds = wallMillis.getAsLong() / 1000;
+            Files.readAllLines(file).forEach(line -> hear(now, line, seconds));
+        }
+    }
+}

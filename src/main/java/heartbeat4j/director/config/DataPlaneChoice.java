@@ -1,0 +1,98 @@
+package heartbeat4j.director.config;
+
+import heartbeat4j.director.ipvs.LinuxIpvs;
+import heartbeat4j.director.model.DataPlaneKind;
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.Finding;
+import heartbeat4j.director.model.ForwardingMethod;
+import heartbeat4j.director.model.VirtualService;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** Resolves the {@code dataplane} directive of one file for this host. */
+public final class DataPlaneChoice {
+    static final List<String> VALUES = List.of("nftables", "ipvs", "auto");
+
+    private static final String FALLBACK = "dataplane = auto uses nftables here because ";
+
+    private final HostResolver host;
+    private final Findings findings;
+
+    DataPlaneChoice(HostResolver host, Findings findings) {
+        this.host = host;
+        this.findings = findings;
+    }
+
+    /**
+     * Reports an error if the result is IPVS and this host lacks it.
+     *
+     * @param services by line
+     */
+    DataPlaneKind resolve(
+            Optional<Setting> directive, SortedMap<Integer, VirtualService> services) {
+        String value = directive.map(Setting::text).orElse("");
+        if (value.equals("nftables")) {
+            services.forEach((line, service) -> ipvsOnly(service).ifPresent(f -> refuse(line, f)));
+            return DataPlaneKind.NFTABLES;
+        }
+        if (value.equals("ipvs")) {
+            return requireIpvs(directive.orElseThrow().line(), "dataplane = ipvs");
+        }
+        for (var service : services.entrySet()) {
+            Optional<String> feature = ipvsOnly(service.getValue());
+            if (feature.isPresent()) {
+                return requireIpvs(service.getKey(), feature.get());
+            }
+        }
+        return directive.map(auto -> auto(auto.line())).orElse(DataPlaneKind.NFTABLES);
+    }
+
+    /** The first setting of a service that nftables cannot provide. */
+    private static Optional<String> ipvsOnly(VirtualService service) {
+        if (service.uses(ForwardingMethod.IPIP)) {
+            return Optional.of("ipip");
+        }
+        return Optional.of(service.scheduler())
+                .filter(name -> name.equals("lblc") || name.equals("lblcr"))
+                .map(name -> "scheduler " + name);
+    }
+
+    private void refuse(int line, String feature) {
+        findings.error(
+                line,
+                "%s needs IPVS, but the file says dataplane = nftables; write dataplane = ipvs",
+                feature);
+    }
+
+    private DataPlaneKind requireIpvs(int line, String feature) {
+        missing().ifPresent(why -> findings.error(line, "%s needs IPVS, but %s", feature, why));
+        return DataPlaneKind.IPVS;
+    }
+
+    private DataPlaneKind auto(int line) {
+        Optional<String> missing = missing();
+        missing.ifPresent(why -> findings.note(line, "%s%s", FALLBACK, why));
+        return missing.isPresent() ? DataPlaneKind.NFTABLES : DataPlaneKind.IPVS;
+    }
+
+    /** The finding that says why {@code auto} chose nftables for a file. */
+    public static Optional<String> fallback(DirectorFile file) {
+        return file.limits().stream()
+                .map(Finding::text)
+                .filter(it -> it.startsWith(FALLBACK))
+                .findFirst();
+    }
+
+    /** Why this host cannot use IPVS, and the fix. */
+    private Optional<String> missing() {
+        if (!host.hasIpvsModule("ip_vs")) {
+            return Optional.of(
+                    "this kernel has no ip_vs module; boot a kernel that has it (CONFIG_IP_VS)");
+        }
+        return LinuxIpvs.paths("ipvsadm").anyMatch(host::has)
+                ? Optional.empty()
+                : Optional.of("ipvsadm is not installed; install the package ipvsadm");
+    }
+}

@@ -1,0 +1,390 @@
+package heartbeat4j.director.config;
+
+import heartbeat4j.director.ipvs.IpvsHostSetup;
+import heartbeat4j.director.ipvs.IpvsService;
+import heartbeat4j.director.model.DataPlaneKind;
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.model.Finding.Weight;
+import heartbeat4j.director.model.ForwardingMethod;
+import heartbeat4j.director.model.RealServer;
+import heartbeat4j.director.model.ServerCheck;
+import heartbeat4j.director.model.ServiceAddress;
+import heartbeat4j.director.model.ServiceKind;
+import heartbeat4j.director.model.SyncSettings;
+import heartbeat4j.director.model.VirtualService;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+
+/**
+ * Reports where the chosen data plane differs from what a file says. An error means that the kernel
+ * would reject a service, a warning that traffic is handled differently, a note anything else.
+ */
+final class DataPlaneLimits {
+    private static final String USE_IPVS = "; write dataplane = ipvs";
+
+    private static final List<String> IPVS_SCHEDULERS =
+            List.of(
+                    "dh", "fo", "lblc", "lblcr", "lc", "mh", "nq", "ovf", "rr", "sed", "sh", "twos",
+                    "wlc", "wrr");
+
+    private static final List<String> COUNTING = List.of("lc", "wlc", "sed", "nq", "twos");
+
+    /** Further services with the same finding are only counted. */
+    private static final int LINES_MAX = 5;
+
+    private record Message(Weight weight, String text) {}
+
+    private final HostResolver host;
+    private final SyncSettings sync;
+
+    /** The lines of the services that each message applies to. */
+    private final Map<Message, List<Integer>> messages = new LinkedHashMap<>();
+
+    private int line;
+
+    private DataPlaneLimits(HostResolver host, SyncSettings sync) {
+        this.host = host;
+        this.sync = sync;
+    }
+
+    /**
+     * Reports each difference once, at the first service that has it.
+     *
+     * @param services by line
+     */
+    static void report(
+            DataPlaneKind plane,
+            Section globals,
+            SortedMap<Integer, VirtualService> services,
+            HostResolver host,
+            Findings findings) {
+        DataPlaneLimits limits = new DataPlaneLimits(host, globals.syncSettings());
+        services.forEach(
+                (line, service) -> {
+                    limits.line = line;
+                    limits.onBoth(service);
+                    switch (plane) {
+                        case NFTABLES -> limits.onNftables(service);
+                        case IPVS -> limits.onIpvs(service);
+                    }
+                });
+        limits.messages.forEach((message, lines) -> report(message, lines, findings));
+        if (plane == DataPlaneKind.NFTABLES) {
+            for (String directive : List.of("ipvs_sync", "ipvs_syncid")) {
+                globals.get(directive)
+                        .ifPresent(
+                                it ->
+                                        findings.note(
+                                                it.line(),
+                                                "%s has no effect on nftables",
+                                                directive));
+            }
+        }
+    }
+
+    private static void report(Message message, List<Integer> lines, Findings findings) {
+        String text = message.text() + others(lines.subList(1, lines.size()));
+        switch (message.weight()) {
+            case ERROR -> findings.error(lines.getFirst(), "%s", text);
+            case WARNING -> findings.warn(lines.getFirst(), "%s", text);
+            case NOTE -> findings.note(lines.getFirst(), "%s", text);
+        }
+    }
+
+    private static String others(List<Integer> lines) {
+        if (lines.size() > LINES_MAX) {
+            return " (also in " + lines.size() + " more services)";
+        }
+        String start = lines.size() == 1 ? " (also line " : " (also lines ";
+        return lines.isEmpty()
+                ? ""
+                : lines.stream().map(String::valueOf).collect(Collectors.joining(", ", start, ")"));
+    }
+
+    private void add(Weight weight, boolean applies, String text) {
+        if (applies) {
+            messages.computeIfAbsent(new Message(weight, text), _ -> new ArrayList<>()).add(line);
+        }
+    }
+
+    private void error(boolean applies, String text) {
+        add(Weight.ERROR, applies, text);
+    }
+
+    private void warn(boolean applies, String text) {
+        add(Weight.WARNING, applies, text);
+    }
+
+    private void note(boolean applies, String text) {
+        add(Weight.NOTE, applies, text);
+    }
+
+    private void onBoth(VirtualService service) {
+        String scheduler = service.scheduler();
+        error(
+                !IPVS_SCHEDULERS.contains(scheduler) && !scheduler.equals("random"),
+                "scheduler "
+                        + scheduler
+                        + ": there is none of that name; write wrr, wlc, sh or mh");
+        note(
+                service.clients().isPresent() && service.persistentSeconds().isEmpty(),
+                "netmask has no effect without persistent");
+        warn(
+                service.onePacket() && !IpvsService.isUdp(service.virtual()),
+                "ops has no effect: it applies only to services with protocol = udp");
+        note(
+                service.schedulerFlags().isPresent() && !isSourceHash(service),
+                "schedflags has no effect: only the schedulers sh and mh have flags");
+        unknownFlag(service)
+                .ifPresent(
+                        flag ->
+                                warn(
+                                        isSourceHash(service),
+                                        "schedflags: ignoring unknown flag " + flag));
+        note(
+                service.servers().stream().anyMatch(it -> least(it) > 0 && most(it) == 0),
+                "l: has no effect without u:");
+    }
+
+    // --- nftables ------------------------------------------------------------------------------
+
+    private void onNftables(VirtualService service) {
+        countsOnNftables(service);
+        warn(
+                isFtp(service),
+                "FTP: nftables forwards only the control connection, so a passive data connection"
+                        + " fails, and with masq an active one too"
+                        + USE_IPVS);
+        warn(
+                isWeightedRr(service),
+                "scheduler rr: nftables shares connections by weight, IPVS shares them equally;"
+                        + " write wrr, or dataplane = ipvs for equal shares");
+        warn(
+                service.scheduler().equals("ovf"),
+                "scheduler ovf: on nftables the heaviest server gets all connections and never"
+                        + " overflows to the next"
+                        + USE_IPVS);
+        note(
+                service.persistentSeconds().isPresent() && !isHash(service),
+                "persistent: on nftables a client may get another server after a takeover; write"
+                        + " dataplane = ipvs, which synchronises persistence, or scheduler = mh");
+        warn(
+                service.virtual() instanceof ServiceAddress.Mark
+                        && service.uses(ForwardingMethod.GATE),
+                "gate with a firewall mark: nftables does not pass ICMP \"fragmentation needed\" to"
+                        + " the real server, so large replies stall on a path with a small MTU"
+                        + USE_IPVS);
+        warn(
+                service.onePacket() && IpvsService.isUdp(service.virtual()),
+                "ops: on nftables the packets from one client port go to one server until the flow"
+                        + " is idle"
+                        + USE_IPVS);
+        warn(
+                service.passive() && (IpvsService.isUdp(service.virtual()) || hasGate(service)),
+                "passive has no effect on UDP services and gate servers: it needs the TCP replies"
+                        + " of masq servers");
+        warn(
+                !service.cleanStop(),
+                "cleanstop = no: on nftables forwarding ends when heartbeat stops" + USE_IPVS);
+    }
+
+    private void countsOnNftables(VirtualService service) {
+        String scheduler = "scheduler " + service.scheduler();
+        boolean counts = COUNTING.contains(service.scheduler());
+        warn(
+                counts && hasGate(service),
+                scheduler
+                        + ": nftables cannot count the open connections of gate servers and treats"
+                        + " them as idle"
+                        + USE_IPVS);
+        note(
+                counts && !hasGate(service),
+                scheduler
+                        + ": nftables chooses at random, weighted by connection counts that are up"
+                        + " to a second old; dataplane = ipvs counts exactly");
+        warn(
+                service.servers().stream()
+                        .anyMatch(it -> it.forward() == ForwardingMethod.GATE && most(it) > 0),
+                "u: is not enforced: nftables cannot count the open connections of gate servers"
+                        + USE_IPVS);
+    }
+
+    // --- IPVS ----------------------------------------------------------------------------------
+
+    private void onIpvs(VirtualService service) {
+        schedulerOnIpvs(service);
+        ftpOnIpvs(service);
+        warn(
+                service.passive(),
+                "passive has no effect on IPVS, which does not report failed"
+                        + " connections; remove it,"
+                        + " or write dataplane = nftables");
+        warn(
+                service.persistentSeconds().orElse(0) > IpvsService.PERSISTENT_SECONDS_MAX,
+                "persistent: IPVS uses its maximum of 31 days");
+        note(
+                service.persistentSeconds().isPresent() && sync.off(),
+                "persistent: with ipvs_sync = no a client may get another server after a takeover");
+        warn(
+                service.servers().stream().anyMatch(it -> most(it) > 0 && least(it) > most(it)),
+                "l: is above u:, so IPVS uses three quarters of u: instead; lower it");
+        note(
+                service.servers().stream().anyMatch(it -> most(it) > 0),
+                "u: on IPVS also counts closed connections until they expire, by"
+                        + " default for 2 minutes");
+        warn(
+                service.servers().stream()
+                                .anyMatch(it -> isLoopbackMasq(it.endpoint(), it.forward()))
+                        || service.fallback()
+                                .filter(it -> isLoopbackMasq(it.endpoint(), it.forward()))
+                                .isPresent(),
+                "IPVS drops packets for a loopback address with masq; write gate, or"
+                        + " another address"
+                        + " of the director");
+        warn(
+                service.fallback()
+                        .filter(it -> !IpvsService.destination(service, it).equals(it.endpoint()))
+                        .isPresent(),
+                "fallback: with gate and ipip IPVS keeps the port of the service; write that port,"
+                        + " or masq with an address other than loopback");
+    }
+
+    private void schedulerOnIpvs(VirtualService service) {
+        String name = service.scheduler();
+        String scheduler = "scheduler " + name;
+        error(
+                name.equals("random"),
+                "scheduler random: only nftables has it; write wrr, or dataplane = nftables");
+        error(
+                IPVS_SCHEDULERS.contains(name) && lacksModule("ip_vs_" + name),
+                scheduler
+                        + ": this kernel has no ip_vs_"
+                        + name
+                        + " module; choose another scheduler");
+        note(
+                (name.equals("rr") || name.equals("lc")) && weightsDiffer(service),
+                scheduler + ": IPVS ignores weights other than 0; write w" + name + " to use them");
+        if (isHash(service) && (name.equals("dh") || !flags(service).contains("flag-1"))) {
+            boolean expected =
+                    service.servers().stream().anyMatch(it -> it.quiescent() || it.weight() == 0);
+            add(
+                    expected ? Weight.WARNING : Weight.NOTE,
+                    true,
+                    scheduler
+                            + ": IPVS refuses connections that hash to a drained,"
+                            + " quiescent or full server"
+                            + (name.equals("dh")
+                                    ? ""
+                                    : "; add " + name + "-fallback to schedflags"));
+        }
+        note(
+                name.equals("sh") || name.equals("dh"),
+                scheduler
+                        + ": on IPVS the result depends on the order in which servers"
+                        + " came up, which"
+                        + " can differ between the nodes; with mh few clients move");
+    }
+
+    private void ftpOnIpvs(VirtualService service) {
+        if (!isFtp(service) || !(service.virtual() instanceof ServiceAddress.Address address)) {
+            return;
+        }
+        if (address.endpoint().port() != ServiceKind.FTP.port()) {
+            warn(
+                    true,
+                    "FTP: IPVS forwards a data connection only for port 21; use a persistent"
+                            + " firewall mark service that covers the data ports");
+            return;
+        }
+        boolean helper = IpvsHostSetup.needsFtpHelper(service);
+        warn(
+                service.persistentSeconds().isEmpty()
+                        && (!helper
+                                || service.uses(ForwardingMethod.GATE)
+                                || service.uses(ForwardingMethod.IPIP)),
+                "FTP: with gate, ipip or IPv6 a passive data connection needs persistence; write"
+                        + " persistent = 600");
+        warn(
+                helper && lacksModule("ip_vs_ftp"),
+                "FTP: with masq a data connection needs the ip_vs_ftp module, which"
+                        + " this kernel lacks");
+    }
+
+    /** A kernel without any IPVS has been reported already. */
+    private boolean lacksModule(String module) {
+        return host.hasIpvsModule("ip_vs") && !host.hasIpvsModule(module);
+    }
+
+    // --- properties of a service ---------------------------------------------------------------
+
+    /** A firewall mark can cover the data ports too, so only address services count. */
+    private static boolean isFtp(VirtualService service) {
+        return service.virtual() instanceof ServiceAddress.Address(var protocol, var endpoint)
+                && protocol == ServiceAddress.Protocol.TCP
+                && (endpoint.port() == ServiceKind.FTP.port()
+                        || service.servers().stream()
+                                .anyMatch(it -> checksFtp(it.look(), it.endpoint())));
+    }
+
+    private static boolean checksFtp(ServerCheck check, Endpoint server) {
+        return check instanceof ServerCheck.Alternating alternating
+                ? checksFtp(alternating.seldom(), server)
+                : check instanceof ServerCheck.Talk talk
+                        && talk.kind() == ServiceKind.FTP
+                        && talk.server().equals(server);
+    }
+
+    private static boolean isSourceHash(VirtualService service) {
+        return service.scheduler().equals("sh") || service.scheduler().equals("mh");
+    }
+
+    private static boolean isHash(VirtualService service) {
+        return isSourceHash(service) || service.scheduler().equals("dh");
+    }
+
+    private static List<String> flags(VirtualService service) {
+        String flags = IpvsService.flags(service.scheduler(), service.schedulerFlags().orElse(""));
+        return flags.isEmpty() ? List.of() : List.of(flags.split(","));
+    }
+
+    private static Optional<String> unknownFlag(VirtualService service) {
+        return flags(service).stream().filter(flag -> !IpvsService.isKnownFlag(flag)).findFirst();
+    }
+
+    /** The data planes share its connections differently. */
+    static boolean isWeightedRr(VirtualService service) {
+        return service.scheduler().equals("rr") && weightsDiffer(service);
+    }
+
+    private static boolean weightsDiffer(VirtualService service) {
+        return service.servers().stream()
+                        .mapToInt(RealServer::weight)
+                        .filter(w -> w > 0)
+                        .distinct()
+                        .count()
+                > 1;
+    }
+
+    private static boolean hasGate(VirtualService service) {
+        return service.servers().stream()
+                .anyMatch(server -> server.forward() == ForwardingMethod.GATE);
+    }
+
+    private static boolean isLoopbackMasq(Endpoint server, ForwardingMethod forward) {
+        return forward == ForwardingMethod.MASQ && server.address().isLoopbackAddress();
+    }
+
+    private static int least(RealServer server) {
+        return server.least().orElse(0);
+    }
+
+    private static int most(RealServer server) {
+        return server.most().orElse(0);
+    }
+}

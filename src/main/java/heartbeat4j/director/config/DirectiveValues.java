@@ -1,0 +1,247 @@
+package heartbeat4j.director.config;
+
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.model.ForwardingMethod;
+import heartbeat4j.director.model.ServiceKind;
+import heartbeat4j.director.model.StatusCodes;
+import heartbeat4j.director.model.SyncSettings;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Judges the values of words as ldirectord does, and brings them into their usual form. */
+final class DirectiveValues {
+    static final List<String> CHECKTYPES =
+            List.of("connect", "external", "external-perl", "negotiate", "off", "on", "ping");
+
+    private static final Pattern FALLBACK =
+            Pattern.compile(
+                    "((?:\\[[0-9A-Fa-f:.]+\\]|[A-Za-z0-9._-]+)(?::[A-Za-z0-9_-]+)?)"
+                            + "(?:\\s+(\\w+))?");
+    private static final Pattern DIGITS = Pattern.compile("\\d+");
+    private static final List<String> STATES =
+            List.of("all", "none", "starting", "running", "stopping", "reloading");
+
+    private final Findings findings;
+    private final HostResolver host;
+
+    DirectiveValues(Findings findings, HostResolver host) {
+        this.findings = findings;
+        this.host = host;
+    }
+
+    /** The value in its usual form; absent, with an error, when it is none. */
+    Optional<Setting> of(DirectorDirective word, int line, String value, Section section) {
+        Optional<String> read = normal(word, line, value, section);
+        read.ifPresent(text -> surplus(word, line, value, text));
+        return read.map(text -> new Setting(line, text));
+    }
+
+    /** Names what ldirectord does not look at. */
+    private void surplus(DirectorDirective word, int line, String written, String read) {
+        String known = " " + plain(read) + " ";
+        List<String> left =
+                Arrays.stream(plain(written.replaceFirst("(?s)#.*", "")).split(" "))
+                        .filter(part -> !part.isEmpty() && !known.contains(part))
+                        .toList();
+        if (!left.isEmpty()) {
+            findings.warn(
+                    line,
+                    "%s: nobody reads \"%s\"; it is %s",
+                    word.name(),
+                    String.join(" ", left),
+                    read);
+        }
+    }
+
+    private static String plain(String text) {
+        return text.toLowerCase(Locale.ROOT).replaceAll("[\\s,\"]+", " ").strip();
+    }
+
+    private Optional<String> normal(
+            DirectorDirective word, int line, String value, Section section) {
+        return switch (word.kind()) {
+            case POSITIVE -> number(word, line, value, 1, Integer.MAX_VALUE);
+            case NUMBER -> number(word, line, value, 0, Integer.MAX_VALUE);
+            case PORT -> number(word, line, value, 1, Endpoint.PORT_MAX);
+            case TRUTH -> oneOf(word, line, value, List.of("yes", "no"));
+            case QUOTED -> quoted(word, line, value);
+            case TEXT -> text(word, line, unquoted(value));
+            case SENDER -> text(word, line, value.replaceFirst("^\"([^\"]*)\"$", "$1"));
+            case REMARK -> Optional.of(value);
+            case HOST_HEADER -> Optional.of(value.replaceFirst("^\"", "").replaceFirst("\".*", ""));
+            case FALLBACK -> fallback(word, line, value);
+            case CHECKTYPE -> checktype(word, line, value);
+            case DATAPLANE -> oneOf(word, line, value, DataPlaneChoice.VALUES);
+            case SYNC_INTERFACE ->
+                    matching(
+                            word,
+                            line,
+                            value,
+                            "^\\w[\\w.-]{0,14}(?=\\s|$)",
+                            "an interface name, yes or no");
+            case SYNC_ID -> number(word, line, value, 1, SyncSettings.ID_MAX);
+            case SERVICE -> oneOf(word, line, first("\\w+", value), ServiceKind.words());
+            case SCHEDULER -> matching(word, line, value, "^[a-z]+(?=\\s|$)", "a name like wrr");
+            case PROTOCOL -> protocol(word, line, first("\\w+", value), section.mark());
+            case NETMASK -> netmask(word, line, value, section.v6);
+            case METHOD -> method(word, line, first("\\w+", value));
+            case STATES -> states(word, line, value);
+            case MAIL_SERVER ->
+                    matching(word, line, value, "^[0-9A-Za-z._+-]+", "a mail server's name");
+            case STATUS ->
+                    StatusCodes.parse(value)
+                            .map(StatusCodes::toString)
+                            .or(() -> wrong(word, line, "codes like 200-299,301", value));
+        };
+    }
+
+    private Optional<String> wrong(
+            DirectorDirective word, int line, String expected, String found) {
+        if (word.secret()) {
+            findings.error(line, "%s: expected %s", word.name(), expected);
+        } else {
+            findings.error(line, "%s: expected %s, found \"%s\"", word.name(), expected, found);
+        }
+        return Optional.empty();
+    }
+
+    /** What ldirectord looks for in a value; empty when it is not there. */
+    private static String first(String pattern, String value) {
+        Matcher found = Pattern.compile(pattern).matcher(value);
+        return found.find() ? found.group() : "";
+    }
+
+    /** ldirectord ignores what surrounds the digits. */
+    private Optional<String> number(
+            DirectorDirective word, int line, String value, int least, int most) {
+        String digits = first("\\d+", value);
+        if (!digits.isEmpty() && digits.length() <= 9) {
+            int number = Integer.parseInt(digits);
+            if (least <= number && number <= most) {
+                return Optional.of("" + number);
+            }
+        }
+        String range = most == Integer.MAX_VALUE ? "from " + least : least + " to " + most;
+        return wrong(word, line, "a number " + range, value);
+    }
+
+    private Optional<String> oneOf(
+            DirectorDirective word, int line, String value, List<String> known) {
+        if (known.contains(value)) {
+            return Optional.of(value);
+        }
+        if (known.contains(value.replaceFirst("\\s*#.*", ""))) {
+            findings.error(
+                    line,
+                    "%s: at the top ldirectord takes a comment for a part of the value; give it a"
+                            + " line of its own",
+                    word.name());
+            return Optional.empty();
+        }
+        findings.error(
+                line,
+                "%s: expected %s, found \"%s\"%s",
+                word.name(),
+                String.join(", ", known),
+                value,
+                host.didYouMean(value, known));
+        return Optional.empty();
+    }
+
+    private Optional<String> matching(
+            DirectorDirective word, int line, String value, String pattern, String expected) {
+        String found = first(pattern, value);
+        return found.isEmpty() ? wrong(word, line, expected, value) : Optional.of(found);
+    }
+
+    private Optional<String> quoted(DirectorDirective word, int line, String value) {
+        int last = value.lastIndexOf('"');
+        if (value.startsWith("\"") && last > 1) {
+            return Optional.of(value.substring(1, last));
+        }
+        // An empty one at the top is no word at all for it, or a text that it never uses.
+        return wrong(word, line, "a text in quotation marks", value);
+    }
+
+    private static String unquoted(String value) {
+        int last = value.lastIndexOf('"');
+        return value.startsWith("\"") && last > 0 ? value.substring(1, last) : value;
+    }
+
+    private Optional<String> text(DirectorDirective word, int line, String value) {
+        return value.isEmpty() ? wrong(word, line, "a text", value) : Optional.of(value);
+    }
+
+    private Optional<String> fallback(DirectorDirective word, int line, String value) {
+        Matcher fallback = FALLBACK.matcher(value);
+        if (!fallback.matches()) {
+            return wrong(word, line, "ADDRESS:PORT and gate, masq or ipip", value);
+        }
+        String forward = fallback.group(2);
+        return forward == null
+                ? Optional.of(fallback.group(1))
+                : oneOf(word, line, forward, ForwardingMethod.words())
+                        .map(known -> fallback.group(1) + " " + known);
+    }
+
+    private Optional<String> checktype(DirectorDirective word, int line, String value) {
+        // A name with a digit in it is a slip; ldirectord would take the digit.
+        if (value.matches("(?s)\\d+(\\s.*)?")) {
+            return number(word, line, value, 0, Integer.MAX_VALUE);
+        }
+        String name = first("[\\w-]+", value);
+        if (CHECKTYPES.contains(name)) {
+            return Optional.of(name);
+        }
+        findings.error(
+                line,
+                "checktype: expected %s or a number of cheap checks, found \"%s\"%s",
+                String.join(", ", CHECKTYPES),
+                value,
+                host.didYouMean(value, CHECKTYPES));
+        return Optional.empty();
+    }
+
+    private Optional<String> protocol(
+            DirectorDirective word, int line, String value, boolean mark) {
+        if (mark && !value.equals("fwm")) {
+            return wrong(word, line, "fwm, since the service is a firewall mark", value);
+        }
+        return mark ? Optional.of(value) : oneOf(word, line, value, List.of("tcp", "udp"));
+    }
+
+    private Optional<String> method(DirectorDirective word, int line, String value) {
+        return oneOf(word, line, value.toUpperCase(Locale.ROOT), List.of("GET", "HEAD"));
+    }
+
+    private Optional<String> netmask(DirectorDirective word, int line, String value, boolean v6) {
+        if (v6) {
+            return DIGITS.matcher(value).matches()
+                    ? number(word, line, value, 1, 128)
+                    : wrong(word, line, "a prefix length from 1 to 128", value);
+        }
+        boolean quad =
+                value.matches("\\d{1,3}(\\.\\d{1,3}){3}")
+                        && Arrays.stream(value.split("\\."))
+                                .allMatch(p -> Integer.parseInt(p) < 256);
+        return quad ? Optional.of(value) : wrong(word, line, "a mask like 255.255.255.0", value);
+    }
+
+    private Optional<String> states(DirectorDirective word, int line, String value) {
+        List<String> states = List.of(value.split("\\s*,\\s*"));
+        if (states.contains("none") && states.stream().anyMatch(state -> !state.equals("none"))) {
+            return wrong(word, line, "none alone, or other states", value);
+        }
+        for (String state : states) {
+            if (oneOf(word, line, state, STATES).isEmpty()) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(String.join(",", states));
+    }
+}

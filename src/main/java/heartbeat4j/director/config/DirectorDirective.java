@@ -1,0 +1,185 @@
+package heartbeat4j.director.config;
+
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A word of ldirectord.cf.
+ *
+ * @param places where it may stand
+ */
+public record DirectorDirective(String name, List<Place> places, Kind kind) {
+    /** Where a word may stand. */
+    public enum Place {
+        /** At the top, for all services. */
+        GLOBAL,
+        /** Indented below a virtual line. */
+        SERVICE,
+        /** In the line of a server, for that alone, as {@code checkport:8081}: ours as well. */
+        SERVER
+    }
+
+    /** What its value looks like. */
+    public enum Kind {
+        POSITIVE,
+        NUMBER,
+        PORT,
+        TRUTH,
+        /** Text that ldirectord finds only in quotation marks. */
+        QUOTED,
+        /** Text in quotation marks or without. */
+        TEXT,
+        /** Text that may be empty. */
+        REMARK,
+        /** A host's name in quotation marks or without. */
+        HOST_HEADER,
+        FALLBACK,
+        CHECKTYPE,
+        DATAPLANE,
+        /** An interface name, yes or no. */
+        SYNC_INTERFACE,
+        SYNC_ID,
+        SERVICE,
+        SCHEDULER,
+        PROTOCOL,
+        NETMASK,
+        METHOD,
+        STATES,
+        MAIL_SERVER,
+        /** As {@code "Name" <address>}. */
+        SENDER,
+        STATUS
+    }
+
+    /** Name, where it may stand (Global, Service, sErver), kind. */
+    private static final String TABLE =
+            """
+            agentport SE PORT
+            autoreload G TRUTH
+            cafile S QUOTED
+            callback G QUOTED
+            checkcommand S TEXT
+            checkcount GS POSITIVE
+            checkinterval GSE POSITIVE
+            checkport SE PORT
+            checktimeout GSE POSITIVE
+            checktype SE CHECKTYPE
+            cleanstop GS TRUTH
+            comment S REMARK
+            database S QUOTED
+            dataplane G DATAPLANE
+            emailalert GS TEXT
+            emailalertfreq GS NUMBER
+            emailalertfrom G SENDER
+            emailalertstatus GS STATES
+            execute G REMARK
+            failurecount GSE POSITIVE
+            fallback GS FALLBACK
+            fallback6 GS FALLBACK
+            fallbackcommand GS TEXT
+            fork G TRUTH
+            httpmethod S METHOD
+            hysteresis S NUMBER
+            ipvs_sync G SYNC_INTERFACE
+            ipvs_syncid G SYNC_ID
+            load S QUOTED
+            logfile G QUOTED
+            login S QUOTED
+            maintenancedir G TEXT
+            monitorfile S TEXT
+            negotiatetimeout GS POSITIVE
+            netmask S NETMASK
+            omega S TRUTH
+            ops S TRUTH
+            passive GS TRUTH
+            passwd S QUOTED
+            persistent S NUMBER
+            protocol S PROTOCOL
+            quiescent GSE TRUTH
+            quorum S POSITIVE
+            quorum_down S TEXT
+            quorum_up S TEXT
+            readdquiescent G TRUTH
+            receive S QUOTED
+            request S QUOTED
+            risecount GSE POSITIVE
+            schedflags S TEXT
+            scheduler S SCHEDULER
+            secret S QUOTED
+            service SE SERVICE
+            servicename S REMARK
+            smtp GS MAIL_SERVER
+            status SE STATUS
+            supervised G TRUTH
+            virtualhost SE HOST_HEADER
+            """;
+
+    public static final Map<String, DirectorDirective> ALL = all();
+
+    /** At them ldirectord stops. */
+    private static final List<String> OURS =
+            List.of(
+                    "dataplane",
+                    "hysteresis",
+                    "ipvs_sync",
+                    "ipvs_syncid",
+                    "omega",
+                    "passive",
+                    "quorum",
+                    "quorum_down",
+                    "quorum_up",
+                    "risecount",
+                    "status");
+
+    private static Map<String, DirectorDirective> all() {
+        Map<String, DirectorDirective> all = new LinkedHashMap<>();
+        for (String row : TABLE.lines().toList()) {
+            String[] parts = row.split(" ");
+            List<Place> places =
+                    Arrays.stream(parts[1].split(""))
+                            .map(
+                                    letter ->
+                                            switch (letter) {
+                                                case "G" -> Place.GLOBAL;
+                                                case "S" -> Place.SERVICE;
+                                                default -> Place.SERVER;
+                                            })
+                            .toList();
+            all.put(parts[0], new DirectorDirective(parts[0], places, Kind.valueOf(parts[2])));
+        }
+        return Collections.unmodifiableMap(all);
+    }
+
+    static boolean isOurs(String name) {
+        return OURS.contains(name);
+    }
+
+    boolean mayStand(Place place) {
+        return places.contains(place);
+    }
+
+    /** Its value is not shown. */
+    boolean secret() {
+        return name.equals("passwd") || name.equals("secret");
+    }
+
+    /** A value as it stands in a file: with quotation marks where ldirectord wants them. */
+    String written(String read, String found) {
+        return switch (kind) {
+            case QUOTED -> '"' + read + '"';
+            case TEXT, REMARK, HOST_HEADER, SENDER -> found;
+            default -> read;
+        };
+    }
+
+    /** Those that may stand at such a place. */
+    public static List<String> names(Place place) {
+        return ALL.values().stream()
+                .filter(word -> word.mayStand(place))
+                .map(DirectorDirective::name)
+                .toList();
+    }
+}

@@ -1,0 +1,83 @@
+package heartbeat4j.director.config;
+
+import heartbeat4j.director.model.Endpoint;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Pattern;
+
+/** Finds the addresses and ports that a file names. */
+final class EndpointResolver {
+    static final String DOWNWARD = "the range goes down: write the smaller address first";
+
+    private static final Pattern V4_LIKE = Pattern.compile("[\\d.]+");
+    private static final Pattern NUMBER = Pattern.compile("\\d+");
+
+    private final HostResolver surroundings;
+    private final Findings findings;
+
+    EndpointResolver(HostResolver surroundings, Findings findings) {
+        this.surroundings = surroundings;
+        this.findings = findings;
+    }
+
+    /** An address or a name; brackets around IPv6. Absent with an error. */
+    Optional<InetAddress> address(int line, String host, boolean v6) {
+        Optional<InetAddress> found = find(host, v6);
+        if (found.isEmpty()) {
+            findings.error(
+                    line,
+                    "%s is no %s address, and no host of that name is known",
+                    host,
+                    SectionParser.family(v6));
+        }
+        return found;
+    }
+
+    private Optional<InetAddress> find(String host, boolean v6) {
+        boolean literal = v6 ? host.contains(":") : V4_LIKE.matcher(host).matches();
+        return literal ? Endpoint.literal(host, v6) : surroundings.resolve(host, v6);
+    }
+
+    /**
+     * A number or a service's name. Absent with an error.
+     *
+     * @param protocol of which the name must be; empty for any
+     */
+    OptionalInt port(int line, String port, String protocol) {
+        OptionalInt found =
+                !NUMBER.matcher(port).matches()
+                        ? surroundings.port(port, protocol)
+                        : port.length() < 9 && Integer.parseInt(port) <= Endpoint.PORT_MAX
+                                ? OptionalInt.of(Integer.parseInt(port))
+                                : OptionalInt.empty();
+        if (found.isEmpty()) {
+            findings.error(
+                    line,
+                    port.matches("\\d+")
+                            ? "%s is no port: they end at 65535"
+                            : "no port is known as %s",
+                    port);
+        }
+        return found;
+    }
+
+    /** Whether the first one is not above the last. */
+    static boolean isRange(InetAddress first, InetAddress last) {
+        return Arrays.compareUnsigned(first.getAddress(), last.getAddress()) <= 0;
+    }
+
+    /** The one that follows; the first one after the last. */
+    static InetAddress next(InetAddress address) {
+        byte[] bytes = address.getAddress();
+        for (int i = bytes.length - 1; i >= 0 && ++bytes[i] == 0; i--) {}
+        try {
+            return InetAddress.getByAddress(bytes);
+        } catch (UnknownHostException e) {
+            throw new IllegalStateException("an address has a next one", e);
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package heartbeat4j.director.config;
+
+import heartbeat4j.director.model.Finding;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** What stands in a ldirectord.cf, in its order, with the comments. */
+public record FileLayout(List<Entry> globals, List<Service> services) {
+    public FileLayout {
+        globals = List.copyOf(globals);
+        services = List.copyOf(services);
+    }
+
+    /** A setting, or a comment alone. */
+    public record Entry(String name, String value, Optional<String> comment) {
+        public static Entry of(String name, String value) {
+            return new Entry(name, value, Optional.empty());
+        }
+
+        public static Entry comment(String text) {
+            return new Entry("", "", Optional.of(text));
+        }
+
+        private void addTo(List<String> lines, String indent) {
+            comment.ifPresent(text -> lines.add(indent + text));
+            if (!name.isEmpty()) {
+                lines.add(indent + name + " = " + value);
+            }
+        }
+    }
+
+    /**
+     * A virtual service.
+     *
+     * @param title the line that begins it, with the comments above
+     */
+    public record Service(List<Entry> title, List<Entry> entries) {
+        public Service {
+            title = List.copyOf(title);
+            entries = List.copyOf(entries);
+        }
+    }
+
+    /**
+     * A file line by line, its hosts not looked up.
+     *
+     * @param findings in the order of the lines
+     */
+    public record Judged(FileLayout layout, boolean good, List<Finding> findings) {
+        public Judged {
+            findings = List.copyOf(findings);
+        }
+    }
+
+    /** Judges each line; whether the hosts exist is left open. */
+    public static Judged read(String text, HostResolver host) {
+        Findings findings = new Findings();
+        FileLayout layout = SectionParser.of(text, findings, host).layout();
+        return new Judged(layout, !findings.failed(), findings.sorted());
+    }
+
+    /** The file, the same for all that mean the same. */
+    public String text() {
+        List<String> lines = new ArrayList<>();
+        globals.forEach(entry -> entry.addTo(lines, ""));
+        for (Service service : services) {
+            lines.add("");
+            service.title().forEach(entry -> entry.addTo(lines, ""));
+            service.entries().forEach(entry -> entry.addTo(lines, "    "));
+        }
+        String text = String.join("\n", lines).replaceAll("\n{3,}", "\n\n").strip();
+        return text.isEmpty() ? "" : text + "\n";
+    }
+}

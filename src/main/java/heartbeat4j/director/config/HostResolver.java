@@ -1,0 +1,33 @@
+package heartbeat4j.director.config;
+
+import java.net.InetAddress;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** What the reader of a file has to ask this host for. */
+public interface HostResolver {
+    /** This host's own name. */
+    String name();
+
+    /** The address of a host's name. */
+    Optional<InetAddress> resolve(String host, boolean v6);
+
+    /**
+     * The port of a service's name.
+     *
+     * @param protocol tcp or udp; empty for any
+     */
+    OptionalInt port(String service, String protocol);
+
+    /** Whether there is such a file. */
+    boolean has(String file);
+
+    /** Whether {@code ip_vs}, or a module that extends it, is loaded, built in or loadable. */
+    default boolean hasIpvsModule(String module) {
+        return has("/sys/module/" + module);
+    }
+
+    /** {@code , did you mean "X"?}, or nothing. */
+    String didYouMean(String word, Collection<String> known);
+}

@@ -1,0 +1,67 @@
+package heartbeat4j.director.config;
+
+import heartbeat4j.director.config.FileLayout.Entry;
+import heartbeat4j.director.model.SyncSettings;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A virtual line and what is indented below it, or what stands at the top; filled while read. */
+final class Section {
+    final int line;
+    final boolean v6;
+
+    /** What stands behind {@code virtual =}; empty at the top. */
+    final String title;
+
+    /** Of a word that is repeated the last one counts. */
+    private final Map<String, Setting> words = new LinkedHashMap<>();
+
+    final List<ServerLine> servers = new ArrayList<>();
+
+    /** There are more, with mistakes. */
+    boolean wrongServers;
+
+    /** The comments above it, and its first line. */
+    final List<Entry> head = new ArrayList<>();
+
+    /** All lines in their usual form. */
+    final List<Entry> entries = new ArrayList<>();
+
+    Section(int line, boolean v6, String title) {
+        this.line = line;
+        this.v6 = v6;
+        this.title = title;
+    }
+
+    boolean mark() {
+        return !title.isEmpty() && title.chars().allMatch(c -> c >= '0' && c <= '9');
+    }
+
+    Map<String, Setting> words() {
+        return Collections.unmodifiableMap(words);
+    }
+
+    Optional<Setting> put(String word, Setting setting) {
+        return Optional.ofNullable(words.put(word, setting));
+    }
+
+    Optional<Setting> get(String word) {
+        return Optional.ofNullable(words.get(word));
+    }
+
+    Optional<String> text(String word) {
+        return get(word).map(Setting::text);
+    }
+
+    /** Of the global section. */
+    SyncSettings syncSettings() {
+        return new SyncSettings(
+                text("ipvs_sync").filter(value -> !value.equals("yes")),
+                get("ipvs_syncid").stream().mapToInt(Setting::number).findFirst());
+    }
+}

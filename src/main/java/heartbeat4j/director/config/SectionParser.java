@@ -1,0 +1,272 @@
+package heartbeat4j.director.config;
+
+import heartbeat4j.director.config.DirectorDirective.Place;
+import heartbeat4j.director.config.FileLayout.Entry;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Cuts a ldirectord.cf into sections and judges each line by itself. */
+final class SectionParser {
+    private static final Pattern SETTING = Pattern.compile("(?s)(\\w+)\\s*=\\s*(.*)");
+    private static final Pattern TITLE =
+            Pattern.compile(
+                    "(?s)((?:\\[[0-9A-Fa-f:.]+\\]|[A-Za-z0-9._+-]+):[A-Za-z0-9_-]+"
+                            + "|\\d+)(?=[\\s#]|$)(.*)");
+    private static final Set<String> OF_A_FAMILY = Set.of("real", "real6", "fallback", "fallback6");
+    private static final Pattern NAME_SERVICE = Pattern.compile("(?s).*:(53|domain)");
+    private static final String INDENT = "    ";
+
+    final Section globals = new Section(1, false, "");
+    final List<Section> services = new ArrayList<>();
+
+    private final Findings findings;
+    private final HostResolver host;
+    private final DirectiveValues values;
+
+    /** Line by what tells a service from others. */
+    private final Map<String, Integer> seen = new HashMap<>();
+
+    /** Comments that belong to what follows them. */
+    private final List<Entry> comments = new ArrayList<>();
+
+    /** The service that is being read. */
+    private Optional<Section> open = Optional.empty();
+
+    /** Its virtual line was wrong; its other lines are judged all the same. */
+    private boolean usable = true;
+
+    private SectionParser(Findings findings, HostResolver host) {
+        this.findings = findings;
+        this.host = host;
+        this.values = new DirectiveValues(findings, host);
+    }
+
+    static SectionParser of(String text, Findings findings, HostResolver host) {
+        SectionParser sections = new SectionParser(findings, host);
+        String[] lines = text.split("\n", -1);
+        int count = lines[lines.length - 1].isEmpty() ? lines.length - 1 : lines.length;
+        for (int i = 0; i < count; i++) {
+            String line = lines[i];
+            sections.line(i + 1, line.endsWith("\r") ? line.substring(0, line.length() - 1) : line);
+        }
+        sections.close();
+        sections.globals.entries.addAll(sections.comments);
+        return sections;
+    }
+
+    FileLayout layout() {
+        return new FileLayout(
+                globals.entries,
+                services.stream().map(s -> new FileLayout.Service(s.head, s.entries)).toList());
+    }
+
+    private void line(int number, String raw) {
+        String text = raw.replace("\t", INDENT).stripTrailing();
+        String words = text.stripLeading();
+        if (words.startsWith("#")) {
+            boolean inside = open.isPresent() && text.startsWith(" ");
+            (inside ? open.get().entries : comments).add(Entry.comment(words));
+        } else if (words.isEmpty()) {
+            // Nobody sees blanks in it; ldirectord takes them for a word that it does not know.
+            if (raw.isEmpty()) {
+                close();
+                comments.add(Entry.comment(""));
+            }
+        } else if (text.startsWith(" ")) {
+            indented(number, text, words);
+        } else {
+            close();
+            top(number, words);
+        }
+    }
+
+    private void close() {
+        open.filter(_ -> usable).ifPresent(this::add);
+        open = Optional.empty();
+    }
+
+    private void add(Section service) {
+        services.add(service);
+        String name =
+                service.mark()
+                        ? "mark " + service.title + (service.v6 ? " (IPv6)" : "")
+                        : service.title + " " + protocol(service);
+        Integer before = seen.putIfAbsent(name, service.line);
+        if (before != null) {
+            findings.error(service.line, "%s is the service of line %d already", name, before);
+        }
+    }
+
+    /** Name service is by UDP unless said otherwise. */
+    static String protocol(Section service) {
+        boolean names = NAME_SERVICE.matcher(service.title).matches();
+        return service.text("protocol").orElse(names ? "udp" : "tcp");
+    }
+
+    private void indented(int line, String text, String words) {
+        if (open.isEmpty()) {
+            findings.error(
+                    line,
+                    "\"%s\" is indented but belongs to no service: an empty line ends a service;"
+                            + " remove the one above, or the indentation",
+                    words);
+        } else if (!text.startsWith(INDENT)) {
+            findings.error(line, "begin the line with a tab or at least four blanks");
+            open.get().wrongServers |= words.startsWith("real");
+        } else {
+            comments.stream()
+                    .filter(c -> !c.equals(Entry.comment("")))
+                    .forEach(open.get().entries::add);
+            comments.clear();
+            int hash = words.indexOf('#');
+            String plain = hash < 0 ? words : words.substring(0, hash).stripTrailing();
+            if (hash >= 0 && plain.chars().filter(c -> c == '"').count() % 2 == 1) {
+                findings.error(
+                        line,
+                        "# begins a comment, in quotation marks too; in a regular expression write"
+                                + " \\x23, in a URL %%23");
+                return;
+            }
+            setting(
+                    new Line(
+                            line,
+                            plain,
+                            hash < 0 ? Optional.empty() : Optional.of(words.substring(hash))),
+                    Place.SERVICE,
+                    open.get());
+        }
+    }
+
+    /** A line without its indentation and comment. */
+    private record Line(int number, String text, Optional<String> comment) {}
+
+    private void top(int line, String words) {
+        Matcher setting = SETTING.matcher(words);
+        if (setting.matches() && Set.of("virtual", "virtual6").contains(setting.group(1))) {
+            begin(line, setting.group(1), setting.group(2));
+            return;
+        }
+        globals.entries.addAll(comments);
+        comments.clear();
+        if (words.equals("supervised")) {
+            findings.note(line, "supervised alone is outdated: write supervised = yes");
+            globals.put(words, new Setting(line, "yes"));
+            globals.entries.add(Entry.of(words, "yes"));
+        } else {
+            setting(new Line(line, words, Optional.empty()), Place.GLOBAL, globals);
+        }
+    }
+
+    private void begin(int line, String word, String value) {
+        boolean v6 = word.endsWith("6");
+        Matcher title = TITLE.matcher(value);
+        usable = title.matches() && (v6 || !value.startsWith("["));
+        if (!title.matches()) {
+            findings.error(
+                    line,
+                    "expected %s or the number of a firewall mark, found \"%s\"",
+                    v6 ? "[ADDRESS]:PORT" : "ADDRESS:PORT",
+                    value);
+        } else if (!usable) {
+            findings.error(line, "write virtual6 for an IPv6 address");
+        } else if (!title.group(2).replaceFirst("(?s)#.*", "").isBlank()) {
+            findings.warn(line, "nobody reads \"%s\"", title.group(2).strip());
+        }
+        Section section =
+                new Section(line, v6 || value.startsWith("["), usable ? title.group(1) : "?:0");
+        section.head.addAll(comments);
+        comments.clear();
+        section.head.add(Entry.of(word, section.title));
+        open = Optional.of(section);
+    }
+
+    private void setting(Line line, Place place, Section section) {
+        Matcher setting = SETTING.matcher(line.text());
+        if (!setting.matches()) {
+            findings.error(line.number(), "expected NAME = VALUE, found \"%s\"", line.text());
+            return;
+        }
+        String name = setting.group(1);
+        if (place == Place.SERVICE
+                && OF_A_FAMILY.contains(name)
+                && name.endsWith("6") != section.v6) {
+            String right = name.replace("6", "") + (section.v6 ? "6" : "");
+            findings.error(line.number(), "write %s: the service is %s", right, family(section.v6));
+            section.wrongServers |= name.startsWith("real");
+            return;
+        }
+        if (place == Place.SERVICE && name.startsWith("real")) {
+            server(line, name, setting.group(2), section);
+            return;
+        }
+        DirectorDirective word = DirectorDirective.ALL.get(name);
+        if (word == null || !word.mayStand(place)) {
+            unknown(line.number(), name, place);
+            return;
+        }
+        values.of(word, line.number(), setting.group(2), section)
+                .ifPresent(
+                        read -> {
+                            put(word, read, section);
+                            String written = word.written(read.text(), setting.group(2));
+                            section.entries.add(new Entry(name, written, line.comment()));
+                        });
+    }
+
+    private void server(Line line, String name, String value, Section section) {
+        Optional<ServerLine> server =
+                ServerLine.parse(new Setting(line.number(), value), section, findings, host);
+        section.wrongServers |= server.isEmpty();
+        server.ifPresent(
+                read -> {
+                    section.servers.add(read);
+                    section.entries.add(new Entry(name, read.text(), line.comment()));
+                });
+    }
+
+    static String family(boolean v6) {
+        return v6 ? "IPv6" : "IPv4";
+    }
+
+    private void put(DirectorDirective word, Setting setting, Section section) {
+        if (word.name().equals("checkcount")) {
+            findings.note(
+                    setting.line(), "checkcount is outdated, and for ping alone; see failurecount");
+        }
+        section.put(word.name(), setting)
+                .ifPresent(
+                        before ->
+                                findings.warn(
+                                        setting.line(),
+                                        "%s stands in line %d too; this one counts",
+                                        word.name(),
+                                        before.line()));
+    }
+
+    private void unknown(int line, String name, Place place) {
+        boolean top = place == Place.GLOBAL;
+        if (DirectorDirective.ALL.containsKey(name) || name.matches("real6?")) {
+            findings.error(
+                    line,
+                    top
+                            ? "%s belongs to one service: indent it below a virtual line"
+                            : "%s counts for all services: write it at the top, not indented",
+                    name);
+            return;
+        }
+        String hint =
+                switch (name) {
+                    case "timeout" -> "; write checktimeout or negotiatetimeout";
+                    case "connecttimeout" -> "; write negotiatetimeout";
+                    default -> host.didYouMean(name, DirectorDirective.names(place));
+                };
+        findings.error(line, "unknown word \"%s\"%s", name, hint);
+    }
+}

@@ -1,0 +1,201 @@
+package heartbeat4j.director.config;
+
+import heartbeat4j.director.config.DirectorDirective.Place;
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.model.ForwardingMethod;
+import heartbeat4j.director.model.RealServer;
+
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What stands behind {@code real =}.
+ *
+ * @param last the end of a range of hosts
+ * @param port a number or a service's name
+ * @param own settings for this server alone, by their words
+ * @param question request and answer for this server alone
+ */
+record ServerLine(
+        int line,
+        String host,
+        Optional<String> last,
+        Optional<String> port,
+        ForwardingMethod forward,
+        OptionalInt weight,
+        OptionalInt least,
+        OptionalInt most,
+        Section own,
+        Optional<Question> question) {
+    private static final String HOST = "(\\[[0-9A-Fa-f:.]+\\]|[A-Za-z0-9._-]*[A-Za-z0-9_]|\\.+)";
+    private static final Pattern ADDRESS =
+            Pattern.compile(
+                    "(?s)" + HOST + "(?:->" + HOST + ")?(?::([A-Za-z0-9_-]+))?\\s+(\\w+)(.*)");
+    private static final Pattern PART =
+            Pattern.compile("(?s)\\s+(?:\"(.*?)\"[, ]\\s*\"(.*?)\"(?=\\s|$)|([^\\s\"]\\S*))");
+
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
+
+    /** What is asked, and what the answer must contain. */
+    record Question(String request, String receive) {}
+
+    /** Behind {@code real =}, in the usual order. */
+    String text() {
+        StringBuilder text = new StringBuilder(host);
+        last.ifPresent(end -> text.append("->").append(end));
+        port.ifPresent(number -> text.append(':').append(number));
+        text.append(' ').append(forward.word());
+        own.words().forEach((word, value) -> text.append(' ' + word + ':' + value.text()));
+        weight.ifPresent(number -> text.append(' ').append(number));
+        question.ifPresent(q -> text.append(" \"%s\", \"%s\"".formatted(q.request(), q.receive())));
+        least.ifPresent(number -> text.append(" l:").append(number));
+        most.ifPresent(number -> text.append(" u:").append(number));
+        return text.toString();
+    }
+
+    static Optional<ServerLine> parse(
+            Setting setting, Section section, Findings findings, HostResolver host) {
+        int line = setting.line();
+        Matcher address = ADDRESS.matcher(setting.text());
+        if (!address.matches() || (address.group(1).startsWith("[") && !section.v6)) {
+            String form = section.v6 ? "[ADDRESS]:PORT" : "ADDRESS:PORT";
+            findings.error(
+                    line, "expected %s and gate, masq or ipip, found \"%s\"", form, setting.text());
+            return Optional.empty();
+        }
+        Optional<String> last = Optional.ofNullable(address.group(2));
+        if (last.flatMap(end -> Endpoint.literal(end, section.v6))
+                .flatMap(
+                        end ->
+                                Endpoint.literal(address.group(1), section.v6)
+                                        .map(begin -> EndpointResolver.isRange(begin, end)))
+                .equals(Optional.of(false))) {
+            findings.error(line, EndpointResolver.DOWNWARD);
+            return Optional.empty();
+        }
+        String forward = address.group(4);
+        if (!ForwardingMethod.words().contains(forward)) {
+            findings.error(
+                    line,
+                    "expected gate, masq or ipip, found \"%s\"%s",
+                    forward,
+                    host.didYouMean(forward, ForwardingMethod.words()));
+            return Optional.empty();
+        }
+        Parts parts = new Parts(line, section, findings, host);
+        if (!parts.read(address.group(5))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new ServerLine(
+                        line,
+                        address.group(1),
+                        last,
+                        Optional.ofNullable(address.group(3)),
+                        ForwardingMethod.named(forward),
+                        parts.weight,
+                        parts.least,
+                        parts.most,
+                        parts.own,
+                        parts.question));
+    }
+
+    /** What follows the way to the server; filled from left to right. */
+    private static final class Parts {
+        private final int line;
+        private final Findings findings;
+        private final HostResolver host;
+        private final DirectiveValues values;
+        private final Section own;
+
+        private OptionalInt weight = OptionalInt.empty();
+        private OptionalInt least = OptionalInt.empty();
+        private OptionalInt most = OptionalInt.empty();
+        private Optional<Question> question = Optional.empty();
+
+        Parts(int line, Section section, Findings findings, HostResolver host) {
+            this.line = line;
+            this.findings = findings;
+            this.host = host;
+            this.values = new DirectiveValues(findings, host);
+            this.own = new Section(line, section.v6, section.title);
+        }
+
+        boolean read(String text) {
+            Matcher part = PART.matcher(text);
+            boolean good = true;
+            int end = 0;
+            while (good && part.find() && part.start() == end) {
+                end = part.end();
+                if (part.group(3) == null) {
+                    question = Optional.of(new Question(part.group(1), part.group(2)));
+                } else {
+                    good = word(part.group(3), text.substring(end));
+                }
+            }
+            if (good && !text.substring(end).isBlank()) {
+                good = expected(text.substring(end).strip());
+            }
+            if (good && weight.isEmpty() && !own.words().isEmpty()) {
+                findings.error(line, "write a weight behind what is for this server alone");
+                return false;
+            }
+            return good;
+        }
+
+        private boolean word(String word, String rest) {
+            String[] parts = word.split(":", 2);
+            boolean number = NUMBER.matcher(parts[parts.length - 1]).matches();
+            if (parts.length == 1 && number && weight.isEmpty()) {
+                return weight(Integer.parseInt(word));
+            }
+            if (number && parts[0].equals("l")) {
+                least = OptionalInt.of(Integer.parseInt(parts[1]));
+                return true;
+            }
+            if (number && parts[0].equals("u")) {
+                most = OptionalInt.of(Integer.parseInt(parts[1]));
+                return true;
+            }
+            DirectorDirective known = DirectorDirective.ALL.get(parts[0]);
+            if (parts.length == 2 && known != null && known.mayStand(Place.SERVER)) {
+                Optional<Setting> value = values.of(known, line, parts[1], own);
+                value.ifPresent(setting -> own.put(known.name(), setting));
+                return value.isPresent();
+            }
+            if (weight.isEmpty() && rest.matches("(?s).*\\s\\d+.*")) {
+                findings.warn(
+                        line,
+                        "nobody reads \"%s\"%s",
+                        word,
+                        host.didYouMean(parts[0], DirectorDirective.names(Place.SERVER)));
+                return true;
+            }
+            return expected(word);
+        }
+
+        private boolean weight(int number) {
+            if (number > RealServer.WEIGHT_MAX) {
+                findings.error(
+                        line,
+                        "expected a weight up to %d, found %d",
+                        RealServer.WEIGHT_MAX,
+                        number);
+                return false;
+            }
+            weight = OptionalInt.of(number);
+            return true;
+        }
+
+        private boolean expected(String found) {
+            findings.error(
+                    line,
+                    "expected a weight, \"REQUEST\", \"RECEIVE\", l:NUMBER or u:NUMBER, found"
+                            + " \"%s\"",
+                    found);
+            return false;
+        }
+    }
+}

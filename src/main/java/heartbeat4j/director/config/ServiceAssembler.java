@@ -1,0 +1,389 @@
+package heartbeat4j.director.config;
+
+import heartbeat4j.director.model.AlertSettings;
+import heartbeat4j.director.model.AlertSettings.State;
+import heartbeat4j.director.model.DataPlaneKind;
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.model.ForwardingMethod;
+import heartbeat4j.director.model.RealServer;
+import heartbeat4j.director.model.ServiceAddress;
+import heartbeat4j.director.model.ServiceAddress.Protocol;
+import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.director.model.VirtualService.Fallback;
+import heartbeat4j.director.model.VirtualService.QuorumCommands;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Makes the services of the sections, with the defaults from the top of the file. */
+final class ServiceAssembler {
+    /** In a whole file: more servers than this are a mistake in a range. */
+    private static final int SERVERS_MAX = 40_000;
+
+    private static final int INTERVAL_SECONDS = 10;
+
+    private final SectionParser sections;
+    private final Section globals;
+    private final Findings findings;
+    private final CachingHostResolver host;
+    private final EndpointResolver hosts;
+    private final UnsupportedFeatures ability;
+
+    /** By their lines. */
+    private final SortedMap<Integer, VirtualService> services;
+
+    /** Those of them that depend on nothing but the file. */
+    private final Map<Integer, VirtualService> steady = new HashMap<>();
+
+    private final Map<ServiceAddress, Integer> seen = new HashMap<>();
+    private int servers;
+
+    /**
+     * Of one file.
+     *
+     * @param known services that are not among the sections, by their lines
+     */
+    ServiceAssembler(
+            SectionParser sections,
+            Map<Integer, VirtualService> known,
+            Findings findings,
+            CachingHostResolver host) {
+        this.sections = sections;
+        this.globals = sections.globals;
+        this.findings = findings;
+        this.host = host;
+        this.hosts = new EndpointResolver(host, findings);
+        this.ability = new UnsupportedFeatures(host);
+        this.services = new TreeMap<>(known);
+    }
+
+    DirectorFile file() {
+        // Judged even when all services have their own.
+        for (String six : List.of("", "6")) {
+            globals.get("fallback" + six).ifPresent(f -> fallback(f, !six.isEmpty(), 0));
+        }
+        noteOurs(globals);
+        services.forEach(
+                (line, service) -> {
+                    if (isNew(line, service.virtual())) {
+                        servers += service.servers().size();
+                    }
+                });
+        for (Section section : sections.services) {
+            int questions = host.questions();
+            int limits = ability.limits();
+            Optional<VirtualService> service = virtual(section).flatMap(v -> service(section, v));
+            service.ifPresent(it -> services.put(section.line, it));
+            if (host.questions() == questions && ability.limits() == limits) {
+                service.ifPresent(it -> steady.put(section.line, it));
+            }
+        }
+        DataPlaneKind dataPlane = ability.dataPlane(globals, services);
+        return new DirectorFile(
+                truth(globals, "autoreload", false),
+                globals.text("callback"),
+                truth(globals, "readdquiescent", false),
+                globals.text("maintenancedir"),
+                dataPlane,
+                globals.syncSettings(),
+                List.copyOf(services.values()),
+                ability.of(globals));
+    }
+
+    /** Services that will be the same when the same lines are read again, by their lines. */
+    Map<Integer, VirtualService> steady() {
+        return steady;
+    }
+
+    private Optional<ServiceAddress> virtual(Section section) {
+        String title = section.title;
+        int line = section.line;
+        if (section.mark()) {
+            long number = title.length() > 10 ? Long.MAX_VALUE : Long.parseLong(title);
+            if (number == 0 || number > ServiceAddress.Mark.NUMBER_MAX) {
+                findings.error(line, "a firewall mark is a number from 1 to 4294967295");
+                return Optional.empty();
+            }
+            return Optional.of(new ServiceAddress.Mark(number, section.v6));
+        }
+        int colon = title.lastIndexOf(':');
+        String port = title.substring(colon + 1);
+        String protocol = SectionParser.protocol(section);
+        Optional<InetAddress> address = hosts.address(line, title.substring(0, colon), section.v6);
+        OptionalInt number = hosts.port(line, port, protocol);
+        if (number.equals(OptionalInt.of(0))) {
+            findings.error(line, "port 0 is none; for all ports of an address mark its packets");
+            return Optional.empty();
+        }
+        return number.isEmpty()
+                ? Optional.empty()
+                : address.map(
+                        a ->
+                                new ServiceAddress.Address(
+                                        Protocol.valueOf(protocol.toUpperCase(Locale.ROOT)),
+                                        new Endpoint(a, number.getAsInt())));
+    }
+
+    private Optional<VirtualService> service(Section section, ServiceAddress virtual) {
+        if (!isNew(section.line, virtual)) {
+            return Optional.empty();
+        }
+        int port = virtual instanceof ServiceAddress.Address a ? a.endpoint().port() : 0;
+        List<RealServer> real = servers(section, virtual, port);
+        int weight = real.stream().mapToInt(RealServer::weight).sum();
+        noteOurs(section);
+        int quorum = possible(section, "quorum", 1, Math.max(weight, 1));
+        int hysteresis = possible(section, "hysteresis", 0, Math.max(weight, 1) - quorum);
+        VirtualService service =
+                new VirtualService(
+                        virtual,
+                        section.text("scheduler").orElse("wrr"),
+                        section.text("schedflags"),
+                        truth(section, "ops", false),
+                        persistent(section),
+                        section.text("netmask").map(mask -> mask(mask, section.v6)),
+                        real,
+                        ownOrGlobal(section, section.v6 ? "fallback6" : "fallback")
+                                .flatMap(f -> fallback(f, section.v6, port)),
+                        ownOrGlobal(section, "fallbackcommand").map(Setting::text),
+                        truth(section, "passive", false),
+                        quorum,
+                        hysteresis,
+                        new QuorumCommands(
+                                section.text("quorum_up"),
+                                section.text("quorum_down"),
+                                truth(section, "omega", false)),
+                        truth(section, "cleanstop", true),
+                        alerts(section),
+                        section.text("monitorfile"));
+        ability.service(section.line, service);
+        return Optional.of(service);
+    }
+
+    private boolean isNew(int line, ServiceAddress virtual) {
+        Integer before = seen.putIfAbsent(virtual, line);
+        if (before != null) {
+            findings.error(line, "%s is the service of line %d already", virtual, before);
+        }
+        return before == null;
+    }
+
+    private void noteOurs(Section section) {
+        section.words()
+                .forEach(
+                        (word, setting) -> {
+                            if (DirectorDirective.isOurs(word)) {
+                                findings.note(
+                                        setting.line(),
+                                        "%s is for heartbeat4j; ldirectord stops at it",
+                                        word);
+                            }
+                        });
+    }
+
+    /** What could never be reached becomes what all servers together reach. */
+    private int possible(Section section, String word, int otherwise, int most) {
+        int wanted = number(section, word, otherwise);
+        if (wanted > most) {
+            findings.warn(
+                    section.get(word).orElseThrow().line(),
+                    "%s %d is more than all servers weigh; %d is used",
+                    word,
+                    wanted,
+                    most);
+        }
+        return Math.min(wanted, most);
+    }
+
+    private OptionalInt persistent(Section section) {
+        Optional<Setting> seconds = section.get("persistent");
+        if (seconds.filter(s -> s.number() == 0).isPresent()) {
+            findings.warn(seconds.get().line(), "persistent = 0 means that clients do not stay");
+        }
+        return seconds.filter(s -> s.number() > 0).stream().mapToInt(Setting::number).findFirst();
+    }
+
+    private static InetAddress mask(String text, boolean v6) {
+        return InetAddress.ofLiteral(v6 ? prefixMask(Integer.parseInt(text)) : text);
+    }
+
+    private static String prefixMask(int bits) {
+        List<String> parts = new ArrayList<>();
+        for (int i = 0; i < 128; i += 16) {
+            int ones = Math.clamp(bits - i, 0, 16);
+            parts.add(Integer.toHexString((0xffff << (16 - ones)) & 0xffff));
+        }
+        return String.join(":", parts);
+    }
+
+    private List<RealServer> servers(Section section, ServiceAddress virtual, int port) {
+        List<RealServer> all = new ArrayList<>();
+        ServerCheckBuilder checks =
+                new ServerCheckBuilder(section, globals, virtual, findings, host);
+        Map<Endpoint, Integer> lines = new HashMap<>();
+        for (ServerLine line : section.servers) {
+            int known = all.size();
+            add(line, section, port, checks, all);
+            for (RealServer server : all.subList(known, all.size())) {
+                ability.server(line.line(), server);
+                Integer before = lines.putIfAbsent(server.endpoint(), line.line());
+                if (before != null) {
+                    findings.warn(
+                            line.line(),
+                            "%s stands in line %d too; the kernel knows it once, with this weight",
+                            server.endpoint(),
+                            before);
+                }
+            }
+        }
+        if (section.servers.isEmpty() && !section.wrongServers) {
+            findings.warn(
+                    section.line,
+                    "%s has no server: write real%s = below it",
+                    virtual,
+                    section.v6 ? "6" : "");
+        }
+        return all;
+    }
+
+    private void add(
+            ServerLine line,
+            Section section,
+            int port,
+            ServerCheckBuilder checks,
+            List<RealServer> all) {
+        line.own()
+                .words()
+                .forEach(
+                        (word, value) ->
+                                findings.note(
+                                        line.line(),
+                                        "%s:%s is for heartbeat4j; ldirectord skips it",
+                                        word,
+                                        value.text()));
+        Optional<InetAddress> first = hosts.address(line.line(), line.host(), section.v6);
+        Optional<InetAddress> last =
+                line.last().isEmpty()
+                        ? first
+                        : hosts.address(line.line(), line.last().get(), section.v6);
+        OptionalInt own =
+                line.port().map(p -> hosts.port(line.line(), p, "")).orElse(OptionalInt.of(0));
+        if (first.isEmpty() || last.isEmpty() || own.isEmpty()) {
+            return;
+        }
+        if (line.last().isPresent() && section.v6) {
+            findings.error(line.line(), "a range is possible with IPv4 alone");
+            return;
+        }
+        int used = own.getAsInt() == 0 ? port : own.getAsInt();
+        if (used != port && port > 0 && line.forward() != ForwardingMethod.MASQ) {
+            findings.warn(
+                    line.line(),
+                    "with %s packets keep their port, so it is %d here too",
+                    line.forward().word(),
+                    port);
+            used = port;
+        }
+        InetAddress address = first.get();
+        if (!EndpointResolver.isRange(address, last.get())) {
+            findings.error(line.line(), EndpointResolver.DOWNWARD);
+            return;
+        }
+        while (++servers <= SERVERS_MAX) {
+            all.add(server(line, new Endpoint(address, used), section, checks));
+            if (address.equals(last.get())) {
+                return;
+            }
+            address = EndpointResolver.next(address);
+        }
+        findings.error(line.line(), "more than %d servers in this file", SERVERS_MAX);
+    }
+
+    private RealServer server(
+            ServerLine line, Endpoint endpoint, Section section, ServerCheckBuilder checks) {
+        Optional<Setting> quiescent = line.own().get("quiescent");
+        return new RealServer(
+                endpoint,
+                line.forward(),
+                line.weight().orElse(1),
+                line.least(),
+                line.most(),
+                checks.of(line, endpoint),
+                checks.agent(line, endpoint),
+                Duration.ofSeconds(number(line, section, "checkinterval", INTERVAL_SECONDS)),
+                number(line, section, "failurecount", 1),
+                number(line, section, "risecount", 1),
+                quiescent.map(Setting::yes).orElseGet(() -> truth(section, "quiescent", false)));
+    }
+
+    private Optional<Fallback> fallback(Setting setting, boolean v6, int port) {
+        String[] words = setting.text().split(" ");
+        String target = words[0];
+        int colon = target.endsWith("]") ? -1 : target.lastIndexOf(':');
+        String name = colon < 0 ? target : target.substring(0, colon);
+        ForwardingMethod forward =
+                words.length > 1 ? ForwardingMethod.named(words[1]) : ForwardingMethod.GATE;
+        Optional<InetAddress> address = hosts.address(setting.line(), name, v6);
+        OptionalInt own =
+                colon < 0
+                        ? OptionalInt.of(port)
+                        : hosts.port(setting.line(), target.substring(colon + 1), "");
+        return own.isEmpty()
+                ? Optional.empty()
+                : address.map(a -> new Fallback(new Endpoint(a, own.getAsInt()), forward));
+    }
+
+    private AlertSettings alerts(Section section) {
+        List<String> to =
+                ownOrGlobal(section, "emailalert").stream()
+                        .flatMap(s -> Arrays.stream(s.text().split("\\s*,\\s*")))
+                        .toList();
+        String when = ownOrGlobal(section, "emailalertstatus").map(Setting::text).orElse("all");
+        List<State> states =
+                Arrays.stream(State.values())
+                        .filter(
+                                state ->
+                                        List.of(when.split(","))
+                                                        .contains(
+                                                                state.name()
+                                                                        .toLowerCase(Locale.ROOT))
+                                                || List.of(when.split(",")).contains("all"))
+                        .toList();
+        return new AlertSettings(
+                to,
+                number(section, "emailalertfreq", 0),
+                states,
+                globals.text("emailalertfrom").orElse("ldirectord@" + host.name()),
+                ownOrGlobal(section, "smtp").map(Setting::text));
+    }
+
+    private Optional<Setting> ownOrGlobal(Section section, String word) {
+        return section.get(word).or(() -> globals.get(word));
+    }
+
+    private int number(ServerLine line, Section section, String word, int otherwise) {
+        return line.own()
+                .get(word)
+                .map(Setting::number)
+                .orElseGet(() -> number(section, word, otherwise));
+    }
+
+    private int number(Section section, String word, int otherwise) {
+        return ownOrGlobal(section, word).map(Setting::number).orElse(otherwise);
+    }
+
+    private boolean truth(Section section, String word, boolean otherwise) {
+        return ownOrGlobal(section, word).map(Setting::yes).orElse(otherwise);
+    }
+}

@@ -1,0 +1,16 @@
+package heartbeat4j.director.config;
+
+/**
+ * A value and where it stands.
+ *
+ * @param text in its usual form: without quotation marks and without what ldirectord does not read
+ */
+record Setting(int line, String text) {
+    int number() {
+        return Integer.parseInt(text);
+    }
+
+    boolean yes() {
+        return text.equals("yes");
+    }
+}

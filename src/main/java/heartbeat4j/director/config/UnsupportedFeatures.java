@@ -1,0 +1,140 @@
+package heartbeat4j.director.config;
+
+import heartbeat4j.director.model.AlertSettings;
+import heartbeat4j.director.model.DataPlaneKind;
+import heartbeat4j.director.model.Finding;
+import heartbeat4j.director.model.RealServer;
+import heartbeat4j.director.model.ServerCheck;
+import heartbeat4j.director.model.SqlDriver;
+import heartbeat4j.director.model.TlsTrust;
+import heartbeat4j.director.model.VirtualService;
+
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+
+/** Names what stands in a file and is not done here, or in another way than by IPVS. */
+final class UnsupportedFeatures {
+    /** What ldirectord's own process needs to know. */
+    private static final Map<String, String> NOT_NEEDED =
+            Map.of(
+                    "fork", "fork: servers are looked at side by side in any case",
+                    "logfile", "logfile: what happens stands in the log that ha.cf names",
+                    "supervised", "supervised: heartbeat itself does the work");
+
+    private final Findings findings = new Findings();
+    private final HostResolver host;
+
+    UnsupportedFeatures(HostResolver host) {
+        this.host = host;
+    }
+
+    /**
+     * Chooses the data plane and reports its limits.
+     *
+     * @param services by line
+     */
+    DataPlaneKind dataPlane(Section globals, SortedMap<Integer, VirtualService> services) {
+        DataPlaneKind plane =
+                new DataPlaneChoice(host, findings).resolve(globals.get("dataplane"), services);
+        DataPlaneLimits.report(plane, globals, services, host, findings);
+        return plane;
+    }
+
+    /** Those of the whole file, in its order. */
+    List<Finding> of(Section globals) {
+        globals.get("execute")
+                .ifPresent(
+                        file ->
+                                findings.warn(
+                                        file.line(),
+                                        "execute: %s is not run; name it in haresources too",
+                                        file.text()));
+        for (var word : NOT_NEEDED.entrySet()) {
+            globals.get(word.getKey())
+                    .ifPresent(it -> findings.note(it.line(), "%s", word.getValue()));
+        }
+        globals.get("readdquiescent")
+                .filter(it -> !it.yes())
+                .ifPresent(
+                        it ->
+                                findings.note(
+                                        it.line(),
+                                        "readdquiescent = no has no effect: a new"
+                                                + " server has weight 0 until its first"
+                                                + " successful health check"));
+        globals.get("callback").ifPresent(it -> command(it.line(), "callback", it.text()));
+        return findings.sorted();
+    }
+
+    /**
+     * Judges a service without its servers.
+     *
+     * @param line where it begins
+     */
+    void service(int line, VirtualService service) {
+        if (!service.alerts().to().isEmpty()
+                && service.alerts().smtp().isEmpty()
+                && !host.has(AlertSettings.SENDMAIL.toString())) {
+            findings.warn(
+                    line,
+                    "emailalert: there is no %s here; install a mail server, or write smtp = HOST",
+                    AlertSettings.SENDMAIL);
+        }
+        if (service.monitorFile().isPresent()) {
+            findings.warn(line, "monitorfile is not written; see ha director");
+        }
+        service.fallbackCommand().ifPresent(it -> command(line, "fallbackcommand", it));
+        service.quorumCommands().up().ifPresent(it -> command(line, "quorum_up", it));
+        service.quorumCommands().down().ifPresent(it -> command(line, "quorum_down", it));
+    }
+
+    /** Only where it has a whole path; of others the shell knows more. */
+    private void command(int line, String word, String command) {
+        String program = command.split("\\s+")[0];
+        if (program.startsWith("/") && !host.has(program)) {
+            findings.warn(line, "%s: there is no %s", word, program);
+        }
+    }
+
+    void server(int line, RealServer server) {
+        look(line, server.look());
+    }
+
+    /** So many have been named. */
+    int limits() {
+        return findings.count();
+    }
+
+    private void look(int line, ServerCheck look) {
+        if (look instanceof ServerCheck.Alternating alternating) {
+            look(line, alternating.seldom());
+        } else if (look instanceof ServerCheck.Program program) {
+            command(line, "checkcommand", program.command());
+            if (program.perl() && !host.has(ServerCheck.Program.PERL)) {
+                findings.error(
+                        line, "external-perl needs %s: apt install perl", ServerCheck.Program.PERL);
+            }
+        } else if (look instanceof ServerCheck.Page page) {
+            authorities(line, page.trust());
+        } else if (look instanceof ServerCheck.Talk talk) {
+            authorities(line, talk.trust());
+            SqlDriver.of(talk.kind())
+                    .filter(driver -> !host.has(driver.file()))
+                    .ifPresent(
+                            driver ->
+                                    findings.error(
+                                            line,
+                                            "service = %s needs %s: %s",
+                                            talk.kind().word(),
+                                            driver.file(),
+                                            driver.remedy()));
+        }
+    }
+
+    private void authorities(int line, TlsTrust trust) {
+        trust.authorities()
+                .filter(file -> !host.has(file))
+                .ifPresent(file -> findings.error(line, "cafile: there is no file %s", file));
+    }
+}

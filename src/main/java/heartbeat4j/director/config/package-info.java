@@ -1,0 +1,2 @@
+/** Parses and validates ldirectord.cf. */
+package heartbeat4j.director.config;

@@ -1,0 +1,67 @@
+package heartbeat4j.director.dataplane;
+
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.model.RealServer;
+import heartbeat4j.director.model.TrafficDistribution;
+import heartbeat4j.director.model.TrafficDistribution.Member;
+import heartbeat4j.director.model.VirtualService;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+
+/**
+ * Keeps new connections from servers that have all they may have, until enough of these have ended.
+ */
+public final class ConnectionLimits {
+    /** Where the file names no lower limit, a server is full until it has less than this part. */
+    private static final double LEAST = 0.75;
+
+    private final Set<Endpoint> full = new HashSet<>();
+
+    public static boolean concerns(VirtualService service) {
+        return service.servers().stream().anyMatch(server -> server.most().orElse(0) > 0);
+    }
+
+    /**
+     * The connections were counted.
+     *
+     * @param open how many a server has now
+     */
+    public void count(VirtualService service, ToIntFunction<Endpoint> open) {
+        for (RealServer server : service.servers()) {
+            int most = server.most().orElse(0);
+            int least = server.least().orElse(0) > 0 ? server.least().getAsInt() : usual(most);
+            int now = most == 0 ? 0 : open.applyAsInt(server.endpoint());
+            if (most > 0 && now >= most) {
+                full.add(server.endpoint());
+            } else if (most == 0 || now < least) {
+                full.remove(server.endpoint());
+            }
+        }
+    }
+
+    private static int usual(int most) {
+        return (int) (most * LEAST);
+    }
+
+    public Set<Endpoint> all() {
+        return full;
+    }
+
+    boolean contains(Endpoint server) {
+        return full.contains(server);
+    }
+
+    public TrafficDistribution without(TrafficDistribution share) {
+        if (share.members().stream().noneMatch(member -> contains(member.endpoint()))) {
+            return share;
+        }
+        List<Member> members =
+                share.members().stream()
+                        .map(m -> contains(m.endpoint()) ? m.withWeight(0) : m)
+                        .toList();
+        return new TrafficDistribution(share.service(), members, share.fallback());
+    }
+}

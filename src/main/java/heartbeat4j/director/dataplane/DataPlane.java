@@ -1,0 +1,79 @@
+package heartbeat4j.director.dataplane;
+
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.model.ServiceAddress;
+import heartbeat4j.director.model.TrafficDistribution;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Programs one kernel mechanism that forwards connections to real servers. It runs on standby nodes
+ * too. All methods are called on one thread, and may block.
+ */
+public interface DataPlane extends AutoCloseable {
+    /** The files to serve from the next {@link #apply} on, by name. */
+    void configure(Map<String, DirectorFile> files);
+
+    /**
+     * Makes the kernel forward according to the shares. The first call adopts what an earlier
+     * daemon left in the kernel. A failure is reported by {@link #status} and retried by {@link
+     * #reconcile}.
+     *
+     * @param shares one for each configured service
+     */
+    void apply(List<TrafficDistribution> shares);
+
+    /**
+     * Restores kernel state that is missing or was altered, and does periodic work. Called ten
+     * times a second, also before the first {@link #apply}.
+     */
+    void reconcile();
+
+    /** The virtual IPs of a file were on this node before the daemon started. */
+    void adopt(String file);
+
+    /** Virtual IPs may move to this node soon. */
+    default void prepare() {}
+
+    /** The virtual IPs of a file have moved to this node. {@link #apply} follows. */
+    void activate(String file);
+
+    /** The virtual IPs of a file are leaving this node. Takes effect before it returns. */
+    void deactivate(String file);
+
+    Status status();
+
+    /** Removes this data plane's state from the kernel. */
+    void remove();
+
+    /** Releases processes and sockets; forwarding continues. */
+    @Override
+    void close();
+
+    /**
+     * The state of a data plane.
+     *
+     * @param error why the kernel does not forward as it should; makes the node unhealthy
+     * @param warnings problems that need an operator but no failover
+     * @param notes facts for {@code ha status} that are not problems
+     * @param full real servers at their connection limit
+     */
+    record Status(
+            Optional<String> error, List<String> warnings, List<String> notes, Set<Server> full) {
+        public static final Status OK =
+                new Status(Optional.empty(), List.of(), List.of(), Set.of());
+
+        public Status {
+            warnings = List.copyOf(warnings);
+            notes = List.copyOf(notes);
+            full = Set.copyOf(full);
+        }
+    }
+
+    /** A real server of one virtual service. */
+    record Server(ServiceAddress service, Endpoint endpoint) {}
+}

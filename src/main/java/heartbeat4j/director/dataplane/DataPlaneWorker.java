@@ -1,0 +1,203 @@
+package heartbeat4j.director.dataplane;
+
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.ServiceAddress;
+import heartbeat4j.director.model.TrafficDistribution;
+import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.director.runtime.SerialWorker;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Runs a data plane on its own thread and tracks which files are active on this node. Kernel calls
+ * can take seconds, and must not delay health checks or commands.
+ */
+public final class DataPlaneWorker implements AutoCloseable {
+    /** A large transaction that is still running then finishes without the daemon. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration RECONCILE_INTERVAL = Duration.ofMillis(100);
+
+    /**
+     * The state after the latest operation.
+     *
+     * @param applied shares have been applied at least once
+     * @param active the services whose virtual IPs are on this node, by file name
+     */
+    public record Snapshot(
+            boolean applied, DataPlane.Status status, Map<String, Set<ServiceAddress>> active) {
+        public boolean owns(ServiceAddress service) {
+            return active.values().stream().anyMatch(services -> services.contains(service));
+        }
+    }
+
+    private record Desired(Map<String, DirectorFile> files, List<TrafficDistribution> shares) {}
+
+    private final SerialWorker worker = new SerialWorker("director-kernel");
+    private final DataPlane plane;
+    private final AtomicBoolean applyQueued = new AtomicBoolean();
+
+    private volatile Optional<Desired> desired = Optional.empty();
+    private volatile Snapshot snapshot = new Snapshot(false, DataPlane.Status.OK, Map.of());
+
+    // Confined to the worker thread.
+    private Map<String, DirectorFile> files;
+    private final Map<String, Set<ServiceAddress>> active = new HashMap<>();
+    private boolean applied;
+    private boolean ended;
+
+    public DataPlaneWorker(DataPlane plane, Map<String, DirectorFile> files) {
+        this.plane = plane;
+        this.files = files;
+        execute(() -> plane.configure(files));
+        worker.repeat(RECONCILE_INTERVAL, this::reconcile);
+    }
+
+    /** Does not block. */
+    public Snapshot snapshot() {
+        return snapshot;
+    }
+
+    private <T> CompletableFuture<T> submit(Supplier<T> work) {
+        return worker.ask(
+                () -> {
+                    try {
+                        return work.get();
+                    } finally {
+                        publish();
+                    }
+                });
+    }
+
+    private CompletableFuture<Boolean> run(Runnable work) {
+        return submit(
+                () -> {
+                    work.run();
+                    return true;
+                });
+    }
+
+    private void execute(Runnable work) {
+        var _ = run(work);
+    }
+
+    private void publish() {
+        snapshot = new Snapshot(applied, plane.status(), Map.copyOf(active));
+    }
+
+    private void reconcile() {
+        if (!ended) {
+            plane.reconcile();
+            publish();
+        }
+    }
+
+    /** Of several calls while the data plane is busy, only the latest is applied. */
+    public void apply(Map<String, DirectorFile> next, List<TrafficDistribution> shares) {
+        if (desired.filter(it -> it.files() == next && it.shares() == shares).isPresent()) {
+            return;
+        }
+        desired = Optional.of(new Desired(next, shares));
+        if (!applyQueued.getAndSet(true)) {
+            execute(
+                    () -> {
+                        applyQueued.set(false);
+                        apply(configure());
+                    });
+        }
+    }
+
+    private List<TrafficDistribution> configure() {
+        Desired latest = desired.orElseThrow();
+        if (latest.files() != files) {
+            files = latest.files();
+            active.keySet().retainAll(files.keySet());
+            active.replaceAll((name, _) -> services(name));
+            plane.configure(files);
+        }
+        return latest.shares();
+    }
+
+    private void apply(List<TrafficDistribution> shares) {
+        applied = true;
+        plane.apply(shares);
+    }
+
+    private Set<ServiceAddress> services(String name) {
+        return files.get(name).services().stream()
+                .map(VirtualService::virtual)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** See {@link DataPlane#adopt}. */
+    public void adopt(String name) {
+        execute(
+                () -> {
+                    if (files.containsKey(name)) {
+                        active.put(name, services(name));
+                        plane.adopt(name);
+                    }
+                });
+    }
+
+    /** See {@link DataPlane#prepare}. */
+    public void prepare() {
+        execute(plane::prepare);
+    }
+
+    /** Starts to serve a file; the result is the error, if any. */
+    public CompletableFuture<Optional<String>> activate(
+            String name, Map<String, DirectorFile> next, List<TrafficDistribution> shares) {
+        desired = Optional.of(new Desired(next, shares));
+        return submit(
+                () -> {
+                    List<TrafficDistribution> latest = configure();
+                    if (!files.containsKey(name)) {
+                        return Optional.of(name + " is not used");
+                    }
+                    if (active.put(name, services(name)) == null) {
+                        plane.activate(name);
+                    }
+                    apply(latest);
+                    return plane.status().error();
+                });
+    }
+
+    /** Never fails: a broken data plane must not keep the group from moving. */
+    public CompletableFuture<Boolean> deactivate(String name) {
+        return run(
+                () -> {
+                    if (active.remove(name) != null) {
+                        plane.deactivate(name);
+                    }
+                });
+    }
+
+    /** Stops all forwarding. */
+    public CompletableFuture<Boolean> remove() {
+        return run(
+                () -> {
+                    ended = true;
+                    plane.remove();
+                });
+    }
+
+    @Override
+    public void close() {
+        execute(
+                () -> {
+                    ended = true;
+                    plane.close();
+                });
+        worker.end(CLOSE_TIMEOUT);
+    }
+}

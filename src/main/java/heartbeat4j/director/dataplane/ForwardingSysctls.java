@@ -1,0 +1,127 @@
+package heartbeat4j.director.dataplane;
+
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.ServiceAddress;
+import heartbeat4j.director.model.VirtualService;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/**
+ * Sets what the kernel needs to pass packets on, and puts it back. What was before is kept in a
+ * file, so that a daemon that follows another one knows it too.
+ */
+public final class ForwardingSysctls {
+    public static final Path KERNEL = Path.of("/proc/sys");
+
+    private final Path file;
+    private final Path sysctls;
+    private final Consumer<String> log;
+
+    public ForwardingSysctls(Path file, Consumer<String> log) {
+        this(file, KERNEL, log);
+    }
+
+    public ForwardingSysctls(Path file, Path sysctls, Consumer<String> log) {
+        this.file = file;
+        this.sysctls = sysctls;
+        this.log = log;
+    }
+
+    /** What these services need. */
+    public static Map<String, String> wanted(DirectorFile services) {
+        Map<String, String> wanted = new LinkedHashMap<>();
+        for (VirtualService service : services.services()) {
+            wanted.put(forwarding(service.virtual()), "1");
+        }
+        // Connections go on here that have begun at the other director.
+        wanted.put("net/netfilter/nf_conntrack_tcp_loose", "1");
+        wanted.put("net/netfilter/nf_conntrack_tcp_be_liberal", "1");
+        return wanted;
+    }
+
+    /** The sysctl that enables forwarding for a service's address family. */
+    public static String forwarding(ServiceAddress service) {
+        return service.v6() ? "net/ipv6/conf/all/forwarding" : "net/ipv4/ip_forward";
+    }
+
+    public void set(Map<String, String> wanted) {
+        enforce(wanted).forEach(log);
+    }
+
+    /** Like {@link #set}, but returns the failures instead of logging them. */
+    public List<String> enforce(Map<String, String> wanted) {
+        List<String> failures = new ArrayList<>();
+        Map<String, String> before = kept();
+        wanted.forEach(
+                (name, value) -> {
+                    try {
+                        String now = read(name);
+                        if (!now.equals(value)) {
+                            before.putIfAbsent(name, now);
+                            keep(before);
+                            Files.writeString(sysctls.resolve(name), value);
+                            log.accept("%s is %s now (was %s)".formatted(name, value, now));
+                        }
+                    } catch (IOException e) {
+                        failures.add("%s cannot be set to %s: %s".formatted(name, value, e));
+                    }
+                });
+        return failures;
+    }
+
+    /** Files.readString starts with a one-byte read, after which a numeric sysctl reports EOF. */
+    private String read(String name) throws IOException {
+        try (BufferedReader value = Files.newBufferedReader(sysctls.resolve(name))) {
+            return Objects.requireNonNullElse(value.readLine(), "").strip();
+        }
+    }
+
+    public void putBack() {
+        kept().forEach(
+                        (name, value) -> {
+                            try {
+                                Files.writeString(sysctls.resolve(name), value);
+                                log.accept("%s is %s again".formatted(name, value));
+                            } catch (IOException e) {
+                                log.accept("%s stays as it is: %s".formatted(name, e));
+                            }
+                        });
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            log.accept(file + " cannot be removed: " + e);
+        }
+    }
+
+    private void keep(Map<String, String> before) throws IOException {
+        List<String> lines =
+                before.entrySet().stream().map(e -> e.getKey() + "=" + e.getValue()).toList();
+        Files.write(file, lines);
+    }
+
+    private Map<String, String> kept() {
+        Map<String, String> before = new LinkedHashMap<>();
+        try {
+            if (Files.exists(file)) {
+                for (String line : Files.readAllLines(file)) {
+                    String[] parts = line.split("=", 2);
+                    if (parts.length == 2) {
+                        before.put(parts[0], parts[1]);
+                    }
+                }
+            }
+        } catch (IOException e) {
+            log.accept(file + " cannot be read: " + e);
+        }
+        return before;
+    }
+}

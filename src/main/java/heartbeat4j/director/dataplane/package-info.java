@@ -1,0 +1,2 @@
+/** The data plane interface, and what its implementations share. */
+package heartbeat4j.director.dataplane;

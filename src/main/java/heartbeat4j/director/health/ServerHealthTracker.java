@@ -1,0 +1,419 @@
+package heartbeat4j.director.health;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.director.model.CheckResult;
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.model.RealServer;
+import heartbeat4j.director.model.ServerCheck;
+import heartbeat4j.director.model.ServiceAddress;
+import heartbeat4j.director.model.TrafficDistribution;
+import heartbeat4j.director.model.VirtualService;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides which servers get new connections. The caller supplies the time, the answers of the
+ * checks and the operators' orders.
+ *
+ * <pre>
+ *              good                 fall bad answers
+ *  UNKNOWN ----------> IN  &lt;------------------------&gt;  OUT
+ *     |                      rise good answers          ^
+ *     +------------------------ bad --------------------+
+ * </pre>
+ */
+public final class ServerHealthTracker {
+    /** A server in one service: its neighbours there may judge it by other rules. */
+    private record Seat(ServiceAddress virtual, Endpoint endpoint) {}
+
+    /** Where a check counts. */
+    private record Place(VirtualService service, RealServer server) {}
+
+    private DirectorFile file;
+    private final Map<ServerCheck, List<Place>> places = new HashMap<>();
+
+    /** By check, since equal ones are made once. */
+    private final Map<ServerCheck, Streak> streaks = new HashMap<>();
+
+    /** By agent. */
+    private final Map<ServerCheck, AgentReport> agents = new HashMap<>();
+
+    private final Map<Seat, ServerState> standings = new HashMap<>();
+
+    /**
+     * Out since their first check, but with fewer failures than {@code failurecount}. They keep the
+     * connections that they got from an earlier daemon.
+     */
+    private final Set<Seat> unconfirmed = new HashSet<>();
+
+    private final Map<Endpoint, WeightOverride> orders = new LinkedHashMap<>();
+    private final Set<Endpoint> maintained = new LinkedHashSet<>();
+
+    /** Services whose quorum is there. */
+    private final Map<ServiceAddress, Boolean> up = new HashMap<>();
+
+    /** Made anew for services that change: there may be thousands. */
+    private final Map<ServiceAddress, TrafficDistribution> shares = new HashMap<>();
+
+    /** All of them in the order of the file; absent after a change. */
+    private Optional<List<TrafficDistribution>> together = Optional.empty();
+
+    public ServerHealthTracker(DirectorFile file) {
+        this.file = file;
+        file.services().forEach(this::sit);
+        quorums();
+    }
+
+    // --- what happens --------------------------------------------------------------------------
+
+    public List<ServiceEvent> answered(Moment now, ServerCheck check, CheckResult answer) {
+        if (check instanceof ServerCheck.Agent agent) {
+            return said(agent, answer);
+        }
+        return judged(
+                check,
+                streaks.merge(
+                        check, Streak.first(answer, now), (before, _) -> before.then(answer, now)));
+    }
+
+    /** Its clients have found it dead: no check is waited for. */
+    public List<ServiceEvent> dead(Moment now, ServerCheck check, CheckResult answer) {
+        Streak streak = new Streak(answer, Streak.COUNT_MAX, now);
+        streaks.put(check, streak);
+        return judged(check, streak);
+    }
+
+    private List<ServiceEvent> judged(ServerCheck check, Streak streak) {
+        List<ServiceEvent> news = new ArrayList<>();
+        Map<ServiceAddress, VirtualService> changed = new LinkedHashMap<>();
+        for (Place place : places.getOrDefault(check, List.of())) {
+            boolean confirmed = confirm(place, streak);
+            Optional<ServiceEvent> verdict = judge(place.service(), place.server(), streak);
+            verdict.ifPresent(news::add);
+            if (confirmed || verdict.isPresent()) {
+                changed.put(place.service().virtual(), place.service());
+            }
+        }
+        news.addAll(quorums(List.copyOf(changed.values())));
+        return news;
+    }
+
+    /** Returns whether the state of an {@link #unconfirmed} server is now certain. */
+    private boolean confirm(Place place, Streak streak) {
+        Seat seat = new Seat(place.service().virtual(), place.server().endpoint());
+        boolean good = streak.last().good();
+        if (streak.count() >= (good ? place.server().rise() : place.server().fall())) {
+            return unconfirmed.remove(seat);
+        }
+        if (!good && standings.get(seat) == ServerState.UNKNOWN) {
+            unconfirmed.add(seat);
+        }
+        return false;
+    }
+
+    private List<ServiceEvent> said(ServerCheck.Agent agent, CheckResult answer) {
+        AgentReport before = agents.getOrDefault(agent, AgentReport.NONE);
+        AgentReport after = before.after(answer);
+        agents.put(agent, after);
+        if (after.sameEffect(before)) {
+            return List.of();
+        }
+        List<ServiceEvent> news = new ArrayList<>();
+        for (Place place : places.getOrDefault(agent, List.of())) {
+            String text =
+                    "%s in %s: its agent says \"%s\""
+                            .formatted(
+                                    place.server().endpoint(),
+                                    place.service().virtual(),
+                                    answer.text());
+            news.add(
+                    new ServiceEvent(
+                            place.service(), ServiceEvent.Kind.SERVER, after.down(), text));
+        }
+        news.addAll(quorums(news.stream().map(ServiceEvent::service).distinct().toList()));
+        return news;
+    }
+
+    /** What the server's agent says of it. */
+    public AgentReport agent(RealServer server) {
+        return server.agent()
+                .map(agent -> agents.getOrDefault(agent, AgentReport.NONE))
+                .orElse(AgentReport.NONE);
+    }
+
+    private Optional<ServiceEvent> judge(VirtualService service, RealServer server, Streak streak) {
+        Seat seat = new Seat(service.virtual(), server.endpoint());
+        ServerState before = standings.get(seat);
+        ServerState after = before.after(streak, server);
+        if (after == before) {
+            return Optional.empty();
+        }
+        standings.put(seat, after);
+        String text =
+                "%s is %s %s: %s"
+                        .formatted(
+                                server.endpoint(),
+                                after == ServerState.IN ? "in" : "out of",
+                                service.virtual(),
+                                reason(streak, server));
+        return Optional.of(
+                new ServiceEvent(
+                        service, ServiceEvent.Kind.SERVER, after == ServerState.OUT, text));
+    }
+
+    /** "HTTP 500 after 12 ms, 2 of 2 failures". */
+    public static String reason(Streak streak, RealServer server) {
+        int needed = streak.last().good() ? server.rise() : server.fall();
+        String count =
+                needed == 1
+                        ? ""
+                        : ", %d of %d %s"
+                                .formatted(
+                                        Math.min(streak.count(), needed),
+                                        needed,
+                                        streak.last().good() ? "successes" : "failures");
+        return streak.last() + count;
+    }
+
+    /** These orders count now, and no others. */
+    public List<ServiceEvent> ordered(Map<Endpoint, WeightOverride> now) {
+        if (now.equals(orders)) {
+            return List.of();
+        }
+        orders.clear();
+        orders.putAll(now);
+        return quorums();
+    }
+
+    /** These servers have a file in the maintenance folder, and no others. */
+    public List<ServiceEvent> maintained(Set<Endpoint> servers) {
+        if (servers.equals(maintained)) {
+            return List.of();
+        }
+        maintained.clear();
+        maintained.addAll(servers);
+        return quorums();
+    }
+
+    /** What is known of servers that stay stays known; services that are the same cost nothing. */
+    public List<ServiceEvent> reloaded(DirectorFile changed) {
+        Map<ServiceAddress, VirtualService> left = new LinkedHashMap<>();
+        file.services().forEach(service -> left.put(service.virtual(), service));
+        List<VirtualService> others = new ArrayList<>();
+        for (VirtualService service : changed.services()) {
+            if (!left.remove(service.virtual(), service)) {
+                others.add(service);
+            }
+        }
+        file = changed;
+        together = Optional.empty();
+        Set<Seat> empty = new HashSet<>();
+        left.values().forEach(service -> empty.addAll(seats(service)));
+        for (List<Place> all : places.values()) {
+            all.removeIf(place -> left.containsKey(place.service().virtual()));
+        }
+        others.forEach(this::sit);
+        others.forEach(service -> empty.removeAll(seats(service)));
+        places.values().removeIf(List::isEmpty);
+        standings.keySet().removeAll(empty);
+        unconfirmed.removeAll(empty);
+        streaks.keySet().retainAll(places.keySet());
+        agents.keySet().retainAll(places.keySet());
+        others.forEach(service -> left.remove(service.virtual()));
+        up.keySet().removeAll(left.keySet());
+        shares.keySet().removeAll(left.keySet());
+        return quorums(others);
+    }
+
+    private static List<Seat> seats(VirtualService service) {
+        return service.servers().stream()
+                .map(server -> new Seat(service.virtual(), server.endpoint()))
+                .toList();
+    }
+
+    /** A server that is new here may be known from another service already. */
+    private void sit(VirtualService service) {
+        for (RealServer server : service.servers()) {
+            Place place = new Place(service, server);
+            places.computeIfAbsent(server.look(), _ -> new ArrayList<>()).add(place);
+            server.agent()
+                    .ifPresent(a -> places.computeIfAbsent(a, _ -> new ArrayList<>()).add(place));
+            ServerState first =
+                    switch (server.look()) {
+                        case ServerCheck.Fixed(boolean good) ->
+                                good ? ServerState.IN : ServerState.OUT;
+                        default ->
+                                Optional.ofNullable(streaks.get(server.look()))
+                                        .map(known -> ServerState.UNKNOWN.after(known, server))
+                                        .orElse(ServerState.UNKNOWN);
+                    };
+            Seat seat = new Seat(service.virtual(), server.endpoint());
+            if (server.look() instanceof ServerCheck.Fixed) {
+                standings.put(seat, first);
+                unconfirmed.remove(seat);
+            } else {
+                standings.putIfAbsent(seat, first);
+            }
+        }
+    }
+
+    // --- what follows --------------------------------------------------------------------------
+
+    private List<ServiceEvent> quorums() {
+        return quorums(file.services());
+    }
+
+    private List<ServiceEvent> quorums(List<VirtualService> changed) {
+        List<ServiceEvent> news = new ArrayList<>();
+        for (VirtualService service : changed) {
+            List<TrafficDistribution.Member> members = members(service);
+            int weight = members.stream().mapToInt(TrafficDistribution.Member::weight).sum();
+            boolean before = up.getOrDefault(service.virtual(), false);
+            boolean after = quorum(service, weight, before);
+            up.put(service.virtual(), after);
+            shares.put(service.virtual(), share(service, members, after));
+            together = Optional.empty();
+            if (after != before) {
+                news.add(serviceNews(service, after, weight));
+            }
+        }
+        return news;
+    }
+
+    static boolean quorum(VirtualService service, int weight, boolean before) {
+        if (weight == 0) {
+            return false;
+        }
+        return before
+                ? weight >= service.quorum() - service.hysteresis()
+                : weight >= service.quorum() + service.hysteresis();
+    }
+
+    private static ServiceEvent serviceNews(VirtualService service, boolean up, int weight) {
+        String left = weight == 0 ? "has no server" : "has too few servers";
+        String resort =
+                service.fallback()
+                        .map(fallback -> "new connections go to " + fallback)
+                        .orElse(weight == 0 ? "new connections are refused" : "they go on");
+        String text = up ? "has servers" : left + "; " + resort;
+        return new ServiceEvent(
+                service,
+                ServiceEvent.Kind.SERVICE,
+                !up,
+                "service " + service.virtual() + " " + text);
+    }
+
+    /** Services with a quorum. */
+    public List<VirtualService> up() {
+        return file.services().stream().filter(s -> up.getOrDefault(s.virtual(), false)).toList();
+    }
+
+    /** Services without a quorum, all of whose servers have been checked. */
+    public List<VirtualService> down() {
+        return file.services().stream()
+                .filter(s -> !up.getOrDefault(s.virtual(), false))
+                .filter(
+                        s ->
+                                s.servers().stream()
+                                        .allMatch(r -> standing(s, r) != ServerState.UNKNOWN))
+                .toList();
+    }
+
+    /** In the order of the file. */
+    public List<TrafficDistribution> shares() {
+        if (together.isEmpty()) {
+            together =
+                    Optional.of(
+                            file.services().stream().map(s -> shares.get(s.virtual())).toList());
+        }
+        return together.get();
+    }
+
+    private static TrafficDistribution share(
+            VirtualService service, List<TrafficDistribution.Member> members, boolean up) {
+        if (up || service.fallback().isEmpty()) {
+            return new TrafficDistribution(service, members, Optional.empty());
+        }
+        List<TrafficDistribution.Member> idle = members.stream().map(m -> m.withWeight(0)).toList();
+        return new TrafficDistribution(service, idle, service.fallback());
+    }
+
+    private List<TrafficDistribution.Member> members(VirtualService service) {
+        Map<Endpoint, TrafficDistribution.Member> members = new LinkedHashMap<>();
+        for (RealServer server : service.servers()) {
+            ServerState standing = standing(service, server);
+            // An undecided server keeps the connections that it got from an earlier daemon.
+            boolean undecided =
+                    standing == ServerState.UNKNOWN
+                            || unconfirmed.contains(new Seat(service.virtual(), server.endpoint()));
+            if (standing == ServerState.IN || undecided || server.quiescent()) {
+                int weight = standing == ServerState.IN ? weight(server) : 0;
+                members.put(
+                        server.endpoint(),
+                        new TrafficDistribution.Member(
+                                server.endpoint(), server.forward(), weight, undecided));
+            }
+        }
+        return List.copyOf(members.values());
+    }
+
+    private int weight(RealServer server) {
+        if (maintained.contains(server.endpoint())) {
+            return 0;
+        }
+        WeightOverride order = orders.get(server.endpoint());
+        return order == null ? agent(server).of(server.weight()) : order.weight();
+    }
+
+    /** In a word. */
+    public String state(VirtualService service, RealServer server) {
+        return switch (standing(service, server)) {
+            case UNKNOWN -> "unknown";
+            case OUT -> "out";
+            case IN -> {
+                WeightOverride order = orders.get(server.endpoint());
+                yield maintained.contains(server.endpoint())
+                        ? "maintenance"
+                        : (order == null ? agent(server).drains() : order.drains())
+                                ? "drained"
+                                : "in";
+            }
+        };
+    }
+
+    /** Of some server there has been no answer yet. */
+    public boolean incomplete() {
+        return standings.containsValue(ServerState.UNKNOWN);
+    }
+
+    public ServerState standing(VirtualService service, RealServer server) {
+        ServerState standing = standings.get(new Seat(service.virtual(), server.endpoint()));
+        return standing == ServerState.IN && agent(server).down() ? ServerState.OUT : standing;
+    }
+
+    /** The servers that depend on these checks. */
+    public List<Endpoint> servers(Set<ServerCheck> checks) {
+        return checks.stream()
+                .flatMap(check -> places.getOrDefault(check, List.of()).stream())
+                .map(place -> place.server().endpoint())
+                .distinct()
+                .toList();
+    }
+
+    public Optional<Streak> streak(RealServer server) {
+        return Optional.ofNullable(streaks.get(server.look()));
+    }
+
+    public DirectorFile file() {
+        return file;
+    }
+}

@@ -1,0 +1,25 @@
+package heartbeat4j.director.health;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.director.model.CheckResult;
+
+/**
+ * The last answers of one check that were all alike.
+ *
+ * @param count so many, the last one included
+ * @param at when the last one came
+ */
+public record Streak(CheckResult last, int count, Moment at) {
+    /** More are not counted: no rule asks for them. */
+    static final int COUNT_MAX = 1_000_000;
+
+    static Streak first(CheckResult answer, Moment at) {
+        return new Streak(answer, 1, at);
+    }
+
+    Streak then(CheckResult answer, Moment now) {
+        return answer.good() == last.good()
+                ? new Streak(answer, Math.min(count + 1, COUNT_MAX), now)
+                : first(answer, now);
+    }
+}

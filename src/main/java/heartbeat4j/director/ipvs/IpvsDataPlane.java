@@ -1,0 +1,375 @@
+package heartbeat4j.director.ipvs;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.director.dataplane.ConnectionLimits;
+import heartbeat4j.director.dataplane.DataPlane;
+import heartbeat4j.director.dataplane.ForwardingSysctls;
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.ServiceAddress;
+import heartbeat4j.director.model.TrafficDistribution;
+import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.director.runtime.DirectorContext;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Forwards with IPVS. Every change lists the kernel's services and sends the difference, so that
+ * applying, adopting after a restart and repairing are one operation. Without files and without
+ * services left by an earlier daemon it runs no program.
+ */
+public final class IpvsDataPlane implements DataPlane {
+    /** Of the checksum comparison. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(400);
+
+    /** Of the full listing, which also finds what the checksum does not cover. */
+    private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(5);
+
+    /** The same, for files that depend on what the checksum does not cover, and after a failure. */
+    private static final Duration FREQUENT_AUDIT_INTERVAL = Duration.ofMillis(800);
+
+    /** A failure becomes an error, which moves the group, when it has lasted this long. */
+    private static final Duration FAILURE_GRACE = Duration.ofSeconds(2);
+
+    /** Batches for one update; if differences remain after them, the update has failed. */
+    private static final int BATCHES_MAX = 2;
+
+    private final DirectorContext host;
+    private final IpvsKernel kernel;
+    private final OwnedNames owned;
+    private final IpvsHostSetup setup;
+
+    private Map<String, DirectorFile> files = Map.of();
+    private final Set<String> active = new HashSet<>();
+    private final Map<ServiceAddress, ConnectionLimits> full = new HashMap<>();
+
+    /** Absent before the first {@link #apply}: until then the kernel is left as it is. */
+    private Optional<List<TrafficDistribution>> shares = Optional.empty();
+
+    /** The services that the kernel had at the end of the last successful update. */
+    private Map<String, IpvsService> verified = Map.of();
+
+    private OptionalLong verifiedChecksum = OptionalLong.empty();
+    private Moment nextPoll = Moment.LONG_AGO;
+    private Moment nextAudit = Moment.NEVER;
+
+    /** The files or their roles have changed since the last update. */
+    private boolean reconfigured;
+
+    /** A failure of the next update fails the takeover at once. */
+    private boolean activating;
+
+    private Optional<Moment> failingSince = Optional.empty();
+    private Optional<String> error = Optional.empty();
+    private List<String> logged = List.of();
+
+    public IpvsDataPlane(DirectorContext host) {
+        this(host, new LinuxIpvs(), ForwardingSysctls.KERNEL);
+    }
+
+    IpvsDataPlane(DirectorContext host, IpvsKernel kernel, Path sysctls) {
+        Path state = host.settings().resolveSibling("director.ipvs");
+        this.host = host;
+        this.kernel = kernel;
+        this.owned = new OwnedNames(state);
+        this.setup = new IpvsHostSetup(kernel, state, sysctls, line -> host.log().say(false, line));
+    }
+
+    @Override
+    public void configure(Map<String, DirectorFile> next) {
+        files = next;
+        active.retainAll(next.keySet());
+        full.clear();
+        reconfigured = true;
+    }
+
+    @Override
+    public void adopt(String file) {
+        changeRole(active.add(file));
+    }
+
+    @Override
+    public void activate(String file) {
+        reconfigured |= active.add(file);
+        activating = true;
+    }
+
+    @Override
+    public void deactivate(String file) {
+        changeRole(active.remove(file));
+    }
+
+    private void changeRole(boolean changed) {
+        if (changed && shares.isPresent()) {
+            update(false);
+        }
+    }
+
+    @Override
+    public void apply(List<TrafficDistribution> next) {
+        boolean changed = reconfigured || activating || !shares.equals(Optional.of(next));
+        shares = Optional.of(next);
+        if (changed) {
+            setup.configure(next.stream().map(TrafficDistribution::service).toList());
+            update(false);
+        }
+    }
+
+    @Override
+    public void reconcile() {
+        Moment now = host.clock().get();
+        if (nextAudit.equals(Moment.NEVER) || !now.reached(nextPoll)) {
+            return;
+        }
+        nextPoll = now.plus(POLL_INTERVAL);
+        if (now.reached(nextAudit) || (failingSince.isEmpty() && !unchanged())) {
+            update(true);
+        }
+    }
+
+    private boolean unchanged() {
+        try {
+            setup.ensureForwarding();
+            return verifiedChecksum.equals(OptionalLong.of(kernel.checksum()));
+        } catch (IOException _) {
+            // The update meets the same failure and reports it.
+            return false;
+        }
+    }
+
+    /**
+     * @param audit nothing was asked for, so a difference was caused by another program
+     */
+    private void update(boolean audit) {
+        List<TrafficDistribution> wanted = shares.orElseThrow();
+        try {
+            if (wanted.isEmpty() && owned.all().isEmpty()) {
+                nextAudit = Moment.NEVER;
+            } else {
+                program(wanted, audit && failingSince.isEmpty());
+                Duration interval = frequent(wanted) ? FREQUENT_AUDIT_INTERVAL : AUDIT_INTERVAL;
+                nextAudit = host.clock().get().plus(interval);
+            }
+            succeeded();
+        } catch (IOException e) {
+            failed(e.getMessage());
+        }
+        reconfigured = false;
+        activating = false;
+    }
+
+    private static boolean frequent(List<TrafficDistribution> wanted) {
+        return wanted.stream()
+                .map(TrafficDistribution::service)
+                .anyMatch(it -> ConnectionLimits.concerns(it) || it.schedulerFlags().isPresent());
+    }
+
+    private void program(List<TrafficDistribution> wanted, boolean audit) throws IOException {
+        List<IpvsKernel.Address> addresses = kernel.addresses();
+        Map<String, IpvsService> services = services(wanted, addresses);
+        claim(services.keySet());
+        IpvsListing listing = converge(services, audit && services.equals(verified));
+        verified = services;
+        setup.ensure(
+                services.isEmpty() ? IpvsSync.NONE : IpvsSync.plan(files.values(), addresses),
+                listing.daemons());
+        owned.retain(services.keySet());
+        logNews();
+        count(wanted, listing);
+        setup.ensureForwarding();
+    }
+
+    private void claim(Set<String> keys) throws IOException {
+        if (owned.all().containsAll(keys)) {
+            return;
+        }
+        IpvsListing listing = list();
+        for (String key : keys) {
+            if (!owned.all().contains(key) && listing.service(key).isPresent()) {
+                host.log().say(true, "taking over the existing IPVS service " + key);
+            }
+        }
+        owned.add(keys);
+    }
+
+    /** Tries twice: ipvsadm fails if another program deletes a service while it is listed. */
+    private IpvsListing list() throws IOException {
+        try {
+            return listOnce();
+        } catch (IOException _) {
+            return listOnce();
+        }
+    }
+
+    private IpvsListing listOnce() throws IOException {
+        IpvsListing listing = new IpvsListing();
+        kernel.ipvsadm(IpvsListing.COMMANDS, listing::add);
+        return listing;
+    }
+
+    private Map<String, IpvsService> services(
+            List<TrafficDistribution> wanted, List<IpvsKernel.Address> addresses) {
+        Set<InetAddress> local =
+                addresses.stream().map(IpvsKernel.Address::address).collect(Collectors.toSet());
+        Set<ServiceAddress> here =
+                active.stream()
+                        .flatMap(name -> files.get(name).services().stream())
+                        .map(VirtualService::virtual)
+                        .collect(Collectors.toSet());
+        Map<String, IpvsService> services = new LinkedHashMap<>();
+        for (TrafficDistribution share : wanted) {
+            ServiceAddress virtual = share.service().virtual();
+            services.put(
+                    IpvsService.key(virtual),
+                    here.contains(virtual)
+                            ? IpvsService.of(share)
+                            : IpvsService.onStandby(share, local));
+        }
+        return services;
+    }
+
+    /** Returns a listing that has exactly these services, apart from other programs' services. */
+    private IpvsListing converge(Map<String, IpvsService> services, boolean repair)
+            throws IOException {
+        String cause = "the change did not last; does another program manage this service?";
+        for (int batch = 0; ; batch++) {
+            // The checksum comes first: a change after it is found by the next poll.
+            long checksum = kernel.checksum();
+            IpvsListing listing = list();
+            List<String> commands = changes(services, listing);
+            if (commands.isEmpty()) {
+                verifiedChecksum = OptionalLong.of(checksum);
+                return listing;
+            }
+            if (batch == BATCHES_MAX) {
+                throw new IOException("\"ipvsadm " + commands.getFirst() + "\" failed: " + cause);
+            }
+            if (repair && batch == 0) {
+                String line = "IPVS services were changed by another program; restoring them,";
+                host.log().say(true, line + " first with: ipvsadm " + commands.getFirst());
+            }
+            try {
+                kernel.ipvsadm(commands, _ -> {});
+            } catch (IOException e) {
+                // The next listing shows whether the failure matters, and for which command.
+                cause = e.getMessage();
+            }
+        }
+    }
+
+    private List<String> changes(Map<String, IpvsService> services, IpvsListing listing)
+            throws IOException {
+        List<String> commands = new ArrayList<>();
+        services.forEach((key, it) -> commands.addAll(it.changes(key, listing.service(key))));
+        for (String key : owned.all()) {
+            if (!services.containsKey(key) && listing.service(key).isPresent()) {
+                commands.add("-D " + key);
+            }
+        }
+        return commands;
+    }
+
+    private void logNews() {
+        List<String> news = new ArrayList<>(setup.warnings());
+        news.addAll(setup.notes());
+        news.stream()
+                .filter(line -> !logged.contains(line))
+                .forEach(line -> host.log().say(setup.warnings().contains(line), line));
+        logged = news;
+    }
+
+    private void count(List<TrafficDistribution> wanted, IpvsListing listing) {
+        for (TrafficDistribution share : wanted) {
+            VirtualService service = share.service();
+            if (ConnectionLimits.concerns(service)) {
+                String key = IpvsService.key(service.virtual());
+                full.computeIfAbsent(service.virtual(), _ -> new ConnectionLimits())
+                        .count(service, server -> listing.connections(key, server));
+            }
+        }
+    }
+
+    private void succeeded() {
+        if (failingSince.isPresent()) {
+            host.log().say(false, "IPVS services are up to date again");
+        }
+        failingSince = Optional.empty();
+        error = Optional.empty();
+    }
+
+    private void failed(String cause) {
+        Moment now = host.clock().get();
+        String message = "IPVS services cannot be updated: " + cause;
+        if (failingSince.isEmpty()) {
+            failingSince = Optional.of(now);
+            host.log().say(true, message);
+        }
+        if (activating
+                || error.isPresent()
+                || now.reached(failingSince.get().plus(FAILURE_GRACE))) {
+            error = Optional.of(message);
+        }
+        nextAudit = now.plus(FREQUENT_AUDIT_INTERVAL);
+    }
+
+    @Override
+    public Status status() {
+        Set<Server> servers = new HashSet<>();
+        full.forEach(
+                (service, its) -> its.all().forEach(it -> servers.add(new Server(service, it))));
+        return new Status(error, setup.warnings(), setup.notes(), servers);
+    }
+
+    /** Services with {@code cleanstop = no} stay, with the settings that they need. */
+    @Override
+    public void remove() {
+        active.clear();
+        List<VirtualService> kept =
+                files.values().stream()
+                        .flatMap(file -> file.services().stream())
+                        .filter(service -> !service.cleanStop())
+                        .toList();
+        if (shares.isEmpty() && !kept.isEmpty()) {
+            // No health check result is known yet, so the kernel's servers are the best there is.
+            removeAllBut(kept);
+            return;
+        }
+        reconfigured = true;
+        apply(shares.orElse(List.of()).stream().filter(it -> !it.service().cleanStop()).toList());
+        if (kept.isEmpty()) {
+            setup.restoreForwarding();
+        }
+    }
+
+    private void removeAllBut(List<VirtualService> kept) {
+        try {
+            IpvsListing listing = list();
+            Map<String, IpvsService> services = new HashMap<>();
+            for (VirtualService service : kept) {
+                String key = IpvsService.key(service.virtual());
+                listing.service(key).ifPresent(it -> services.put(key, it));
+            }
+            var _ = converge(services, false);
+            owned.retain(services.keySet());
+        } catch (IOException e) {
+            failed(e.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        // No process or socket stays open between updates.
+    }
+}

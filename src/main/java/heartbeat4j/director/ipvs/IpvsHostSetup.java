@@ -1,0 +1,149 @@
+package heartbeat4j.director.ipvs;
+
+import heartbeat4j.director.dataplane.ForwardingSysctls;
+import heartbeat4j.director.model.ForwardingMethod;
+import heartbeat4j.director.model.ServiceAddress;
+import heartbeat4j.director.model.ServiceKind;
+import heartbeat4j.director.model.VirtualService;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Maintains what IPVS services need besides themselves: sysctls, sync daemons, FTP support. */
+public final class IpvsHostSetup {
+    private static final Map<String, String> EXPIRY =
+            Map.of(
+                    // Connections and UDP flows leave a server that was removed.
+                    "net/ipv4/vs/expire_nodest_conn", "1",
+                    // Persistent clients leave a server with weight 0.
+                    "net/ipv4/vs/expire_quiescent_template", "1",
+                    // A new connection that reuses a client port is scheduled again.
+                    "net/ipv4/vs/conn_reuse_mode", "1");
+
+    /**
+     * By default the kernel sends a connection at its third packet and then at every 50th, which
+     * misses short requests and lets slow connections expire on the standby. With these settings it
+     * sends every connection when it is established, and every 10 s while it has traffic.
+     */
+    private static final Map<String, String> SYNC =
+            Map.of("net/ipv4/vs/sync_threshold", "0\t0", "net/ipv4/vs/sync_refresh_period", "10");
+
+    private final IpvsKernel kernel;
+    private final ForwardingSysctls ipvsSysctls;
+    private final ForwardingSysctls forwarding;
+    private final OwnedNames channels;
+
+    private Map<String, String> wantedForwarding = Map.of();
+    private boolean used;
+    private boolean ftp;
+    private List<String> warnings = List.of();
+    private List<String> notes = List.of();
+
+    /**
+     * @param state the prefix of the files that outlive the daemon
+     * @param sysctls normally /proc/sys
+     */
+    IpvsHostSetup(IpvsKernel kernel, Path state, Path sysctls, Consumer<String> log) {
+        this.kernel = kernel;
+        this.ipvsSysctls = new ForwardingSysctls(Path.of(state + ".sysctls"), sysctls, log);
+        this.forwarding = new ForwardingSysctls(Path.of(state + ".forwarding"), sysctls, log);
+        this.channels = new OwnedNames(Path.of(state + ".sync"));
+    }
+
+    void configure(Collection<VirtualService> services) {
+        used = !services.isEmpty();
+        ftp = services.stream().anyMatch(IpvsHostSetup::needsFtpHelper);
+        wantedForwarding = new TreeMap<>();
+        for (VirtualService service : services) {
+            // Only the replies of masq servers pass the forwarding path.
+            if (service.uses(ForwardingMethod.MASQ)) {
+                wantedForwarding.put(ForwardingSysctls.forwarding(service.virtual()), "1");
+            }
+        }
+    }
+
+    /** ip_vs_ftp handles IPv4 on port 21. */
+    public static boolean needsFtpHelper(VirtualService service) {
+        return service.uses(ForwardingMethod.MASQ)
+                && service.virtual() instanceof ServiceAddress.Address(var protocol, var endpoint)
+                && protocol == ServiceAddress.Protocol.TCP
+                && !endpoint.v6()
+                && endpoint.port() == ServiceKind.FTP.port();
+    }
+
+    /** Cheap when nothing has changed. */
+    void ensureForwarding() throws IOException {
+        List<String> failures = forwarding.enforce(wantedForwarding);
+        if (!failures.isEmpty()) {
+            throw new IOException(failures.getFirst());
+        }
+    }
+
+    /** Failures are warnings: the services forward without these things. */
+    void ensure(IpvsSync sync, Map<String, IpvsSync.Channel> running) {
+        List<String> problems = new ArrayList<>(sync.warnings());
+        if (used) {
+            problems.addAll(ipvsSysctls.enforce(EXPIRY));
+        } else {
+            ipvsSysctls.putBack();
+        }
+        try {
+            notes = List.of();
+            synchronise(sync, running, problems);
+        } catch (IOException e) {
+            problems.add("IPVS connection synchronisation failed: " + e.getMessage());
+        }
+        try {
+            if (ftp) {
+                kernel.loadFtpHelper();
+            }
+        } catch (IOException e) {
+            problems.add("FTP data connections through masq fail: " + e.getMessage());
+        }
+        warnings = List.copyOf(problems);
+    }
+
+    private void synchronise(
+            IpvsSync sync, Map<String, IpvsSync.Channel> running, List<String> problems)
+            throws IOException {
+        Optional<IpvsSync.Channel> foreign = IpvsSync.foreign(running, channels.all());
+        List<String> commands = sync.changes(running, channels.all());
+        Optional<String> own = sync.channel().map(IpvsSync.Channel::toString);
+        if (own.isPresent() && foreign.isEmpty()) {
+            problems.addAll(ipvsSysctls.enforce(SYNC));
+            channels.add(List.of(own.get()));
+        }
+        if (!commands.isEmpty()) {
+            kernel.ipvsadm(commands, _ -> {});
+        }
+        channels.retain(own.map(Set::of).orElse(Set.of()));
+        if (foreign.isPresent() && used) {
+            notes = List.of("another program synchronises IPVS connections on " + foreign.get());
+        } else if (own.isPresent()) {
+            notes = List.of("IPVS connections are synchronised on " + own.get());
+        } else if (used) {
+            notes = List.of("IPVS connections are not synchronised");
+        }
+    }
+
+    /** Not before the daemon's end: the nftables data plane may rely on the same sysctls. */
+    void restoreForwarding() {
+        forwarding.putBack();
+    }
+
+    List<String> warnings() {
+        return warnings;
+    }
+
+    List<String> notes() {
+        return notes;
+    }
+}

@@ -1,0 +1,191 @@
+package heartbeat4j.director.ipvs;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.net.InterfaceAddress;
+import java.net.NetworkInterface;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+
+/** Reads and changes the IPVS state of this host with ipvsadm and /proc. */
+public final class LinuxIpvs implements IpvsKernel {
+    /** Enough for the largest file on a busy machine; then the process is killed. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** Further error output is discarded. */
+    private static final int ERROR_LINES_MAX = 3;
+
+    private static final List<String> PROGRAM_DIRECTORIES =
+            List.of("usr/sbin", "sbin", "usr/bin", "usr/local/sbin");
+
+    private final Path root;
+    private final Duration timeout;
+
+    LinuxIpvs() {
+        this(Path.of("/"), TIMEOUT);
+    }
+
+    /**
+     * For tests.
+     *
+     * @param root the directory that contains proc, sys and the programs
+     */
+    LinuxIpvs(Path root, Duration timeout) {
+        this.root = root;
+        this.timeout = timeout;
+    }
+
+    /** The places where a program is looked for; the daemon's PATH may lack sbin. */
+    public static Stream<String> paths(String program) {
+        return PROGRAM_DIRECTORIES.stream().map(directory -> "/" + directory + "/" + program);
+    }
+
+    @Override
+    public void ipvsadm(List<String> commands, Consumer<String> output) throws IOException {
+        run("ipvsadm", List.of("-R"), commands, output);
+    }
+
+    @Override
+    public long checksum() throws IOException {
+        CRC32 checksum = new CRC32();
+        try (BufferedReader table = Files.newBufferedReader(root.resolve("proc/net/ip_vs"))) {
+            for (String line = table.readLine(); line != null; line = table.readLine()) {
+                String settings = line.startsWith("  ->") ? withoutCounters(line) : line;
+                checksum.update(settings.getBytes(StandardCharsets.US_ASCII));
+            }
+        } catch (NoSuchFileException _) {
+            // The module is not loaded; ipvsadm loads it.
+            return -1;
+        }
+        return checksum.getValue();
+    }
+
+    /** Drops the last two columns, which count connections. */
+    private static String withoutCounters(String line) {
+        String rest = line.stripTrailing();
+        for (int column = 0; column < 2; column++) {
+            rest = rest.substring(0, Math.max(0, rest.lastIndexOf(' '))).stripTrailing();
+        }
+        return rest;
+    }
+
+    @Override
+    public void loadFtpHelper() throws IOException {
+        if (!Files.exists(root.resolve("sys/module/ip_vs_ftp"))) {
+            run("modprobe", List.of("ip_vs_ftp"), List.of(), _ -> {});
+        }
+    }
+
+    @Override
+    public List<Address> addresses() throws IOException {
+        List<Address> all = new ArrayList<>();
+        for (NetworkInterface device : NetworkInterface.networkInterfaces().toList()) {
+            if (!device.getName().equals("lo")) {
+                for (InterfaceAddress it : device.getInterfaceAddresses()) {
+                    all.add(
+                            new Address(
+                                    device.getName(),
+                                    it.getAddress(),
+                                    it.getNetworkPrefixLength()));
+                }
+            }
+        }
+        all.sort(Comparator.comparing(Address::device));
+        return all;
+    }
+
+    /** Any error output is a failure: ipvsadm's exit code only reflects the last command. */
+    private void run(
+            String program, List<String> arguments, List<String> input, Consumer<String> output)
+            throws IOException {
+        List<String> command = new ArrayList<>(List.of(locate(program)));
+        command.addAll(arguments);
+        Process process = new ProcessBuilder(command).start();
+        long deadline = System.nanoTime() + timeout.toNanos();
+        try {
+            List<String> errors = new ArrayList<>();
+            List<FutureTask<Void>> pipes =
+                    List.of(
+                            start(() -> write(process, input)),
+                            start(() -> read(process.inputReader(), output)),
+                            start(() -> read(process.errorReader(), line -> keep(errors, line))));
+            for (FutureTask<Void> pipe : pipes) {
+                pipe.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            }
+            if (!process.waitFor(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                throw new TimeoutException();
+            }
+            if (!errors.isEmpty() || process.exitValue() != 0) {
+                String cause =
+                        errors.isEmpty()
+                                ? "exit code " + process.exitValue()
+                                : String.join("; ", errors);
+                throw new IOException(program + ": " + cause);
+            }
+        } catch (TimeoutException e) {
+            throw new IOException(program + " did not finish in " + timeout.toSeconds() + " s", e);
+        } catch (ExecutionException e) {
+            throw new IOException("unreadable output of " + program + ": " + e.getCause(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while waiting for " + program, e);
+        } finally {
+            // Process.destroyForcibly would also close the input, and wait for a blocked writer.
+            process.toHandle().destroyForcibly();
+        }
+    }
+
+    private String locate(String program) throws IOException {
+        return PROGRAM_DIRECTORIES.stream()
+                .map(directory -> root.resolve(directory).resolve(program))
+                .filter(Files::isExecutable)
+                .findFirst()
+                .orElseThrow(() -> new IOException(program + " is not installed"))
+                .toString();
+    }
+
+    private static FutureTask<Void> start(Runnable work) {
+        FutureTask<Void> task = new FutureTask<>(work, null);
+        Thread.ofPlatform().daemon().name("ipvsadm").start(task);
+        return task;
+    }
+
+    private static void write(Process process, List<String> lines) {
+        try (Writer input = process.outputWriter()) {
+            for (String line : lines) {
+                input.write(line + "\n");
+            }
+        } catch (IOException _) {
+            // The program ended early; its error output says why.
+        }
+    }
+
+    private static void read(BufferedReader reader, Consumer<String> lines) {
+        try (reader) {
+            reader.lines().forEach(lines);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void keep(List<String> errors, String line) {
+        if (errors.size() < ERROR_LINES_MAX && !line.isBlank() && !errors.contains(line)) {
+            errors.add(line);
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** The IPVS data plane. */
+package heartbeat4j.director.ipvs;

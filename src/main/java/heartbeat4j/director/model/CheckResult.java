@@ -1,0 +1,42 @@
+package heartbeat4j.director.model;
+
+import java.time.Duration;
+import java.util.regex.Pattern;
+
+/**
+ * What came of one look at a server.
+ *
+ * @param text what was seen, as "HTTP 500" or "connection refused"
+ * @param took zero when clients have seen it, and nobody has looked
+ */
+public record CheckResult(boolean good, String text, Duration took) {
+    /** The rest is cut off: the daemon keeps one text for each of thousands of servers. */
+    private static final int TEXT_CHARS_MAX = 500;
+
+    private static final Pattern UNPRINTABLE =
+            Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]");
+
+    public CheckResult {
+        text = shown(text);
+    }
+
+    /** A server's text as one short line, fit for a terminal, the log and a mail header. */
+    public static String shown(String text) {
+        if (text.length() <= TEXT_CHARS_MAX) {
+            return printable(text);
+        }
+        return printable(text.substring(0, TEXT_CHARS_MAX - 3)) + "...";
+    }
+
+    /** Replaces control characters, C1 and bidirectional ones included, with spaces. */
+    public static String printable(String text) {
+        return text.chars().allMatch(c -> c >= ' ' && c <= '~')
+                ? text
+                : UNPRINTABLE.matcher(text).replaceAll(" ");
+    }
+
+    @Override
+    public String toString() {
+        return took.isZero() ? text : text + " after " + took.toMillis() + " ms";
+    }
+}

@@ -1,0 +1,76 @@
+package heartbeat4j.director.model;
+
+import static heartbeat4j.core.Invariants.check;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An address and a port.
+ *
+ * @param port 0 behind a firewall mark: the one that the client wrote
+ */
+public record Endpoint(InetAddress address, int port) {
+    public static final int PORT_MAX = 65_535;
+    private static final Pattern V4 = Pattern.compile("\\d+(\\.\\d+){3}");
+
+    private static final Pattern ZEROS = Pattern.compile("\\b0(?::0)+\\b");
+
+    public Endpoint {
+        check(port >= 0 && port <= PORT_MAX, "port %d", port);
+    }
+
+    public boolean v6() {
+        return address instanceof Inet6Address;
+    }
+
+    public Endpoint withPort(int other) {
+        return new Endpoint(address, other);
+    }
+
+    /** As the file writes a host. */
+    public static String shown(InetAddress address) {
+        return address instanceof Inet6Address
+                ? "[" + compressed(address.getHostAddress()) + "]"
+                : address.getHostAddress();
+    }
+
+    /** With two colons for the longest run of zeros, the first of equals. */
+    private static String compressed(String address) {
+        Matcher zeros = ZEROS.matcher(address);
+        String longest = "";
+        int at = 0;
+        while (zeros.find()) {
+            if (zeros.group().length() > longest.length()) {
+                longest = zeros.group();
+                at = zeros.start();
+            }
+        }
+        if (longest.isEmpty()) {
+            return address;
+        }
+        String before = address.substring(0, at).replaceFirst(":$", "");
+        String after = address.substring(at + longest.length()).replaceFirst("^:", "");
+        return before + "::" + after;
+    }
+
+    @Override
+    public String toString() {
+        return shown(address) + (port == 0 ? "" : ":" + port);
+    }
+
+    /** An address, not a name; with brackets around IPv6 or without. */
+    public static Optional<InetAddress> literal(String text, boolean v6) {
+        String host = text.startsWith("[") ? text.substring(1, text.length() - 1) : text;
+        try {
+            return Optional.of(InetAddress.ofLiteral(host))
+                    .filter(address -> address instanceof Inet6Address == v6)
+                    .filter(_ -> v6 || V4.matcher(host).matches());
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
+    }
+}

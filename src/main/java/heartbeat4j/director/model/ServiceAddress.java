@@ -1,0 +1,51 @@
+package heartbeat4j.director.model;
+
+import static heartbeat4j.core.Invariants.check;
+
+import java.util.Locale;
+
+/** What clients talk to, and what tells one virtual service from another. */
+public sealed interface ServiceAddress {
+    boolean v6();
+
+    /** An address and a port. */
+    record Address(Protocol protocol, Endpoint endpoint) implements ServiceAddress {
+        public Address {
+            check(endpoint.port() > 0, "%s without a port", endpoint);
+        }
+
+        @Override
+        public boolean v6() {
+            return endpoint.v6();
+        }
+
+        @Override
+        public String toString() {
+            return endpoint + " " + protocol.word();
+        }
+    }
+
+    /** All packets that a firewall rule has marked with this number. */
+    record Mark(long number, boolean v6) implements ServiceAddress {
+        public static final long NUMBER_MAX = 0xffff_ffffL;
+
+        public Mark {
+            check(number > 0 && number <= NUMBER_MAX, "mark %d", number);
+        }
+
+        @Override
+        public String toString() {
+            return "mark " + number + (v6 ? " (IPv6)" : "");
+        }
+    }
+
+    /** Of the packets. */
+    enum Protocol {
+        TCP,
+        UDP;
+
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+}

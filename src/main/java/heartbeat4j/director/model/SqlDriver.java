@@ -1,0 +1,44 @@
+package heartbeat4j.director.model;
+
+import java.util.Optional;
+
+/**
+ * What speaks with a kind of database, and is installed only where it is wanted.
+ *
+ * @param remedy how it comes here
+ * @param url of a server and a database
+ * @param usual query
+ */
+public record SqlDriver(String file, String remedy, String className, String url, String usual) {
+    private static final String FOLDER = "/usr/share/java/";
+
+    public static Optional<SqlDriver> of(ServiceKind kind) {
+        return switch (kind) {
+            case MYSQL ->
+                    Optional.of(
+                            new SqlDriver(
+                                    FOLDER + "mariadb-java-client.jar",
+                                    "apt install libmariadb-java",
+                                    "org.mariadb.jdbc.Driver",
+                                    "jdbc:mariadb://%s/%s?allowPublicKeyRetrieval=true",
+                                    "SELECT 1"));
+            case PGSQL ->
+                    Optional.of(
+                            new SqlDriver(
+                                    FOLDER + "postgresql.jar",
+                                    "apt install libpostgresql-jdbc-java",
+                                    "org.postgresql.Driver",
+                                    "jdbc:postgresql://%s/%s?gssEncMode=disable",
+                                    "SELECT 1"));
+            case ORACLE ->
+                    Optional.of(
+                            new SqlDriver(
+                                    FOLDER + "ojdbc.jar",
+                                    "put Oracle's driver there under this name",
+                                    "oracle.jdbc.OracleDriver",
+                                    "jdbc:oracle:thin:@%s:%s",
+                                    "SELECT 1 FROM dual"));
+            default -> Optional.empty();
+        };
+    }
+}

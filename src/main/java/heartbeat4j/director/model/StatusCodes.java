@@ -1,0 +1,62 @@
+package heartbeat4j.director.model;
+
+import static heartbeat4j.core.Invariants.check;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The answers of a web server that are good: codes and ranges of them. */
+public record StatusCodes(List<Range> ranges) {
+    /** What ldirectord takes for good. */
+    public static final StatusCodes SUCCESS = new StatusCodes(List.of(new Range(200, 299)));
+
+    private static final Pattern RANGE = Pattern.compile("([1-5]\\d\\d)(?:-([1-5]\\d\\d))?");
+
+    public StatusCodes {
+        ranges = List.copyOf(ranges);
+        check(!ranges.isEmpty(), "no status code");
+    }
+
+    /** Both ends are good too. */
+    public record Range(int first, int last) {
+        public Range {
+            check(first <= last, "range %d-%d", first, last);
+        }
+
+        @Override
+        public String toString() {
+            return first == last ? "" + first : first + "-" + last;
+        }
+    }
+
+    /** {@code 200-299,301}; absent when it is something else. */
+    public static Optional<StatusCodes> parse(String text) {
+        List<Range> ranges = new ArrayList<>();
+        for (String part : text.strip().split("\\s*,\\s*", -1)) {
+            Matcher range = RANGE.matcher(part);
+            if (!range.matches()) {
+                return Optional.empty();
+            }
+            int first = Integer.parseInt(range.group(1));
+            int last = range.group(2) == null ? first : Integer.parseInt(range.group(2));
+            if (last < first) {
+                return Optional.empty();
+            }
+            ranges.add(new Range(first, last));
+        }
+        return Optional.of(new StatusCodes(ranges));
+    }
+
+    public boolean contains(int code) {
+        return ranges.stream().anyMatch(range -> range.first() <= code && code <= range.last());
+    }
+
+    @Override
+    public String toString() {
+        return ranges.stream().map(Range::toString).collect(Collectors.joining(","));
+    }
+}

@@ -1,0 +1,50 @@
+package heartbeat4j.director.nft;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.director.model.DirectorFile;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Keeps a {@link Firewall.Report} current. Listing a large ruleset is slow, so a thread does it.
+ */
+final class FirewallMonitor {
+    /** Some programs change their rules continuously. */
+    private static final Duration INTERVAL_MIN = Duration.ofSeconds(3);
+
+    /** Legacy iptables sends no notifications. */
+    private static final Duration LEGACY_INTERVAL = Duration.ofSeconds(30);
+
+    private volatile Firewall.Report report = new Firewall.Report(List.of(), List.of());
+    private Optional<Thread> reader = Optional.empty();
+    private Optional<Moment> lastRead = Optional.empty();
+    private boolean outdated = true;
+
+    void invalidate() {
+        outdated = true;
+    }
+
+    void refresh(Moment now, DirectorFile file) {
+        boolean due =
+                outdated
+                        ? hasPassed(now, INTERVAL_MIN)
+                        : hasPassed(now, LEGACY_INTERVAL) && FirewallRules.hasLegacyTables();
+        if (due && reader.filter(Thread::isAlive).isEmpty()) {
+            outdated = false;
+            lastRead = Optional.of(now);
+            Runnable read = () -> report = Firewall.inspect(file);
+            reader =
+                    Optional.of(Thread.ofPlatform().daemon().name("director-firewall").start(read));
+        }
+    }
+
+    private boolean hasPassed(Moment now, Duration interval) {
+        return lastRead.map(it -> now.reached(it.plus(interval))).orElse(true);
+    }
+
+    Firewall.Report report() {
+        return report;
+    }
+}

@@ -1,0 +1,101 @@
+package heartbeat4j.director.nft;
+
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.model.TrafficDistribution;
+import heartbeat4j.director.model.TrafficDistribution.Member;
+import heartbeat4j.director.model.VirtualService;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
+
+/**
+ * Gives a server the smaller a part of the new connections the more it has open for its weight. The
+ * kernel shares by chance; this moves the chances, again and again, until all are alike.
+ */
+final class LeastConnections {
+    /** Weights as the kernel gets them, so that small steps show. */
+    private static final int WHOLE = 10_000;
+
+    /** So much of an equal part is left to the busiest: it has to show when it is free again. */
+    private static final double LEAST = 0.02;
+
+    /** Less than a tenth is not worth a word to the kernel. */
+    private static final double STEP_MIN = 0.1;
+
+    private final Map<Endpoint, Double> parts = new HashMap<>();
+    private Optional<TrafficDistribution> last = Optional.empty();
+
+    static boolean concerns(VirtualService service) {
+        return List.of("lc", "wlc", "sed", "nq", "twos").contains(service.scheduler());
+    }
+
+    /**
+     * The next step.
+     *
+     * @param open how many connections a server has now
+     */
+    TrafficDistribution step(TrafficDistribution share, ToIntFunction<Endpoint> open) {
+        List<Member> takers = share.members().stream().filter(m -> m.weight() > 0).toList();
+        parts.keySet().retainAll(takers.stream().map(Member::endpoint).toList());
+        if (takers.size() < 2 || share.fallback().isPresent()) {
+            return share;
+        }
+        boolean weighted = !share.service().scheduler().equals("lc");
+        double mean =
+                takers.stream().mapToDouble(m -> load(m, open, weighted)).sum() / takers.size();
+        double weights = takers.stream().mapToDouble(m -> weight(m, weighted)).sum();
+        double sum = 0;
+        for (Member taker : takers) {
+            double equal = weight(taker, weighted) / weights;
+            double before = parts.getOrDefault(taker.endpoint(), equal);
+            double next = before * Math.sqrt(mean / load(taker, open, weighted));
+            parts.put(taker.endpoint(), next);
+            sum += next;
+        }
+        double least = LEAST / takers.size();
+        List<Member> members = new ArrayList<>();
+        for (Member member : share.members()) {
+            if (member.weight() > 0) {
+                double part = Math.max(least, parts.get(member.endpoint()) / sum);
+                parts.put(member.endpoint(), part);
+                int weight = (int) Math.max(1, Math.round(part * WHOLE));
+                members.add(new Member(member.endpoint(), member.forward(), weight));
+            } else {
+                members.add(member);
+            }
+        }
+        TrafficDistribution next =
+                new TrafficDistribution(share.service(), members, share.fallback());
+        last = last.filter(before -> isNear(before, next)).or(() -> Optional.of(next));
+        return last.get();
+    }
+
+    private static boolean isNear(TrafficDistribution before, TrafficDistribution next) {
+        if (before.members().size() != next.members().size()) {
+            return false;
+        }
+        for (int i = 0; i < next.members().size(); i++) {
+            Member one = before.members().get(i);
+            Member other = next.members().get(i);
+            if (!one.endpoint().equals(other.endpoint())
+                    || (one.weight() == 0) != (other.weight() == 0)
+                    || Math.abs(one.weight() - other.weight()) > STEP_MIN * one.weight()) {
+                return false;
+            }
+        }
+        return before.service().equals(next.service());
+    }
+
+    /** One more than it has: nobody is without load, and the next one counts. */
+    private static double load(Member member, ToIntFunction<Endpoint> open, boolean weighted) {
+        return (open.applyAsInt(member.endpoint()) + 1) / weight(member, weighted);
+    }
+
+    private static double weight(Member member, boolean weighted) {
+        return weighted ? member.weight() : 1;
+    }
+}

@@ -1,0 +1,455 @@
+package heartbeat4j.director.nft;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.director.dataplane.DataPlane;
+import heartbeat4j.director.dataplane.ForwardingSysctls;
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.model.ServiceAddress;
+import heartbeat4j.director.model.TrafficDistribution;
+import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.director.runtime.DirectorContext;
+import heartbeat4j.director.runtime.Netfilter;
+import heartbeat4j.director.runtime.SerialWorker;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+
+/** Forwards connections with nftables rules, and keeps those rules and conntrack up to date. */
+public final class NftDataPlane implements DataPlane {
+    /** After a takeover, an unknown connection waits this long for a packet from its server. */
+    private static final String GRACE = "30s";
+
+    /** Of retries, connection counts, and checks of sysctls and local addresses. */
+    private static final Duration ROUND = Duration.ofSeconds(1);
+
+    /** A program that keeps changing the tables must not flood the log. */
+    private static final Duration ALTERATION_LOG_INTERVAL = Duration.ofSeconds(5);
+
+    private static final Path IPVS = Path.of("/proc/net/ip_vs");
+
+    /**
+     * What the kernel has.
+     *
+     * @param ownership the commands that set the state of the virtual IPs
+     */
+    private record Applied(NftTable table, List<TrafficDistribution> shares, String ownership) {}
+
+    private final DirectorContext host;
+    private final Netfilter netfilter;
+    private final NftRuleset ruleset;
+    private final BiConsumer<NftTable.Place, String> passiveFailure;
+    private final Path marksFile;
+    private final ForwardingSysctls settings;
+    private final FileOwnership ownership = new FileOwnership(this::flush);
+    private final ConnectionWeights weights = new ConnectionWeights();
+    private final FirewallMonitor firewall = new FirewallMonitor();
+    private final SerialWorker udpSweeper = new SerialWorker("director-udp");
+
+    /** The services of the queued sweep; empty if none is queued. */
+    private final AtomicReference<Set<Endpoint>> udpToSweep = new AtomicReference<>(Set.of());
+
+    private DirectorFile file = DirectorFile.together(List.of());
+    private boolean hasGates;
+    private Set<InetAddress> hostAddresses = Set.of();
+    private boolean ipvsLoaded = Files.exists(IPVS);
+    private LocalServers local = LocalServers.NONE;
+
+    /** Also read by the thread that receives conntrack events. */
+    private volatile NftTable table;
+
+    /** Absent until the first {@link #apply}, and from a reload until the next. */
+    private Optional<List<TrafficDistribution>> shares = Optional.empty();
+
+    /** Absent while the kernel's state is unknown. */
+    private Optional<Applied> applied = Optional.empty();
+
+    /** The commands that set the state of the virtual IPs; absent when outdated. */
+    private Optional<String> ownershipCommands = Optional.empty();
+
+    private Optional<String> error = Optional.empty();
+
+    /** The marks in the kernel, which may be those of an earlier daemon. */
+    private ServerMarks committedMarks;
+
+    /** Marks whose connections have been deleted. */
+    private volatile Set<Integer> deadMarks = Set.of();
+
+    /** Stops the conntrack events for passive health checks. */
+    private Optional<Runnable> listener = Optional.empty();
+
+    private final List<String> settingsLog = new ArrayList<>();
+    private Moment nextRound;
+    private Moment nextAlterationLog;
+
+    /**
+     * Does not touch the kernel yet.
+     *
+     * @param passiveFailure receives, on another thread, a server that fails its clients and why
+     */
+    public NftDataPlane(
+            DirectorContext host,
+            NftProcess nft,
+            BiConsumer<NftTable.Place, String> passiveFailure) {
+        this.host = host;
+        this.netfilter = host.connections();
+        this.ruleset = new NftRuleset(nft, netfilter);
+        this.passiveFailure = passiveFailure;
+        this.marksFile = host.settings().resolveSibling("director.marks");
+        this.settings = new ForwardingSysctls(host.settings(), settingsLog::add);
+        this.committedMarks = readMarks();
+        this.table = new NftTable(file, local, ipvsLoaded, committedMarks);
+        this.nextRound = now();
+        this.nextAlterationLog = nextRound;
+    }
+
+    private Moment now() {
+        return host.clock().get();
+    }
+
+    private ServerMarks readMarks() {
+        try {
+            return ServerMarks.read(marksFile);
+        } catch (NoSuchFileException _) {
+            return ServerMarks.NONE;
+        } catch (IOException e) {
+            host.log().say(true, "ignoring " + marksFile + ": " + e.getMessage());
+            return ServerMarks.NONE;
+        }
+    }
+
+    @Override
+    public void configure(Map<String, DirectorFile> files) {
+        file = DirectorFile.together(files.values());
+        hasGates = file.services().stream().flatMap(LocalServers::gates).findAny().isPresent();
+        shares = Optional.empty();
+        ownership.configure(now(), files);
+        weights.configure(file);
+        firewall.invalidate();
+        readHostAddresses();
+        local = LocalServers.of(file, hostAddresses, ownership::isActive);
+        table =
+                new NftTable(
+                        file,
+                        local,
+                        ipvsLoaded,
+                        applied.isPresent() ? table.marks() : committedMarks);
+        ownershipCommands = Optional.empty();
+    }
+
+    /** Returns whether they have changed. */
+    private boolean readHostAddresses() {
+        Set<InetAddress> before = hostAddresses;
+        try {
+            hostAddresses = hasGates ? LocalServers.hostAddresses() : Set.of();
+        } catch (IOException _) {
+            // The JDK also throws when there is no address at all. The next round tries again.
+        }
+        return !hostAddresses.equals(before);
+    }
+
+    private void ownershipChanged() {
+        LocalServers next = LocalServers.of(file, hostAddresses, ownership::isActive);
+        if (!next.equals(local)) {
+            local = next;
+            table = new NftTable(file, local, ipvsLoaded, table.marks());
+        }
+        ownershipCommands = Optional.empty();
+    }
+
+    @Override
+    public void apply(List<TrafficDistribution> wanted) {
+        shares = Optional.of(wanted);
+        program(weights.adjust(wanted));
+    }
+
+    @Override
+    public void reconcile() {
+        ruleset.takeAlteration(now()).filter(_ -> applied.isPresent()).ifPresent(this::restore);
+        if (ruleset.takeForeignChange()) {
+            firewall.invalidate();
+        }
+        ownership.timePassed(now());
+        if (now().reached(nextRound)) {
+            nextRound = now().plus(ROUND);
+            shares.ifPresent(this::round);
+            firewall.refresh(now(), file);
+        }
+    }
+
+    private void restore(NftRuleset.Alteration alteration) {
+        applied = Optional.empty();
+        shares.ifPresent(this::apply);
+        if (now().reached(nextAlterationLog)) {
+            nextAlterationLog = now().plus(ALTERATION_LOG_INTERVAL);
+            String outcome = applied.isPresent() ? "restored" : "not restored";
+            String what =
+                    alteration
+                            .process()
+                            .map(it -> "was changed or deleted by " + it)
+                            .orElse("may have been changed by another program");
+            host.log().say(true, "nftables table " + NftTable.NAME + " " + what + "; " + outcome);
+        }
+    }
+
+    private void round(List<TrafficDistribution> wanted) {
+        if (!ipvsLoaded && Files.exists(IPVS)) {
+            ipvsLoaded = true;
+            table = new NftTable(file, local, ipvsLoaded, table.marks());
+        }
+        if (readHostAddresses()) {
+            ownershipChanged();
+        }
+        Map<Integer, Integer> open =
+                weights.needsCounts()
+                        ? netfilter.count(ServerMarks.FIRST, ServerMarks.MASK)
+                        : Map.of();
+        program(
+                weights.adjust(
+                        wanted, (service, it) -> open.getOrDefault(table.mark(service, it), 0)));
+        if (applied.isPresent()) {
+            applySettings();
+        }
+        listen();
+    }
+
+    // --- rules ---------------------------------------------------------------------------------
+
+    private void program(List<TrafficDistribution> wanted) {
+        if (ownershipCommands.isEmpty()) {
+            ownershipCommands = Optional.of(table.grace(ownership::isActive, GRACE));
+        }
+        Applied next = new Applied(table, wanted, ownershipCommands.get());
+        if (applied.equals(Optional.of(next))) {
+            return;
+        }
+        Optional<Applied> before = applied.filter(it -> table.follows(it.table()));
+        Optional<String> failure =
+                before.isPresent() && change(before.get(), next) ? Optional.empty() : rewrite(next);
+        report(failure);
+        applied = failure.isEmpty() ? Optional.of(next) : Optional.empty();
+        if (failure.isPresent()) {
+            return;
+        }
+        if (before.isEmpty() || before.get().table() != table) {
+            applySettings();
+        }
+        forgetDead(wanted);
+        if (before.filter(it -> it.ownership().equals(next.ownership())).isEmpty()) {
+            forgetUnbalancedUdp();
+        }
+    }
+
+    /** Returns whether the kernel has accepted the difference. */
+    private boolean change(Applied before, Applied next) {
+        String commands = table.change(before.table(), before.shares(), next.shares());
+        if (!next.ownership().equals(before.ownership())) {
+            commands += next.ownership();
+        }
+        return commands.isEmpty() || ruleset.commit(commands).isEmpty();
+    }
+
+    /** Flows and persistent clients are lost only if the existing tables cannot be reused. */
+    private Optional<String> rewrite(Applied next) {
+        String rules = table.make(next.shares()) + next.ownership();
+        Optional<String> failure = ruleset.commit(rules).flatMap(_ -> ruleset.commit(rules));
+        if (failure.isEmpty() || ruleset.commit(NftTable.remove() + rules).isPresent()) {
+            return failure;
+        }
+        String line = "replaced the nftables tables and lost their flows and persistent clients: ";
+        host.log().say(true, line + failure.get());
+        return Optional.empty();
+    }
+
+    private void report(Optional<String> failure) {
+        if (failure.isPresent() && error.isEmpty()) {
+            host.log().say(true, "cannot update the nftables rules: " + failure.get());
+        } else if (failure.isEmpty() && error.isPresent()) {
+            host.log().say(false, "the nftables rules are up to date again");
+        }
+        error = failure;
+    }
+
+    /** Logs only what differs from the previous call. */
+    private void applySettings() {
+        List<String> before = List.copyOf(settingsLog);
+        settingsLog.clear();
+        settings.set(ForwardingSysctls.wanted(file));
+        settingsLog.stream()
+                .filter(line -> !before.contains(line))
+                .forEach(line -> host.log().say(false, line));
+    }
+
+    // --- connections ---------------------------------------------------------------------------
+
+    /** A TCP server that was only removed from the file may finish its connections. */
+    private void forgetDead(List<TrafficDistribution> wanted) {
+        Set<Integer> dead = table.deadMarks(wanted);
+        Set<Integer> newly = new HashSet<>(dead);
+        newly.removeAll(deadMarks);
+        deadMarks = dead;
+        if (!newly.isEmpty()) {
+            // A server may be back by the time its turn comes.
+            inBackground(
+                    () ->
+                            newly.stream()
+                                    .filter(it -> deadMarks.contains(it))
+                                    .forEach(it -> netfilter.forget(it, -1)));
+        }
+        if (committedMarks != table.marks()) {
+            forget(committedMarks.removedUdp(table.marks()), -1);
+            committedMarks = table.marks();
+            writeMarks();
+        }
+    }
+
+    private void writeMarks() {
+        try {
+            committedMarks.write(marksFile);
+        } catch (IOException e) {
+            host.log()
+                    .say(
+                            true,
+                            "cannot write " + marksFile + ", so a restart may move clients: " + e);
+        }
+    }
+
+    /**
+     * A UDP flow that began without our rules would keep bypassing them for as long as it lasts.
+     */
+    private void forgetUnbalancedUdp() {
+        Set<Endpoint> services =
+                file.services().stream()
+                        .map(VirtualService::virtual)
+                        .filter(it -> SharedServers.isUdp(it) && ownership.isActive(it))
+                        .map(it -> ((ServiceAddress.Address) it).endpoint())
+                        .collect(Collectors.toSet());
+        if (!services.isEmpty() && udpToSweep.getAndSet(services).isEmpty()) {
+            udpSweeper.order(
+                    () ->
+                            netfilter.forgetUnmarked(
+                                    udpToSweep.getAndSet(Set.of()),
+                                    ServerMarks.FIRST,
+                                    ServerMarks.MASK));
+        }
+    }
+
+    private void flush(Set<ServiceAddress> services) {
+        if (ownership.anyActive()) {
+            forget(table.rows(services::contains), ServerMarks.ROW_MASK);
+        } else {
+            forget(List.of(ServerMarks.FIRST), ServerMarks.MASK);
+        }
+    }
+
+    private void forget(Collection<Integer> marks, int mask) {
+        if (!marks.isEmpty()) {
+            inBackground(() -> marks.forEach(mark -> netfilter.forget(mark, mask)));
+        }
+    }
+
+    /** Walking a large conntrack table takes seconds. */
+    private static void inBackground(Runnable work) {
+        Thread.ofPlatform().daemon().name("director-conntrack").start(work);
+    }
+
+    private void listen() {
+        if (file.services().stream().noneMatch(VirtualService::passive)) {
+            stopListening();
+        } else if (listener.isEmpty()) {
+            PassiveHealthCheck traffic = new PassiveHealthCheck(this::failedClients);
+            Optional<Runnable> started =
+                    netfilter.listen(
+                            ServerMarks.FIRST,
+                            ServerMarks.MASK,
+                            (mark, id, answered, over) ->
+                                    traffic.heard(now(), mark, id, answered, over),
+                            () -> traffic.timePassed(now()));
+            // A failure has been logged, and is not retried.
+            listener = Optional.of(started.orElse(() -> {}));
+        }
+    }
+
+    private void failedClients(int mark, String why) {
+        table.place(mark)
+                .filter(place -> place.service().passive())
+                .ifPresent(place -> passiveFailure.accept(place, why));
+    }
+
+    private void stopListening() {
+        listener.ifPresent(Runnable::run);
+        listener = Optional.empty();
+    }
+
+    // --- virtual IPs ---------------------------------------------------------------------------
+
+    @Override
+    public void adopt(String name) {
+        ownership.adopt(name);
+        ownershipChanged();
+        shares.ifPresent(this::apply);
+    }
+
+    @Override
+    public void prepare() {
+        ownership.prepare(now());
+    }
+
+    @Override
+    public void activate(String name) {
+        ownership.activate(now(), name);
+        ownershipChanged();
+    }
+
+    @Override
+    public void deactivate(String name) {
+        ownership.deactivate(now(), name);
+        ownershipChanged();
+        shares.ifPresent(this::apply);
+    }
+
+    @Override
+    public Status status() {
+        Firewall.Report report = firewall.report();
+        List<String> warnings = new ArrayList<>(report.blocks());
+        ruleset.monitorError()
+                .ifPresent(it -> warnings.add("changes to the nftables rules go unnoticed: " + it));
+        return new Status(error, warnings, report.notes(), weights.full());
+    }
+
+    @Override
+    public void remove() {
+        var _ = ruleset.commit(NftTable.remove());
+        applied = Optional.empty();
+        shares = Optional.empty();
+        settingsLog.clear();
+        settings.putBack();
+        settingsLog.forEach(line -> host.log().say(false, line));
+        try {
+            Files.deleteIfExists(marksFile);
+        } catch (IOException e) {
+            host.log().say(true, "cannot delete " + marksFile + ": " + e);
+        }
+    }
+
+    @Override
+    public void close() {
+        stopListening();
+        udpSweeper.end(Duration.ZERO);
+        ruleset.close();
+    }
+}

@@ -1,0 +1,132 @@
+package heartbeat4j.director.nft;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Has the kernel's tables changed by one {@code nft -i} process that stays open: a change costs a
+ * thirtieth of a new process. Belongs to one thread and to the network that it was opened in.
+ */
+public final class NftProcess implements AutoCloseable {
+    /** Also for the largest table on a busy machine; then the process is given up. */
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
+
+    /** Its answer shows that all before has been done. */
+    private static final String MARKER = "describe ct mark";
+
+    private static final String MARKED = "ct expression, datatype mark";
+
+    /** The first lines say what is wrong, the others where. */
+    private static final int ERROR_LINES_MAX = 3;
+
+    /** nft reads a long line many times as slowly as a file. */
+    private static final int LINE_MAX = 10_000;
+
+    private final List<String> command;
+    private Optional<Open> open = Optional.empty();
+
+    private record Open(Process process, Writer in, BlockingQueue<String> out) {}
+
+    public NftProcess() {
+        this(List.of("nft", "-i"));
+    }
+
+    public NftProcess(List<String> command) {
+        this.command = List.copyOf(command);
+    }
+
+    /**
+     * All of it or nothing.
+     *
+     * @return what went wrong; empty when all is done
+     */
+    Optional<String> transaction(String text) {
+        if (text.length() <= LINE_MAX) {
+            return line(text.strip().replace("\n", ";"));
+        }
+        try {
+            // Only its owner may read or write it.
+            Path file = Files.createTempFile("heartbeat-director", ".nft");
+            try {
+                Files.writeString(file, text);
+                return line("include \"" + file + "\"");
+            } finally {
+                Files.delete(file);
+            }
+        } catch (IOException e) {
+            return Optional.of("the rules cannot be written to a file: " + e);
+        }
+    }
+
+    private Optional<String> line(String line) {
+        try {
+            if (open.isEmpty() || !open.get().process().isAlive()) {
+                open = Optional.of(start());
+            }
+            Open nft = open.get();
+            nft.in().write(line + "\n" + MARKER + "\n");
+            nft.in().flush();
+            return answer(nft.out());
+        } catch (IOException e) {
+            close();
+            return Optional.of("nft cannot be run: " + e.getMessage());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return Optional.of("interrupted");
+        }
+    }
+
+    private Open start() throws IOException {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        BlockingQueue<String> out = new LinkedBlockingQueue<>();
+        Thread.ofPlatform().daemon().name("nft").start(() -> read(process, out));
+        return new Open(process, process.outputWriter(StandardCharsets.UTF_8), out);
+    }
+
+    private static void read(Process process, BlockingQueue<String> out) {
+        try (BufferedReader lines =
+                new BufferedReader(
+                        new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
+            lines.lines().forEach(out::add);
+        } catch (IOException | java.io.UncheckedIOException _) {
+            // It has ended, which is said below.
+        }
+        out.add("nft has ended");
+        out.add(MARKED);
+    }
+
+    private Optional<String> answer(BlockingQueue<String> out) throws InterruptedException {
+        List<String> said = new ArrayList<>();
+        while (true) {
+            String line = out.poll(ANSWER_MAX.toSeconds(), TimeUnit.SECONDS);
+            if (line == null) {
+                close();
+                return Optional.of("nft did not answer in " + ANSWER_MAX.toSeconds() + " s");
+            }
+            if (line.startsWith(MARKED)) {
+                return said.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", said));
+            }
+            if (said.size() < ERROR_LINES_MAX && !line.isBlank()) {
+                said.add(line.length() > 300 ? line.substring(0, 300) + "..." : line);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        open.ifPresent(nft -> nft.process().destroy());
+        open = Optional.empty();
+    }
+}

@@ -1,0 +1,109 @@
+package heartbeat4j.director.nft;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.director.runtime.Netfilter;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Commits nftables transactions, and tells them from those of other programs. */
+final class NftRuleset implements AutoCloseable {
+    private static final Duration SUSPICION_INTERVAL = Duration.ofSeconds(10);
+
+    private final NftProcess nft;
+    private final Netfilter netfilter;
+    private Optional<Netfilter.Monitor> monitor = Optional.empty();
+    private Optional<String> monitorError = Optional.empty();
+    private Optional<String> alteredBy = Optional.empty();
+    private boolean altered;
+    private Moment nextSuspicion = Moment.LONG_AGO;
+    private boolean foreignChange;
+
+    NftRuleset(NftProcess nft, Netfilter netfilter) {
+        this.nft = nft;
+        this.netfilter = netfilter;
+    }
+
+    /** Applies all commands or none; returns the error. */
+    Optional<String> commit(String commands) {
+        if (monitor.isEmpty()) {
+            startMonitor();
+        }
+        Optional<String> error = nft.transaction(commands);
+        poll(error.isEmpty() ? 1 : 0);
+        return error;
+    }
+
+    private void startMonitor() {
+        try {
+            monitor = Optional.of(netfilter.monitor(NftTable.NAME));
+            monitorError = Optional.empty();
+        } catch (IOException e) {
+            monitorError = Optional.of(e.getMessage());
+        }
+    }
+
+    /** Counting needs no process IDs, which differ between PID namespaces. */
+    private void poll(int own) {
+        if (monitor.isEmpty()) {
+            return;
+        }
+        try {
+            Netfilter.Transactions seen = monitor.get().poll();
+            foreignChange |= seen.all() > own;
+            if (seen.ofTable() > own) {
+                altered = true;
+                alteredBy = seen.process().filter(_ -> own == 0).or(() -> alteredBy);
+            }
+        } catch (IOException e) {
+            monitorError = Optional.of(e.getMessage());
+            stopMonitor();
+        }
+    }
+
+    /**
+     * A change of the load balancer's tables by another program.
+     *
+     * @param process absent if notifications were lost, so that the change is only suspected
+     */
+    record Alteration(Optional<String> process) {}
+
+    /**
+     * Reports each alteration once. Suspicions are spaced out: a rewrite can cause the next one.
+     */
+    Optional<Alteration> takeAlteration(Moment now) {
+        poll(0);
+        if (!altered || (alteredBy.isEmpty() && !now.reached(nextSuspicion))) {
+            return Optional.empty();
+        }
+        nextSuspicion = alteredBy.isEmpty() ? now.plus(SUSPICION_INTERVAL) : nextSuspicion;
+        Alteration alteration = new Alteration(alteredBy);
+        altered = false;
+        alteredBy = Optional.empty();
+        return Optional.of(alteration);
+    }
+
+    /** Whether another program has changed any table since the previous call. */
+    boolean takeForeignChange() {
+        boolean changed = foreignChange;
+        foreignChange = false;
+        return changed;
+    }
+
+    /** Why changes by other programs go unnoticed. */
+    Optional<String> monitorError() {
+        return monitorError;
+    }
+
+    private void stopMonitor() {
+        monitor.ifPresent(Netfilter.Monitor::close);
+        monitor = Optional.empty();
+    }
+
+    @Override
+    public void close() {
+        stopMonitor();
+        nft.close();
+    }
+}

@@ -1,0 +1,117 @@
+package heartbeat4j.director.nft;
+
+import heartbeat4j.director.model.VirtualService;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** How a new connection gets its number, and with that its server: a scheduler in nftables. */
+enum NftScheduler {
+    IN_TURN,
+    CHANCE,
+    CLIENT,
+    CLIENT_AND_PORT,
+    TARGET,
+    /** The heaviest server that is there gets all. */
+    HEAVIEST;
+
+    /** Both directors must have the same one, or they choose different servers. */
+    private static final String SEED = "0x5eed";
+
+    /** Of a row in turn; each is an element for the kernel. */
+    private static final int TURNS_MAX = 840;
+
+    /** Here an element is a server's whole block. */
+    private static final int CHANCES_MAX = 20_000;
+
+    /** Nothing for one that only IPVS has. */
+    static Optional<NftScheduler> of(VirtualService service) {
+        boolean port =
+                service.schedulerFlags()
+                        .filter(f -> f.matches(".*([sm]h-port|flag-2).*"))
+                        .isPresent();
+        return switch (service.scheduler()) {
+            case "rr", "wrr" -> Optional.of(IN_TURN);
+            case "random", "lc", "wlc", "sed", "nq", "twos" -> Optional.of(CHANCE);
+            case "sh", "mh" -> Optional.of(port ? CLIENT_AND_PORT : CLIENT);
+            case "dh" -> Optional.of(TARGET);
+            case "fo", "ovf" -> Optional.of(HEAVIEST);
+            default -> Optional.empty();
+        };
+    }
+
+    /** The other director gets the same number from the same packet. */
+    boolean same() {
+        return this == CLIENT || this == CLIENT_AND_PORT || this == TARGET;
+    }
+
+    /**
+     * An expression of nftables that gives a new connection its server's mark.
+     *
+     * @param slots whose the numbers are; 0 is nobody's
+     */
+    String lookup(boolean v6, int[] slots) {
+        if (this == IN_TURN && isRow(slots)) {
+            // The kernel makes a service without a map of its own in half the time.
+            return number(v6, slots.length) + " offset " + slots[0];
+        }
+        return "%s map { %s }"
+                .formatted(
+                        number(v6, slots.length),
+                        String.join(", ", Slots.elements(slots, this == CHANCE)));
+    }
+
+    private static boolean isRow(int[] slots) {
+        for (int i = 0; i < slots.length; i++) {
+            if (slots[i] == 0 || slots[i] != slots[0] + i) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private String number(boolean v6, int below) {
+        String ip = v6 ? "ip6" : "ip";
+        String hash = " mod " + below + " seed " + SEED;
+        return switch (this) {
+            case IN_TURN, HEAVIEST -> "numgen inc mod " + below;
+            case CHANCE -> "numgen random mod " + below;
+            case CLIENT -> "jhash " + ip + " saddr" + hash;
+            case CLIENT_AND_PORT -> "jhash " + ip + " saddr . th sport" + hash;
+            case TARGET -> "jhash " + ip + " daddr" + hash;
+        };
+    }
+
+    /**
+     * Whose the numbers are.
+     *
+     * @param count so many, where another director must come to the same result
+     * @param turn by so much the row begins later, for the kernel begins it anew each time
+     */
+    int[] slots(List<Slots.Part> parts, int count, int turn) {
+        return switch (this) {
+            case IN_TURN -> rotated(Slots.inTurn(byMark(parts), TURNS_MAX), turn);
+            case CHANCE -> Slots.blocks(parts, CHANCES_MAX);
+            case CLIENT, CLIENT_AND_PORT, TARGET -> Slots.steady(parts, count);
+            case HEAVIEST -> Slots.blocks(heaviest(parts), 1);
+        };
+    }
+
+    private static List<Slots.Part> byMark(List<Slots.Part> parts) {
+        return parts.stream().sorted(Comparator.comparingInt(Slots.Part::mark)).toList();
+    }
+
+    private static int[] rotated(int[] slots, int turn) {
+        int[] rotated = new int[slots.length];
+        for (int i = 0; i < slots.length; i++) {
+            rotated[i] = slots[(i + turn) % slots.length];
+        }
+        return rotated;
+    }
+
+    private static List<Slots.Part> heaviest(List<Slots.Part> parts) {
+        int most = parts.stream().mapToInt(Slots.Part::weight).max().orElse(0);
+        return parts.stream().filter(part -> part.weight() == most).limit(1).toList();
+    }
+}

@@ -1,0 +1,104 @@
+package heartbeat4j.director.nft;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+
+/**
+ * Collects what changes in the kernel's tables, in any order, and writes it as one transaction of
+ * nftables.
+ */
+final class NftTransaction {
+    /** Whose chain or map it is: a table is the same in each family. */
+    enum Family {
+        INET,
+        IP,
+        IP6;
+
+        /** As "inet heartbeat4j". */
+        final String table = name().toLowerCase(java.util.Locale.ROOT) + " " + NftTable.NAME;
+    }
+
+    /**
+     * An element of a map or set.
+     *
+     * @param data empty in a set
+     */
+    record Element(Family family, String map, String key, String data) {
+        private String place() {
+            return family.table + " " + map;
+        }
+    }
+
+    private final String before;
+    private final Map<String, StringJoiner> removed = new LinkedHashMap<>();
+    private final Map<String, StringJoiner> added = new LinkedHashMap<>();
+    private final Set<String> emptied = new LinkedHashSet<>();
+    private final Set<String> dropped = new LinkedHashSet<>();
+    private final Map<Family, StringBuilder> tables = new LinkedHashMap<>();
+
+    /**
+     * A change of what is there.
+     *
+     * @param before comes first; when it makes the tables anew nothing has to be emptied
+     */
+    NftTransaction(String before) {
+        this.before = before;
+    }
+
+    void add(Element element) {
+        put(added, element, element.data().isEmpty() ? "" : " : " + element.data());
+    }
+
+    void remove(Element element) {
+        put(removed, element, "");
+    }
+
+    private static void put(Map<String, StringJoiner> all, Element element, String data) {
+        all.computeIfAbsent(element.place(), _ -> new StringJoiner(", ")).add(element.key() + data);
+    }
+
+    /** It has these rules from now on. */
+    void chain(Family family, String name, String rules) {
+        empty(family, name);
+        table(family).append("chain " + name + " {\n").append(rules).append("}\n");
+    }
+
+    /** Older kernels cannot remove a chain together with the last word that led to it. */
+    void empty(Family family, String name) {
+        if (before.isEmpty()) {
+            emptied.add(family.table + " " + name);
+        }
+    }
+
+    void map(Family family, String name, String declaration) {
+        table(family).append("map " + name + " { " + declaration + " }\n");
+    }
+
+    void dropMap(Family family, String name) {
+        dropped.add(family.table + " " + name);
+    }
+
+    private StringBuilder table(Family family) {
+        return tables.computeIfAbsent(family, _ -> new StringBuilder());
+    }
+
+    /** Empty when nothing changes. */
+    String text() {
+        StringBuilder text = new StringBuilder(before);
+        removed.forEach(
+                (map, keys) -> text.append("delete element " + map + " { " + keys + " }\n"));
+        emptied.forEach(
+                chain -> text.append("add chain " + chain + "\nflush chain " + chain + "\n"));
+        dropped.forEach(map -> text.append("delete map " + map + "\n"));
+        tables.forEach(
+                (family, content) ->
+                        text.append("table " + family.table + " {\n")
+                                .append(content)
+                                .append("}\n"));
+        added.forEach((map, all) -> text.append("add element " + map + " { " + all + " }\n"));
+        return text.toString();
+    }
+}

@@ -1,0 +1,107 @@
+package heartbeat4j.director.nft;
+
+import heartbeat4j.core.Moment;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * Judges servers by the connections of their clients: one that refuses several in a row is dead,
+ * and so is one that leaves them without an answer. The caller supplies the time.
+ */
+public final class PassiveHealthCheck {
+    /** One alone may have met a full queue. */
+    public static final int FAILURES = 3;
+
+    /** A silence in a network at hand. */
+    private static final Duration SILENCE_MIN = Duration.ofMillis(50);
+
+    /** And where answers take long, or none was seen yet. */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(1);
+
+    /** So many times the usual time is a silence. */
+    private static final int USUAL_TIMES = 5;
+
+    /** Of one server; more say nothing new. */
+    private static final int WAITING_MAX = 64;
+
+    private static final class Server {
+        /** When connections without an answer have begun, the oldest first. */
+        final Map<Integer, Moment> waiting = new LinkedHashMap<>();
+
+        Duration silence = SILENCE_MAX;
+        int refused;
+    }
+
+    private final BiConsumer<Integer, String> dead;
+    private final Map<Integer, Server> servers = new HashMap<>();
+
+    /**
+     * Of all servers by their marks.
+     *
+     * @param dead gets the mark of one that should have no more clients, and the reason
+     */
+    PassiveHealthCheck(BiConsumer<Integer, String> dead) {
+        this.dead = dead;
+    }
+
+    /** Something has become of a connection. */
+    void heard(Moment now, int mark, int id, boolean answered, boolean over) {
+        Server server = servers.computeIfAbsent(mark, _ -> new Server());
+        if (answered) {
+            // Of a connection that was answered before, it may be the client that says something.
+            Optional.ofNullable(server.waiting.get(id))
+                    .ifPresent(since -> answered(server, since, now.since(since)));
+        } else if (!over) {
+            if (server.waiting.size() < WAITING_MAX) {
+                server.waiting.putIfAbsent(id, now);
+            }
+        } else if (server.waiting.remove(id) != null && ++server.refused >= FAILURES) {
+            report(mark, FAILURES + " clients in a row were refused");
+        }
+    }
+
+    /** What had begun earlier has its answer too, even if that was not heard of. */
+    private static void answered(Server server, Moment since, Duration took) {
+        server.silence = silence(took, server.silence);
+        server.waiting.values().removeIf(since::reached);
+        server.refused = 0;
+    }
+
+    /** Follows slow answers at once, and quick ones little by little. */
+    private static Duration silence(Duration took, Duration before) {
+        Duration wanted = took.multipliedBy(USUAL_TIMES);
+        Duration slowly = before.multipliedBy(7).dividedBy(8);
+        Duration next = wanted.compareTo(slowly) > 0 ? wanted : slowly;
+        return next.compareTo(SILENCE_MIN) < 0
+                ? SILENCE_MIN
+                : next.compareTo(SILENCE_MAX) > 0 ? SILENCE_MAX : next;
+    }
+
+    /** Called again and again. */
+    void timePassed(Moment now) {
+        servers.entrySet().stream()
+                .filter(server -> silent(now, server.getValue()))
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(mark -> report(mark, FAILURES + " clients in a row got no answer"));
+    }
+
+    private static boolean silent(Moment now, Server server) {
+        return server.waiting.size() >= FAILURES
+                && server.waiting.values().stream()
+                        .skip(FAILURES - 1L)
+                        .findFirst()
+                        .filter(since -> now.since(since).compareTo(server.silence) >= 0)
+                        .isPresent();
+    }
+
+    private void report(int mark, String reason) {
+        servers.remove(mark);
+        dead.accept(mark, reason);
+    }
+}

@@ -1,0 +1,261 @@
+package heartbeat4j.director.nft;
+
+import heartbeat4j.director.model.ForwardingMethod;
+import heartbeat4j.director.model.ServiceAddress;
+import heartbeat4j.director.model.TrafficDistribution;
+import heartbeat4j.director.nft.NftTransaction.Family;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The rules of one service in one table. A new connection gets a number, the number a server's
+ * mark, and the mark an address.
+ *
+ * <p>Direct routing comes first, in the table of the address family. Connections that it assigns to
+ * NAT servers go on to the inet table, which distributes them among those.
+ */
+final class ServiceRules {
+    /** The chain for clients on this node, where a service has direct routing servers. */
+    static final String LOCAL = "_local";
+
+    /** Of persistent clients; further ones are shared out as if they were new. */
+    private static final int CLIENTS_MAX = 65_536;
+
+    /** Of connections that pass by; further ones fail. */
+    private static final int FLOWS_MAX = 1 << 20;
+
+    private static final String NOT_SYN = "tcp flags & syn == 0 ";
+
+    private final NftService service;
+    private final boolean gate;
+    private final String name;
+
+    /**
+     * For those servers that this table is for.
+     *
+     * @param gate packets only pass by, with their address, and nobody tracks them
+     */
+    ServiceRules(NftService service, boolean gate) {
+        this.service = service;
+        this.gate = gate;
+        this.name = service.name();
+    }
+
+    Family family() {
+        return gate ? service.family() : Family.INET;
+    }
+
+    private boolean persistent() {
+        return service.service().persistentSeconds().isPresent();
+    }
+
+    /** The map of a removed service may remain, and its number go to one of the other family. */
+    private String clientsMap() {
+        return name + (service.v6() ? "_stay6" : "_stay");
+    }
+
+    /** What the rules remember, by name. */
+    Map<String, String> maps() {
+        Map<String, String> maps = new LinkedHashMap<>();
+        service.service()
+                .persistentSeconds()
+                .ifPresent(
+                        seconds ->
+                                maps.put(
+                                        clientsMap(),
+                                        ("type %s : mark; flags dynamic,timeout; timeout %ds;"
+                                                        + " size %d;")
+                                                .formatted(
+                                                        service.v6() ? "ipv6_addr" : "ipv4_addr",
+                                                        seconds,
+                                                        CLIENTS_MAX)));
+        if (gate) {
+            String type =
+                    service.v6()
+                            ? "typeof numgen inc mod 65536 : meta mark"
+                            : "type ipv4_addr . inet_service : mark";
+            maps.put(
+                    name + "_flows",
+                    "%s; flags dynamic,timeout; timeout 15m; size %d;".formatted(type, FLOWS_MAX));
+        }
+        return maps;
+    }
+
+    /** Of all its chains. */
+    List<String> names() {
+        List<String> names = new ArrayList<>(List.of(name));
+        if (persistent()) {
+            names.add(name + "_stays");
+        }
+        if (gate) {
+            names.add(name + "_gate");
+        } else if (service.hasGates()) {
+            names.add(name + LOCAL);
+        }
+        return names;
+    }
+
+    /**
+     * Writes the chains for a share.
+     *
+     * @param turn see {@link NftScheduler#slots}
+     */
+    void write(NftTransaction change, TrafficDistribution share, int turn) {
+        List<Slots.Part> takers = new ArrayList<>();
+        Set<Integer> members = new LinkedHashSet<>();
+        Set<Integer> own = new LinkedHashSet<>();
+        for (TrafficDistribution.Member member : destinations(share)) {
+            int mark = service.mark(member.endpoint());
+            members.add(mark);
+            if ((member.forward() == ForwardingMethod.GATE) == gate) {
+                own.add(mark);
+            }
+            if (member.weight() > 0) {
+                takers.add(new Slots.Part(member.endpoint().toString(), mark, member.weight()));
+            }
+        }
+        if (gate) {
+            writeGate(change, takers, members, own, turn);
+            return;
+        }
+        if (service.hasGates()) {
+            writeLocal(change, takers, turn);
+        }
+        takers.removeIf(part -> !own.contains(part.mark()));
+        int[] slots = service.choice().slots(takers, service.count(), turn);
+        change.chain(family(), name, choose(change, "ct", slots, own, "goto server\n"));
+    }
+
+    private static List<TrafficDistribution.Member> destinations(TrafficDistribution share) {
+        List<TrafficDistribution.Member> all = new ArrayList<>(share.members());
+        share.fallback()
+                .ifPresent(
+                        it -> {
+                            ForwardingMethod method =
+                                    NftService.isGate(it)
+                                            ? ForwardingMethod.GATE
+                                            : ForwardingMethod.MASQ;
+                            all.add(new TrafficDistribution.Member(it.endpoint(), method, 1));
+                        });
+        return all;
+    }
+
+    /** A server could not reply to this node's virtual IP, so local clients always get NAT. */
+    private void writeLocal(NftTransaction change, List<Slots.Part> takers, int turn) {
+        int[] slots =
+                persistent()
+                        ? Slots.steady(takers, 1)
+                        : service.choice().slots(takers, service.count(), turn);
+        change.chain(
+                family(), name + LOCAL, lookup("ct", slots, "goto server\n") + "goto refuse\n");
+    }
+
+    private void writeGate(
+            NftTransaction change,
+            List<Slots.Part> takers,
+            Set<Integer> members,
+            Set<Integer> own,
+            int turn) {
+        // nft 1.0.6 breaks on an update by an IPv6 address and a port; 32 bits of a hash are
+        // enough.
+        String flow =
+                service.v6()
+                        ? "jhash ip6 saddr . th sport mod 4294967295 seed 0x5eed"
+                        : "ip saddr . th sport";
+        String element = "@%s_flows { %s : meta mark }\n".formatted(name, flow);
+        change.chain(family(), name + "_gate", "update " + element + "goto route\n");
+        String forward = "goto " + name + "_gate\n";
+        String known = "meta mark set " + flow + " map @" + name + "_flows meta mark ";
+        Set<Integer> idle = new LinkedHashSet<>(own);
+        takers.forEach(part -> idle.remove(part.mark()));
+        Set<Integer> busy = new LinkedHashSet<>(own);
+        busy.removeAll(idle);
+        // A SYN from a reused port is a new connection, which a drained server must not get.
+        String rules =
+                among(known, busy, forward)
+                        + among(NOT_SYN + known, idle, forward)
+                        + among("meta l4proto != tcp " + known, idle, forward);
+        if (!service.choice().same()) {
+            rules += NOT_SYN + back();
+        }
+        rules += "delete " + element;
+        int[] slots = service.choice().slots(takers, service.count(), turn);
+        if (persistent()) {
+            // Clients of NAT servers are remembered too, or they would be assigned again here.
+            rules +=
+                    choose(
+                            change,
+                            "meta",
+                            slots,
+                            members,
+                            among("meta mark ", own, forward) + back());
+        } else {
+            rules +=
+                    lookup(
+                            "meta",
+                            IntStream.of(slots).map(it -> own.contains(it) ? it : 0).toArray(),
+                            forward);
+        }
+        change.chain(family(), name, rules + back());
+    }
+
+    /**
+     * The rules that assign a server, and then go on with {@code next}.
+     *
+     * @param where "ct" or "meta": which mark is set
+     * @param members servers that keep their persistent clients
+     */
+    private String choose(
+            NftTransaction change, String where, int[] slots, Set<Integer> members, String next) {
+        if (!persistent()) {
+            return lookup(where, slots, next);
+        }
+        String element = "@%s { %s : %s mark }\n".formatted(clientsMap(), client(), where);
+        change.chain(family(), name + "_stays", "update " + element + next);
+        String remember = "goto " + name + "_stays\n";
+        String known =
+                "%1$s mark set %2$s map @%3$s %1$s mark ".formatted(where, client(), clientsMap());
+        // An update renews the timeout of an element, but never changes its value.
+        return among(known, members, remember)
+                + "delete "
+                + element
+                + lookup(where, slots, remember);
+    }
+
+    /** A rule that matches these marks; none for no marks. */
+    private static String among(String start, Set<Integer> marks, String end) {
+        return marks.isEmpty()
+                ? ""
+                : marks.stream()
+                        .map(NftTable::hex)
+                        .collect(Collectors.joining(", ", start + "{ ", " } " + end));
+    }
+
+    private String lookup(String where, int[] slots, String end) {
+        return IntStream.of(slots).allMatch(mark -> mark == 0)
+                ? ""
+                : where + " mark set " + service.choice().lookup(service.v6(), slots) + " " + end;
+    }
+
+    /** Leaves the table with the packet's own mark, by which the inet table finds the service. */
+    private String back() {
+        return service.service().virtual() instanceof ServiceAddress.Mark m
+                ? "meta mark set " + m.number() + " return\n"
+                : "return\n";
+    }
+
+    private String client() {
+        String address = service.v6() ? "ip6 saddr" : "ip saddr";
+        return service.service()
+                .clients()
+                .map(mask -> address + " & " + NftTable.bare(mask))
+                .orElse(address);
+    }
+}

@@ -1,0 +1,85 @@
+package heartbeat4j.director.nft;
+
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.model.ForwardingMethod;
+import heartbeat4j.director.model.RealServer;
+import heartbeat4j.director.model.ServiceAddress;
+import heartbeat4j.director.model.VirtualService;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Servers that several services reach by the same port. Of a packet of theirs in a connection that
+ * began at another director only the client can tell whose it is: it is asked for each service.
+ */
+public final class SharedServers {
+    /** For each of them the client gets a copy of the packet. */
+    public static final int SERVICES_MAX = 8;
+
+    private final Map<Endpoint, List<ServiceAddress>> services = new LinkedHashMap<>();
+
+    public SharedServers(DirectorFile file) {
+        for (VirtualService service : file.services()) {
+            if (!isUdp(service.virtual())) {
+                service.servers().stream()
+                        .filter(server -> server.forward() == ForwardingMethod.MASQ)
+                        .map(RealServer::endpoint)
+                        .distinct()
+                        .forEach(
+                                server ->
+                                        services.computeIfAbsent(server, _ -> new ArrayList<>(1))
+                                                .add(service.virtual()));
+            }
+        }
+        services.values().removeIf(all -> all.size() == 1);
+    }
+
+    static boolean isUdp(ServiceAddress virtual) {
+        return virtual instanceof ServiceAddress.Address(var protocol, _)
+                && protocol == ServiceAddress.Protocol.UDP;
+    }
+
+    boolean contains(Endpoint server) {
+        return services.containsKey(server);
+    }
+
+    /** Its connections end when the director changes. */
+    public List<Endpoint> lost() {
+        return services.keySet().stream().filter(server -> !isAsked(server)).toList();
+    }
+
+    private boolean isAsked(Endpoint server) {
+        List<ServiceAddress> all = services.getOrDefault(server, List.of());
+        return !all.isEmpty()
+                && all.size() <= SERVICES_MAX
+                && all.stream().allMatch(ServiceAddress.Address.class::isInstance);
+    }
+
+    /**
+     * When a client is asked for a service.
+     *
+     * @param first before all others
+     * @param next for which service it is asked then
+     */
+    record Turn(boolean first, Optional<ServiceAddress> next) {}
+
+    /** Absent where it is not asked. */
+    Optional<Turn> turn(ServiceAddress service, Endpoint server) {
+        if (!isAsked(server)) {
+            return Optional.empty();
+        }
+        List<ServiceAddress> all = services.get(server);
+        int place = all.indexOf(service);
+        return Optional.of(
+                new Turn(
+                        place == 0,
+                        place + 1 < all.size()
+                                ? Optional.of(all.get(place + 1))
+                                : Optional.empty()));
+    }
+}

@@ -1,0 +1,135 @@
+package heartbeat4j.director.nft;
+
+import static heartbeat4j.core.Invariants.check;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.stream.IntStream;
+
+/**
+ * Shares a row of numbers among servers by their weights. The kernel takes a number for each new
+ * connection and looks up whose it is.
+ */
+final class Slots {
+    private Slots() {}
+
+    /**
+     * A server and its part.
+     *
+     * @param name decides where its numbers are, where they must not move
+     * @param mark by which the kernel knows it; never 0
+     */
+    record Part(String name, int mark, int weight) {
+        Part {
+            check(mark != 0 && weight > 0, "%s has mark %d and weight %d", name, mark, weight);
+        }
+    }
+
+    /**
+     * In turn: numbers of one server lie as far apart as they can.
+     *
+     * @param most with so many numbers the shares need not be exact, but everybody has one
+     */
+    static int[] inTurn(List<Part> parts, int most) {
+        record Turn(int part, int number, double at) {
+            Turn next(int weight) {
+                return new Turn(part, number + 1, (number + 1.5) / weight);
+            }
+        }
+        int[] weights = reduced(parts, most);
+        PriorityQueue<Turn> turns =
+                new PriorityQueue<>(
+                        Comparator.comparingDouble(Turn::at).thenComparingInt(Turn::part));
+        for (int i = 0; i < weights.length; i++) {
+            turns.add(new Turn(i, -1, 0).next(weights[i]));
+        }
+        int[] slots = new int[IntStream.of(weights).sum()];
+        for (int i = 0; i < slots.length; i++) {
+            Turn turn = turns.remove();
+            slots[i] = parts.get(turn.part()).mark();
+            turns.add(turn.next(weights[turn.part()]));
+        }
+        return slots;
+    }
+
+    /** One block for each: enough where the numbers come by chance. */
+    static int[] blocks(List<Part> parts, int most) {
+        int[] weights = reduced(parts, most);
+        int[] slots = new int[IntStream.of(weights).sum()];
+        int from = 0;
+        for (int i = 0; i < weights.length; i++) {
+            Arrays.fill(slots, from, from + weights[i], parts.get(i).mark());
+            from += weights[i];
+        }
+        return slots;
+    }
+
+    /** The smallest ones that say the same, or nearly so where these are too large. */
+    private static int[] reduced(List<Part> parts, int most) {
+        long total = parts.stream().mapToLong(Part::weight).sum();
+        long divisor = parts.stream().mapToLong(Part::weight).reduce(0, Slots::divisor);
+        double scale = total > most * divisor ? (double) most / total : 1.0 / divisor;
+        return parts.stream()
+                .mapToInt(part -> (int) Math.max(1, Math.round(part.weight() * scale)))
+                .toArray();
+    }
+
+    private static long divisor(long one, long other) {
+        return other == 0 ? one : divisor(other, one % other);
+    }
+
+    /**
+     * Each number belongs to the server that wants it most, by a rule that every director knows:
+     * when a server goes only its own numbers move.
+     */
+    static int[] steady(List<Part> parts, int count) {
+        int[] slots = new int[parts.isEmpty() ? 0 : count];
+        for (int i = 0; i < slots.length; i++) {
+            double most = -1;
+            for (Part part : parts) {
+                double wish = -part.weight() / Math.log(chance(part.name(), i));
+                if (wish > most) {
+                    most = wish;
+                    slots[i] = part.mark();
+                }
+            }
+        }
+        return slots;
+    }
+
+    /** Between 0 and 1, the same on every host. */
+    private static double chance(String name, int number) {
+        long hash = 0xcbf29ce484222325L;
+        for (int i = 0; i < name.length(); i++) {
+            hash = (hash ^ name.charAt(i)) * 0x100000001b3L;
+        }
+        hash += number * 0x9E3779B97F4A7C15L;
+        hash = (hash ^ (hash >>> 30)) * 0xBF58476D1CE4E5B9L;
+        hash = (hash ^ (hash >>> 27)) * 0x94D049BB133111EBL;
+        hash ^= hash >>> 31;
+        return ((hash >>> 11) + 0.5) / (1L << 53);
+    }
+
+    /**
+     * As elements of a map, {@code 0 : 0x48400001}; 0 is nobody's.
+     *
+     * @param ranges equal neighbours are one element, {@code 0-4 : 0x48400001}
+     */
+    static List<String> elements(int[] slots, boolean ranges) {
+        List<String> elements = new ArrayList<>();
+        for (int first = 0, last; first < slots.length; first = last + 1) {
+            last = first;
+            while (ranges && last + 1 < slots.length && slots[last + 1] == slots[first]) {
+                last++;
+            }
+            if (slots[first] != 0) {
+                String numbers = first == last ? "" + first : first + "-" + last;
+                elements.add(numbers + " : " + NftTable.hex(slots[first]));
+            }
+        }
+        return elements;
+    }
+}

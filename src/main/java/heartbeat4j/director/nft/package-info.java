@@ -1,0 +1,2 @@
+/** The nftables data plane. */
+package heartbeat4j.director.nft;

@@ -1,0 +1,194 @@
+package heartbeat4j.director.probe;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import heartbeat4j.director.model.CheckResult;
+import heartbeat4j.director.model.ServerCheck;
+import heartbeat4j.director.runtime.SerialWorker;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The daemon's end of one health check process. No method waits for that process. */
+final class CheckProcess {
+    /** The exit code of {@code -XX:+ExitOnOutOfMemoryError}. */
+    private static final int OUT_OF_MEMORY = 3;
+
+    /** For a process that has closed its output to exit; then it is killed. */
+    private static final Duration EXIT_MAX = Duration.ofSeconds(2);
+
+    /** So much of its standard error is kept for the log; the rest is discarded. */
+    private static final int ERROR_BYTES_MAX = 2000;
+
+    /** Called on a thread that reads from the process. */
+    interface Listener {
+        void answered(long id, CheckResult answer);
+
+        /** The last call. */
+        void ended(String reason, boolean outOfMemory);
+    }
+
+    private final Process process;
+    private final DataOutputStream requests;
+    private final SerialWorker writer = new SerialWorker("check-requests");
+    private final Thread errorReader;
+
+    private volatile String errors = "";
+    private volatile String killedBecause = "";
+    private volatile boolean ready;
+    private volatile boolean heard;
+
+    CheckProcess(List<String> command, Listener listener) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(command);
+        // Otherwise glibc reserves memory for eight arenas per CPU.
+        builder.environment().put("MALLOC_ARENA_MAX", "2");
+        process = builder.start();
+        requests = new DataOutputStream(process.getOutputStream());
+        errorReader = Thread.ofPlatform().daemon().name("check-errors").start(this::readErrors);
+        Thread.ofPlatform().daemon().name("check-answers").start(() -> read(listener));
+    }
+
+    /**
+     * The daemon's own JVM and class path, with every kind of memory bounded. The kernel resets
+     * realtime priority and memory locks in a child, but not the protection from the OOM killer.
+     */
+    static List<String> command() {
+        return List.of(
+                "/bin/sh",
+                "-c",
+                "{ echo \"$0\" >/proc/self/oom_score_adj; } 2>/dev/null; exec \"$@\"",
+                Integer.getInteger("heartbeat.child.oom", 0).toString(),
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xms12m",
+                "-Xmn6m",
+                "-Xmx256m",
+                "-Xss256k",
+                "-XX:MaxDirectMemorySize=128m",
+                "-XX:MaxMetaspaceSize=96m",
+                "-XX:ReservedCodeCacheSize=24m",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-XX:+UseSerialGC",
+                "-XX:-ShrinkHeapInSteps",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:-UsePerfData",
+                // With reserved pages, a stack overflow costs several times the size of the stack.
+                "-XX:StackReservedPages=0",
+                // A crash report or core dump could hold passwords, and a crash may recur.
+                "-XX:+SuppressFatalErrorMessage",
+                "-XX:-CreateCoredumpOnCrash",
+                "-XX:+DisplayVMOutputToStderr",
+                "-Xlog:disable",
+                "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
+                "-Dslf4j.internal.verbosity=ERROR",
+                "-cp",
+                classPath(System.getProperty("java.class.path")),
+                "heartbeat4j.director.probe.HealthCheckMain");
+    }
+
+    /** If an upgrade has removed one of the daemon's jars, the jars now installed are used. */
+    static String classPath(String daemon) {
+        List<Path> entries = Stream.of(daemon.split(":")).map(Path::of).toList();
+        if (entries.stream().allMatch(Files::exists)) {
+            return daemon;
+        }
+        return entries.stream()
+                .map(it -> it.toString().endsWith(".jar") ? it.resolveSibling("*") : it)
+                .map(Path::toString)
+                .distinct()
+                .collect(Collectors.joining(":"));
+    }
+
+    void send(long id, ServerCheck check) {
+        writer.order(
+                () -> {
+                    try {
+                        requests.writeLong(id);
+                        CheckProtocol.write(requests, check);
+                        requests.flush();
+                    } catch (IOException _) {
+                        // The process has ended, which the reader reports.
+                    }
+                });
+    }
+
+    /** Whether it has got far enough to run checks. */
+    boolean ready() {
+        return ready;
+    }
+
+    /** Whether it has sent anything since the last call. */
+    boolean heard() {
+        boolean was = heard;
+        heard = false;
+        return was;
+    }
+
+    void kill(String reason) {
+        killedBecause = reason;
+        // Process.destroyForcibly would also close the pipes, and wait for a blocked writer.
+        process.toHandle().destroyForcibly();
+    }
+
+    private void read(Listener listener) {
+        try (DataInputStream in = new DataInputStream(process.getInputStream())) {
+            if (in.readInt() != CheckProtocol.GREETING) {
+                throw new IOException("it is of another version; run ha restart");
+            }
+            ready = true;
+            while (true) {
+                heard = true;
+                long id = in.readLong();
+                if (id != CheckProtocol.ALIVE) {
+                    listener.answered(id, CheckProtocol.readAnswer(in));
+                }
+            }
+        } catch (EOFException _) {
+            // It has exited.
+        } catch (IOException e) {
+            kill(ProbeRunner.words(e));
+        }
+        writer.end(Duration.ZERO);
+        try {
+            if (!process.waitFor(EXIT_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
+                kill("it has closed its output");
+            }
+            int code = process.waitFor();
+            var _ = errorReader.join(EXIT_MAX);
+            listener.ended(reason(code), code == OUT_OF_MEMORY);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private String reason(int code) {
+        if (!killedBecause.isEmpty()) {
+            return killedBecause;
+        }
+        if (code == OUT_OF_MEMORY) {
+            return "out of memory";
+        }
+        return code > 128
+                ? "killed by signal " + (code - 128)
+                : "exit code " + code + (errors.isEmpty() ? "" : ": " + errors);
+    }
+
+    private void readErrors() {
+        try (InputStream in = process.getErrorStream()) {
+            errors = CheckResult.shown(new String(in.readNBytes(ERROR_BYTES_MAX), UTF_8).strip());
+            in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException _) {
+            // The exit code is reported without it.
+        }
+    }
+}

@@ -1,0 +1,149 @@
+package heartbeat4j.director.probe;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import heartbeat4j.director.model.CheckResult;
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.model.ServerCheck;
+import heartbeat4j.director.model.ServerCheck.Account;
+import heartbeat4j.director.model.ServerCheck.Scheme;
+import heartbeat4j.director.model.ServiceKind;
+import heartbeat4j.director.model.StatusCodes;
+import heartbeat4j.director.model.TlsTrust;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.StreamCorruptedException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The messages on the pipes between the daemon and its health check process. The process first
+ * sends {@link #GREETING}. Then each message is an id followed by a check or by its answer.
+ */
+final class CheckProtocol {
+    /** Change it with the format: after an upgrade an old daemon may start a new process. */
+    static final int GREETING = 0x48424301;
+
+    /** An id without an answer: the process still enforces its timeouts. */
+    static final long ALIVE = 0;
+
+    /** A longer string is a protocol error; it is more than a configuration file holds. */
+    private static final int STRING_BYTES_MAX = 32 << 20;
+
+    private CheckProtocol() {}
+
+    static void write(DataOutputStream out, CheckResult answer) throws IOException {
+        out.writeBoolean(answer.good());
+        out.writeUTF(answer.text());
+        out.writeLong(answer.took().toNanos());
+    }
+
+    static CheckResult readAnswer(DataInputStream in) throws IOException {
+        return new CheckResult(in.readBoolean(), in.readUTF(), Duration.ofNanos(in.readLong()));
+    }
+
+    static void write(DataOutputStream out, ServerCheck check) throws IOException {
+        switch (check) {
+            case ServerCheck.Ping ping -> {
+                start(out, 'i', new Endpoint(ping.host(), 0), ping.timeout());
+                out.writeInt(ping.attempts());
+            }
+            case ServerCheck.Connect it -> start(out, 'c', it.server(), it.timeout());
+            case ServerCheck.Agent it -> start(out, 'a', it.server(), it.timeout());
+            case ServerCheck.Page it -> {
+                start(out, 'p', it.server(), it.timeout());
+                strings(out, it.scheme().name(), it.method(), it.request(), it.host());
+                strings(out, it.receive().orElse(""), it.good().toString());
+                strings(out, it.trust().name(), it.trust().authorities().orElse(""));
+            }
+            case ServerCheck.Talk it -> {
+                start(out, 't', it.server(), it.timeout());
+                strings(out, it.kind().name());
+                out.writeBoolean(it.udp());
+                strings(out, it.request(), it.receive().orElse(""));
+                Account user = it.account();
+                strings(out, user.login(), user.password(), user.database(), user.secret());
+                strings(out, it.trust().name(), it.trust().authorities().orElse(""));
+            }
+            case ServerCheck.Fixed _, ServerCheck.Program _, ServerCheck.Alternating _ ->
+                    throw new IllegalArgumentException(check + " is no network check");
+        }
+    }
+
+    private static void start(DataOutputStream out, char kind, Endpoint server, Duration timeout)
+            throws IOException {
+        out.writeChar(kind);
+        // Not as text, which would turn an IPv4-mapped address into an IPv4 address.
+        byte[] address = server.address().getAddress();
+        out.writeByte(address.length);
+        out.write(address);
+        out.writeInt(server.address() instanceof Inet6Address v6 ? v6.getScopeId() : 0);
+        out.writeInt(server.port());
+        out.writeLong(timeout.toMillis());
+    }
+
+    private static void strings(DataOutputStream out, String... strings) throws IOException {
+        for (String string : strings) {
+            byte[] bytes = string.getBytes(UTF_8);
+            out.writeInt(bytes.length);
+            out.write(bytes);
+        }
+    }
+
+    static ServerCheck readCheck(DataInputStream in) throws IOException {
+        char kind = in.readChar();
+        Endpoint server = new Endpoint(address(in), in.readInt());
+        Duration timeout = Duration.ofMillis(in.readLong());
+        return switch (kind) {
+            case 'i' -> new ServerCheck.Ping(server.address(), in.readInt(), timeout);
+            case 'c' -> new ServerCheck.Connect(server, timeout);
+            case 'a' -> new ServerCheck.Agent(server, timeout);
+            case 'p' ->
+                    new ServerCheck.Page(
+                            server,
+                            Scheme.valueOf(string(in)),
+                            string(in),
+                            string(in),
+                            string(in),
+                            optional(in),
+                            StatusCodes.parse(string(in)).orElseThrow(),
+                            new TlsTrust(string(in), optional(in)),
+                            timeout);
+            case 't' ->
+                    new ServerCheck.Talk(
+                            server,
+                            ServiceKind.valueOf(string(in)),
+                            in.readBoolean(),
+                            string(in),
+                            optional(in),
+                            new Account(string(in), string(in), string(in), string(in)),
+                            new TlsTrust(string(in), optional(in)),
+                            timeout);
+            default -> throw new StreamCorruptedException("unknown kind of check " + (int) kind);
+        };
+    }
+
+    private static InetAddress address(DataInputStream in) throws IOException {
+        byte[] bytes = in.readNBytes(in.readUnsignedByte());
+        int scope = in.readInt();
+        return bytes.length == 4
+                ? InetAddress.getByAddress(bytes)
+                : Inet6Address.getByAddress(null, bytes, scope == 0 ? -1 : scope);
+    }
+
+    private static Optional<String> optional(DataInputStream in) throws IOException {
+        return Optional.of(string(in)).filter(text -> !text.isEmpty());
+    }
+
+    private static String string(DataInputStream in) throws IOException {
+        int length = in.readInt();
+        if (length < 0 || length > STRING_BYTES_MAX) {
+            throw new StreamCorruptedException("string of " + length + " bytes");
+        }
+        return new String(in.readNBytes(length), UTF_8);
+    }
+}

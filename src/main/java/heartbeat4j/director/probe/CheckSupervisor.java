@@ -1,0 +1,258 @@
+package heartbeat4j.director.probe;
+
+import heartbeat4j.director.model.CheckResult;
+import heartbeat4j.director.model.ServerCheck;
+import heartbeat4j.director.runtime.DirectorLog;
+import heartbeat4j.director.runtime.SerialWorker;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Runs network health checks in a child process, so that nothing a real server sends can harm the
+ * daemon. A process that dies or hangs is restarted and its checks are repeated, not failed.
+ *
+ * <p>Checks that were running during two failures move to a second process, where fewer run
+ * together after each further failure. A check that exhausts the memory on its own fails, and stays
+ * there until it ends normally.
+ */
+public final class CheckSupervisor implements AutoCloseable {
+    /** Time is counted in ticks, so that a stall of the daemon is not blamed on the process. */
+    private static final Duration TICK = Duration.ofSeconds(1);
+
+    /** A process that sends nothing for this long is killed. */
+    private static final int SILENT_TICKS_MAX = 10;
+
+    private static final int START_TICKS_MAX = 60;
+
+    /** The first restart is immediate; then the delay doubles up to this. */
+    private static final int DELAY_TICKS_MAX = 8;
+
+    /** After running this long, a process has no earlier failures. */
+    private static final int STABLE_TICKS = 60;
+
+    /** Further failures in a row are logged only once in so many. */
+    private static final int LOGGED_FAILURES = 10;
+
+    /** How many checks run together, by the failures that one of them has been part of. */
+    private static final List<Integer> TOGETHER_MAX =
+            List.of(ProbeRunner.THREADS_MAX, ProbeRunner.THREADS_MAX, 64, 8, 1);
+
+    private static final int ISOLATED = 2;
+    private static final int ALONE = TOGETHER_MAX.size() - 1;
+
+    private record Job(long id, ServerCheck check, Consumer<CheckResult> then, int failures) {}
+
+    private final Supplier<List<String>> command;
+    private final DirectorLog log;
+    private final Duration tick;
+
+    /** Owns all state. */
+    private final SerialWorker thread = new SerialWorker("check-supervisor");
+
+    private final Lane shared = new Lane("health check process");
+    private final Lane isolated = new Lane("health check process for suspect servers");
+    private final Set<ServerCheck> culprits = new HashSet<>();
+    private long lastId = CheckProtocol.ALIVE;
+    private boolean closed;
+
+    public CheckSupervisor(DirectorLog log) {
+        this(CheckProcess::command, log, TICK);
+    }
+
+    CheckSupervisor(Supplier<List<String>> command, DirectorLog log, Duration tick) {
+        this.command = command;
+        this.log = log;
+        this.tick = tick;
+    }
+
+    /**
+     * Returns at once. The first check starts the process.
+     *
+     * @param then gets one answer, on another thread; none while no process can run
+     */
+    public void run(ServerCheck check, Consumer<CheckResult> then) {
+        thread.order(
+                () -> {
+                    if (lastId == CheckProtocol.ALIVE) {
+                        thread.repeat(tick, () -> List.of(shared, isolated).forEach(Lane::tick));
+                    }
+                    queue(new Job(++lastId, check, then, culprits.contains(check) ? ALONE : 0));
+                    dispatch();
+                });
+    }
+
+    private void queue(Job job) {
+        (job.failures() < ISOLATED ? shared : isolated).waiting.add(job);
+    }
+
+    private void dispatch() {
+        shared.dispatch();
+        isolated.dispatch();
+    }
+
+    /** Why no checks run; on any thread. */
+    public Optional<String> problem() {
+        return shared.problem;
+    }
+
+    @Override
+    public void close() {
+        thread.order(
+                () -> {
+                    closed = true;
+                    shared.stop();
+                    isolated.stop();
+                });
+        thread.end(Duration.ofSeconds(1));
+    }
+
+    /** One process, and the checks that run in it or wait for it. */
+    private final class Lane implements CheckProcess.Listener {
+        private final String name;
+
+        /** At most one job for each check in the schedule. */
+        private final Queue<Job> waiting =
+                new PriorityQueue<>(
+                        Comparator.comparingInt(Job::failures).thenComparingLong(Job::id));
+
+        private final Map<Long, Job> running = new HashMap<>();
+        private Optional<CheckProcess> process = Optional.empty();
+        private volatile Optional<String> problem = Optional.empty();
+        private int togetherMax;
+        private boolean stopping;
+        private int failures;
+        private int delayTicks;
+        private int silentTicks;
+        private int ageTicks;
+
+        Lane(String name) {
+            this.name = name;
+        }
+
+        void dispatch() {
+            if (closed || stopping || delayTicks > 0 || waiting.isEmpty()) {
+                return;
+            }
+            if (process.isEmpty()) {
+                start();
+            }
+            if (running.isEmpty()) {
+                togetherMax = ProbeRunner.THREADS_MAX;
+            }
+            while (process.isPresent() && !waiting.isEmpty()) {
+                int most = Math.min(togetherMax, TOGETHER_MAX.get(waiting.element().failures()));
+                if (running.size() >= most) {
+                    return;
+                }
+                togetherMax = most;
+                Job job = waiting.remove();
+                running.put(job.id(), job);
+                process.get().send(job.id(), job.check());
+            }
+        }
+
+        private void start() {
+            silentTicks = 0;
+            ageTicks = 0;
+            try {
+                process = Optional.of(new CheckProcess(command.get(), this));
+            } catch (IOException e) {
+                failed(ProbeRunner.words(e));
+            }
+        }
+
+        void stop() {
+            stopping = process.isPresent();
+            process.ifPresent(it -> it.kill("stopped"));
+        }
+
+        void tick() {
+            delayTicks = Math.max(0, delayTicks - 1);
+            process.ifPresent(this::watch);
+            dispatch();
+        }
+
+        private void watch(CheckProcess child) {
+            silentTicks = child.heard() ? 0 : silentTicks + 1;
+            int limit = child.ready() ? SILENT_TICKS_MAX : START_TICKS_MAX;
+            if (silentTicks >= limit) {
+                child.kill("no response for " + tick.multipliedBy(limit).toSeconds() + " s");
+            } else if (this == isolated && running.isEmpty() && waiting.isEmpty()) {
+                failures = 0;
+                stop();
+            } else if (++ageTicks == STABLE_TICKS) {
+                failures = 0;
+            }
+            if (child.ready() && silentTicks == 0) {
+                problem = Optional.empty();
+            }
+        }
+
+        @Override
+        public void answered(long id, CheckResult answer) {
+            thread.order(
+                    () -> {
+                        problem = Optional.empty();
+                        Job job = running.remove(id);
+                        if (job != null) {
+                            culprits.remove(job.check());
+                            job.then().accept(answer);
+                        }
+                        dispatch();
+                    });
+        }
+
+        @Override
+        public void ended(String reason, boolean outOfMemory) {
+            thread.order(
+                    () -> {
+                        boolean ran = process.orElseThrow().ready();
+                        process = Optional.empty();
+                        running.values().forEach(job -> interrupted(job, ran, outOfMemory));
+                        running.clear();
+                        if (!stopping) {
+                            failed(reason);
+                        }
+                        stopping = false;
+                        CheckSupervisor.this.dispatch();
+                    });
+        }
+
+        private void interrupted(Job job, boolean ran, boolean outOfMemory) {
+            if (ran && outOfMemory && job.failures() == ALONE) {
+                culprits.add(job.check());
+                String reason = "the response exhausts the memory of the health check process";
+                job.then().accept(new CheckResult(false, reason, Duration.ZERO));
+            } else {
+                int count = Math.min(ALONE, job.failures() + (ran ? 1 : 0));
+                queue(new Job(++lastId, job.check(), job.then(), count));
+            }
+        }
+
+        private void failed(String reason) {
+            delayTicks = Math.min(DELAY_TICKS_MAX, (1 << Math.min(failures, 10)) / 2);
+            failures++;
+            String text =
+                    "the %s has failed (%s); servers keep their state while it restarts"
+                            .formatted(name, reason);
+            problem = Optional.of(text);
+            if (failures <= LOGGED_FAILURES || failures % LOGGED_FAILURES == 0) {
+                log.say(
+                        true,
+                        failures == 1 ? text : text + " (" + failures + " failures in a row)");
+            }
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package heartbeat4j.director.probe;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+
+import javax.net.SocketFactory;
+
+/**
+ * The sockets of the look that this thread is at, for libraries that take a factory only by the
+ * name of its class.
+ */
+public final class CurrentSockets extends SocketFactory {
+    static final ScopedValue<ProbeSockets> LOOK = ScopedValue.newInstance();
+
+    /** As LDAP wants it. */
+    public static SocketFactory getDefault() {
+        return LOOK.get();
+    }
+
+    @Override
+    public Socket createSocket() throws IOException {
+        return LOOK.get().createSocket();
+    }
+
+    @Override
+    public Socket createSocket(String host, int port) throws IOException {
+        return LOOK.get().createSocket(host, port);
+    }
+
+    @Override
+    public Socket createSocket(InetAddress host, int port) throws IOException {
+        return LOOK.get().createSocket(host, port);
+    }
+
+    @Override
+    public Socket createSocket(String host, int port, InetAddress from, int fromPort)
+            throws IOException {
+        return LOOK.get().createSocket(host, port);
+    }
+
+    @Override
+    public Socket createSocket(InetAddress host, int port, InetAddress from, int fromPort)
+            throws IOException {
+        return LOOK.get().createSocket(host, port);
+    }
+}

@@ -1,0 +1,108 @@
+package heartbeat4j.director.probe;
+
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.model.ReceivePattern;
+import heartbeat4j.director.model.ServerCheck.Talk;
+import heartbeat4j.director.probe.ProbeRunner.Found;
+
+import org.xbill.DNS.AAAARecord;
+import org.xbill.DNS.ARecord;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.ReverseMap;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+
+/** Asks a name server for a name or an address. */
+final class DnsProbe {
+    /** A question or its answer may be lost: then it is asked again. */
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    private DnsProbe() {}
+
+    static Found look(Talk talk) throws IOException {
+        long end = System.nanoTime() + talk.timeout().toNanos();
+        List<String> seen = new ArrayList<>();
+        for (Record question : questions(talk.request())) {
+            Message answer = ask(talk, question, end);
+            if (answer.getRcode() != Rcode.NOERROR) {
+                return Found.bad("answer " + Rcode.string(answer.getRcode()));
+            }
+            List<String> records =
+                    answer.getSection(Section.ANSWER).stream().map(DnsProbe::text).toList();
+            if (records.stream().anyMatch(text -> wanted(talk, text))) {
+                return Found.good("answer " + String.join(", ", records));
+            }
+            seen.addAll(records);
+        }
+        return Found.bad(
+                seen.isEmpty()
+                        ? "answer without a record"
+                        : "answer %s does not match \"%s\""
+                                .formatted(String.join(", ", seen), talk.receive().orElse("")));
+    }
+
+    private static boolean wanted(Talk talk, String text) {
+        return talk.receive().map(r -> ReceivePattern.find(r, text)).orElse(true);
+    }
+
+    /** {@code NAME [TYPE]}: without a type both kinds of addresses, or the name of an address. */
+    private static List<Record> questions(String request) throws IOException {
+        String[] words = request.strip().split("\\s+");
+        if (words[0].matches("[0-9.]+\\.[0-9]+|[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*")) {
+            Name name = ReverseMap.fromAddress(InetAddress.ofLiteral(words[0]));
+            return List.of(Record.newRecord(name, Type.PTR, DClass.IN));
+        }
+        Name name = words[0].isEmpty() ? Name.root : Name.fromString(words[0], Name.root);
+        List<Integer> types =
+                words.length > 1
+                        ? List.of(Type.value(words[1]))
+                        : name.equals(Name.root) ? List.of(Type.SOA) : List.of(Type.A, Type.AAAA);
+        return types.stream().map(type -> Record.newRecord(name, type, DClass.IN)).toList();
+    }
+
+    private static Message ask(Talk talk, Record question, long end) throws IOException {
+        Endpoint server = talk.server();
+        SimpleResolver resolver =
+                new SimpleResolver(new InetSocketAddress(server.address(), server.port()));
+        resolver.setTCP(!talk.udp());
+        while (true) {
+            Duration left = Duration.ofNanos(end - System.nanoTime());
+            if (!left.isPositive()) {
+                throw new SocketTimeoutException("no answer");
+            }
+            resolver.setTimeout(left.compareTo(PATIENCE) < 0 ? left : PATIENCE);
+            try {
+                return resolver.send(Message.newQuery(question));
+            } catch (IOException e) {
+                // Once more, as long as there is time.
+                if (!(e instanceof SocketTimeoutException
+                        || e.getCause() instanceof TimeoutException)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** As people write it. */
+    private static String text(Record record) {
+        return switch (record) {
+            case ARecord a -> Endpoint.shown(a.getAddress());
+            case AAAARecord a -> Endpoint.shown(a.getAddress()).replaceAll("[\\[\\]]", "");
+            default -> record.rdataToString().replaceFirst("(?<=.)\\.$", "");
+        };
+    }
+}

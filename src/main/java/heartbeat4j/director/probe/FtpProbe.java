@@ -1,0 +1,50 @@
+package heartbeat4j.director.probe;
+
+import heartbeat4j.director.model.FileText;
+import heartbeat4j.director.model.ServerCheck.Account;
+import heartbeat4j.director.model.ServerCheck.Talk;
+import heartbeat4j.director.probe.ProbeRunner.Found;
+
+import org.apache.commons.net.ftp.FTPClient;
+
+import java.io.IOException;
+import java.io.InputStream;
+
+/** Logs in at a server for files, and fetches one. */
+final class FtpProbe {
+    private FtpProbe() {}
+
+    static Found look(Talk talk, ProbeSockets sockets) throws IOException {
+        FTPClient client = sockets.connected(new FTPClient(), talk.server());
+        try {
+            Account account = talk.account();
+            if (!client.login(account.login(), account.password())) {
+                return Found.bad(
+                        "login of %s: %s"
+                                .formatted(account.login(), client.getReplyString().strip()));
+            }
+            return talk.request().isEmpty()
+                    ? Found.good(account.login() + " is logged in")
+                    : file(talk, client, sockets);
+        } finally {
+            client.disconnect();
+        }
+    }
+
+    private static Found file(Talk talk, FTPClient client, ProbeSockets sockets)
+            throws IOException {
+        client.enterLocalPassiveMode();
+        try (InputStream file = client.retrieveFileStream(talk.request())) {
+            if (file == null) {
+                return Found.bad(talk.request() + ": " + client.getReplyString().strip());
+            }
+            String wanted = talk.receive().orElse("");
+            return ReceiveSearch.find(wanted, file, sockets)
+                    ? Found.good(
+                            talk.request() + " is there" + (wanted.isEmpty() ? "" : " and matches"))
+                    : Found.bad(
+                            "%s does not match \"%s\""
+                                    .formatted(talk.request(), FileText.decoded(wanted)));
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package heartbeat4j.director.probe;
+
+import heartbeat4j.director.model.CheckResult;
+import heartbeat4j.director.model.ServerCheck;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.File;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The health check process: runs the checks that the daemon writes to its standard input, and exits
+ * when that pipe closes, however the daemon has ended.
+ */
+public final class HealthCheckMain {
+    private static final Duration TICK = Duration.ofMillis(250);
+    private static final int TICKS_PER_ALIVE = 4;
+
+    /** Only a full collection returns a heap that large pages have grown to the system. */
+    private static final int TICKS_PER_SHRINK = 240;
+
+    private static final long HEAP_BYTES_IDLE = 64L << 20;
+
+    /** A longer gap between two ticks means that this process did not run. */
+    private static final Duration STALL = Duration.ofMillis(750);
+
+    private final DataOutputStream out =
+            new DataOutputStream(
+                    new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)));
+
+    private final List<Long> classPathAtStart = classPathTimes();
+
+    private final ProbeRunner probes =
+            new ProbeRunner(
+                    (line, _, _) -> {
+                        throw new IllegalArgumentException("only the daemon runs " + line);
+                    },
+                    ProbeRunner.THREADS_MAX,
+                    this::broken);
+
+    private long lastTick = System.nanoTime();
+    private long stalls;
+    private long ticks;
+
+    private HealthCheckMain() {}
+
+    public static void main(String[] arguments) {
+        // What a library prints must not get between the answers.
+        System.setOut(System.err);
+        try {
+            new HealthCheckMain().serve();
+        } catch (IOException _) {
+            Runtime.getRuntime().halt(0);
+        }
+    }
+
+    /** Libraries that an upgrade has replaced are no reason to take a server out. */
+    private void broken(LinkageError error) {
+        if (!classPathTimes().equals(classPathAtStart)) {
+            System.err.println("after an upgrade, run ha restart: " + error);
+            Runtime.getRuntime().halt(1);
+        }
+    }
+
+    /** When each file was modified; 0 if it is missing. */
+    private static List<Long> classPathTimes() {
+        return Stream.of(System.getProperty("java.class.path").split(":"))
+                .map(entry -> new File(entry).lastModified())
+                .toList();
+    }
+
+    private void serve() throws IOException {
+        out.writeInt(CheckProtocol.GREETING);
+        out.flush();
+        probes.repeat(TICK, this::tick);
+        DataInputStream in = new DataInputStream(new BufferedInputStream(System.in));
+        while (true) {
+            run(in.readLong(), CheckProtocol.readCheck(in));
+        }
+    }
+
+    /** A failure during a stall of this process says nothing about the server: it is repeated. */
+    private void run(long id, ServerCheck check) {
+        long before = stalls();
+        probes.look(
+                check,
+                answer -> {
+                    if (answer.good() || stalls() == before) {
+                        send(id, answer);
+                    } else {
+                        probes.look(check, second -> send(id, second));
+                    }
+                });
+    }
+
+    private synchronized long stalls() {
+        long now = System.nanoTime();
+        if (now - lastTick > STALL.toNanos()) {
+            stalls++;
+        }
+        lastTick = now;
+        return stalls;
+    }
+
+    private void tick() {
+        stalls();
+        if (++ticks % TICKS_PER_ALIVE == 0) {
+            send(() -> out.writeLong(CheckProtocol.ALIVE));
+        }
+        if (ticks % TICKS_PER_SHRINK == 0 && Runtime.getRuntime().totalMemory() > HEAP_BYTES_IDLE) {
+            System.gc();
+        }
+    }
+
+    private void send(long id, CheckResult answer) {
+        send(
+                () -> {
+                    out.writeLong(id);
+                    CheckProtocol.write(out, answer);
+                });
+    }
+
+    private void send(Message message) {
+        synchronized (out) {
+            try {
+                message.write();
+                out.flush();
+            } catch (IOException _) {
+                Runtime.getRuntime().halt(0);
+            }
+        }
+    }
+
+    @FunctionalInterface
+    private interface Message {
+        void write() throws IOException;
+    }
+}

@@ -1,0 +1,193 @@
+package heartbeat4j.director.probe;
+
+import static heartbeat4j.core.Invariants.check;
+
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.model.FileText;
+import heartbeat4j.director.model.ServerCheck.Page;
+import heartbeat4j.director.model.ServerCheck.Scheme;
+import heartbeat4j.director.probe.ProbeRunner.Found;
+
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.HttpHeaders;
+import org.apache.hc.core5.http.NoHttpResponseException;
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
+import org.apache.hc.core5.http.impl.io.HttpRequestExecutor;
+import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
+import org.apache.hc.core5.http.protocol.HttpCoreContext;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Asks a web server for a page, each time by a new connection, as its clients do. */
+final class HttpProbe {
+    /** As a browser would, a few steps; then it leads in a circle. */
+    private static final int REDIRECTS_MAX = 7;
+
+    /** A response with a longer header line, or with more of them, fails the check. */
+    private static final int LINE_BYTES_MAX = 64 << 10;
+
+    private static final int HEADERS_MAX = 256;
+
+    /** Hundreds are asked at the same time, most of them for a few words. */
+    private static final Http1Config SMALL =
+            Http1Config.custom()
+                    .setBufferSize(2048)
+                    .setMaxLineLength(LINE_BYTES_MAX)
+                    .setMaxHeaderCount(HEADERS_MAX)
+                    .build();
+
+    /** Scheme and authority, path, and query; each may be empty. */
+    private static final Pattern URL = Pattern.compile("(?s)((?:\\w+:)?//[^/?]*|)([^?]*)(.*)");
+
+    /** ldirectord accepts these in a request; a percent sign may already begin an escape. */
+    private static final Pattern ILLEGAL_IN_URI =
+            Pattern.compile("[^!-~]+|[\"<>\\\\^`{|}]|%(?!\\p{XDigit}{2})");
+
+    private final Page page;
+    private final ProbeSockets sockets;
+    private final URI first;
+
+    private HttpProbe(Page page, ProbeSockets sockets) {
+        this.page = page;
+        this.sockets = sockets;
+        String scheme = page.scheme() == Scheme.HTTPS ? "https" : "http";
+        String origin = page.request().startsWith("/") ? scheme + "://" + page.server() : "";
+        this.first = uri(origin + page.request());
+    }
+
+    static Found look(Page page, ProbeSockets sockets) throws IOException, HttpException {
+        try {
+            return new HttpProbe(page, sockets).look();
+        } catch (NoHttpResponseException _) {
+            return Found.bad("the server closes the connection without an answer");
+        }
+    }
+
+    private Found look() throws IOException, HttpException {
+        URI uri = first;
+        for (int i = 0; i <= REDIRECTS_MAX; i++) {
+            // What is left of a page need not come: to close the answer would wait for it.
+            try (Socket socket = connected(uri)) {
+                ClassicHttpResponse answer = ask(socket, uri);
+                int code = answer.getCode();
+                if (page.good().contains(code)) {
+                    return matched(code, answer);
+                }
+                Optional<URI> next = next(uri, answer);
+                if (next.isEmpty()) {
+                    return Found.bad("HTTP " + code);
+                }
+                uri = next.get();
+            }
+        }
+        return Found.bad("more than " + REDIRECTS_MAX + " redirections");
+    }
+
+    private static URI uri(String url) {
+        Matcher parts = URL.matcher(url);
+        check(parts.matches(), "%s is no URL", url);
+        String path = escaped(parts.group(2)).replace("[", "%5B").replace("]", "%5D");
+        return URI.create(parts.group(1) + path + escaped(parts.group(3)));
+    }
+
+    /** In the file and in a header, each character stands for one byte. */
+    private static String escaped(String text) {
+        HexFormat percent = HexFormat.of().withPrefix("%").withUpperCase();
+        return ILLEGAL_IN_URI
+                .matcher(text)
+                .replaceAll(
+                        match ->
+                                percent.formatHex(
+                                        match.group().getBytes(StandardCharsets.ISO_8859_1)));
+    }
+
+    private boolean byProxy(URI uri) {
+        return page.scheme() == Scheme.PROXY && uri.getScheme().equals("http");
+    }
+
+    private Socket connected(URI uri) throws IOException {
+        if (uri.getHost() == null && !byProxy(uri)) {
+            throw new IOException("no valid host name in the URL or redirection");
+        }
+        boolean secured = uri.getScheme().equals("https");
+        int usual = secured ? 443 : 80;
+        Endpoint at =
+                byProxy(uri)
+                        ? page.server()
+                        : new Endpoint(
+                                InetAddress.getByName(uri.getHost()),
+                                uri.getPort() < 0 ? usual : uri.getPort());
+        return (secured ? sockets.secured(page.trust()) : sockets).open(at);
+    }
+
+    private ClassicHttpResponse ask(Socket socket, URI uri) throws IOException, HttpException {
+        DefaultBHttpClientConnection connection = new DefaultBHttpClientConnection(SMALL);
+        connection.bind(socket);
+        BasicClassicHttpRequest request = new BasicClassicHttpRequest(page.method(), uri);
+        request.setAbsoluteRequestUri(byProxy(uri));
+        request.setHeader(HttpHeaders.HOST, isServer(uri) ? page.host() : uri.getRawAuthority());
+        request.setHeader(HttpHeaders.CONNECTION, "close");
+        request.setHeader(HttpHeaders.USER_AGENT, "heartbeat4j");
+        if (uri.getUserInfo() != null) {
+            byte[] login = uri.getUserInfo().getBytes(StandardCharsets.UTF_8);
+            request.setHeader(
+                    HttpHeaders.AUTHORIZATION,
+                    "Basic " + Base64.getEncoder().encodeToString(login));
+        }
+        return new HttpRequestExecutor().execute(request, connection, HttpCoreContext.create());
+    }
+
+    private boolean isServer(URI uri) {
+        return page.scheme() != Scheme.PROXY && first.getHost().equals(uri.getHost());
+    }
+
+    /** A page that has moved within the server is asked for there, whatever name it goes by. */
+    private Optional<URI> next(URI from, ClassicHttpResponse answer) {
+        Header location = answer.getFirstHeader(HttpHeaders.LOCATION);
+        if (answer.getCode() / 100 != 3 || location == null) {
+            return Optional.empty();
+        }
+        URI to = from.resolve(uri(location.getValue()));
+        boolean within =
+                page.host().replaceFirst(":\\d+$", "").equalsIgnoreCase(to.getHost())
+                        && isServer(from)
+                        && from.getScheme().equals(to.getScheme());
+        return Optional.of(within ? from.resolve(path(to)) : to);
+    }
+
+    private static String path(URI uri) {
+        String path = uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();
+        return uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery();
+    }
+
+    private Found matched(int code, ClassicHttpResponse answer) throws IOException {
+        if (page.receive().isEmpty() || page.method().equals("HEAD")) {
+            return Found.good("HTTP " + code);
+        }
+        String wanted = page.receive().get();
+        return ReceiveSearch.find(wanted, body(answer), sockets)
+                ? Found.good("HTTP " + code + ", the page matches")
+                : Found.bad(
+                        "HTTP %d, but the page does not match \"%s\""
+                                .formatted(code, FileText.decoded(wanted)));
+    }
+
+    private static InputStream body(ClassicHttpResponse answer) throws IOException {
+        return answer.getEntity() == null
+                ? InputStream.nullInputStream()
+                : answer.getEntity().getContent();
+    }
+}

@@ -1,0 +1,307 @@
+package heartbeat4j.director.probe;
+
+import heartbeat4j.director.model.CheckResult;
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.model.ServerCheck;
+import heartbeat4j.director.model.ServerCheck.Alternating;
+import heartbeat4j.director.model.ServerCheck.Fixed;
+import heartbeat4j.director.runtime.ProgramRunner;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.PortUnreachableException;
+import java.net.Socket;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+
+/** Looks at servers, each on a thread of its own, and never for longer than their timeout. */
+public final class ProbeRunner implements AutoCloseable {
+    /** At the same time: a process may have 1024 files open. A further one waits for its turn. */
+    static final int THREADS_MAX = 800;
+
+    private static final int TURN_MILLIS = 50;
+
+    private static final int IDLE_SECONDS = 20;
+
+    /** Further ones of an exception are not looked at. */
+    private static final int CAUSES_MAX = 20;
+
+    private final ExecutorService threads;
+
+    private final ScheduledThreadPoolExecutor clock =
+            new ScheduledThreadPoolExecutor(
+                    1, Thread.ofPlatform().daemon().name("look-limits").factory());
+
+    private final ProgramRunner programs;
+    private final Consumer<LinkageError> broken;
+
+    public ProbeRunner(ProgramRunner programs) {
+        this(programs, THREADS_MAX);
+    }
+
+    ProbeRunner(ProgramRunner programs, int threadsMax) {
+        this(programs, threadsMax, _ -> {});
+    }
+
+    /**
+     * Creates its threads on demand.
+     *
+     * @param broken is told before a check fails because a class cannot be loaded
+     */
+    ProbeRunner(ProgramRunner programs, int threadsMax, Consumer<LinkageError> broken) {
+        this.broken = broken;
+        this.programs = programs;
+        this.clock.setRemoveOnCancelPolicy(true);
+        this.threads =
+                new ThreadPoolExecutor(
+                        0,
+                        threadsMax,
+                        IDLE_SECONDS,
+                        TimeUnit.SECONDS,
+                        new SynchronousQueue<>(),
+                        Thread.ofPlatform().daemon().name("look-", 0).factory());
+    }
+
+    /** The result of a check, with the server's text as it came. */
+    record Found(boolean good, String text) {
+        static Found good(String text) {
+            return new Found(true, text);
+        }
+
+        static Found bad(String text) {
+            return new Found(false, text);
+        }
+    }
+
+    /** One kind of look; it ends at the latest when its sockets are closed under it. */
+    @FunctionalInterface
+    interface Look {
+        Found now(ProbeSockets sockets) throws Exception;
+    }
+
+    /**
+     * Returns at once.
+     *
+     * @param then gets exactly one answer, on another thread
+     */
+    public void look(ServerCheck check, Consumer<CheckResult> then) {
+        look(check, then, check.limit());
+    }
+
+    private void look(ServerCheck check, Consumer<CheckResult> then, Duration patience) {
+        try {
+            Run run = new Run(check, then, patience);
+            if (!run.start()) {
+                // That others are silent says nothing about this one.
+                ScheduledFuture<?> _ =
+                        clock.schedule(
+                                () -> look(check, then, patience),
+                                TURN_MILLIS,
+                                TimeUnit.MILLISECONDS);
+            }
+        } catch (RejectedExecutionException _) {
+            // All looks have ended.
+        }
+    }
+
+    /** Repeats a short task on the thread that enforces the timeouts. */
+    void repeat(Duration interval, Runnable task) {
+        long millis = interval.toMillis();
+        ScheduledFuture<?> _ =
+                clock.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** One check, answered when its task ends in any way or at its deadline. */
+    private final class Run {
+        private final ServerCheck check;
+        private final Consumer<CheckResult> then;
+
+        /**
+         * After waiting so long for slots the check starts again without a result: it does not read
+         * while it waits, so it would miss the death of its server. The time doubles with each
+         * attempt, so that every check reaches the head of the queue.
+         */
+        private final Duration patience;
+
+        private final long start = System.nanoTime();
+        private final ProbeSockets sockets = new ProbeSockets();
+        private final AtomicBoolean answered = new AtomicBoolean();
+        private final FutureTask<Found> task;
+
+        /** Cancelled with the answer: it would keep in memory all that the check has used. */
+        private Optional<Future<?>> deadline = Optional.empty();
+
+        Run(ServerCheck check, Consumer<CheckResult> then, Duration patience) {
+            this.patience = patience;
+            this.check = check;
+            this.then = then;
+            this.task = new FutureTask<>(() -> look(check).now(sockets));
+        }
+
+        /** Returns false if no thread is free. */
+        boolean start() {
+            try {
+                threads.execute(this::work);
+                return true;
+            } catch (RejectedExecutionException _) {
+                return false;
+            }
+        }
+
+        private void work() {
+            try {
+                enforceDeadline();
+                task.run();
+                if (!task.isCancelled()) {
+                    answer(
+                            task.state() == Future.State.SUCCESS
+                                    ? task.resultNow()
+                                    : failure(task.exceptionNow()));
+                }
+            } catch (RejectedExecutionException _) {
+                // All checks have ended.
+            }
+        }
+
+        private synchronized void enforceDeadline() {
+            Duration waited = Duration.ofNanos(sockets.budget().waitedNanos());
+            Duration left = check.limit().plus(waited).minusNanos(System.nanoTime() - start);
+            Duration waitLeft = patience.minus(waited);
+            if (!left.isPositive()) {
+                String reason = sockets.timeoutReason();
+                if (task.cancel(true)) {
+                    answer(Found.bad(reason));
+                }
+            } else if (!waitLeft.isPositive() && sockets.budget().waiting()) {
+                if (task.cancel(true)) {
+                    sockets.close();
+                    look(check, then, patience.multipliedBy(2));
+                }
+            } else if (!answered.get()) {
+                long millis =
+                        Math.max(TURN_MILLIS, Math.min(left.toMillis(), waitLeft.toMillis()) + 1);
+                deadline =
+                        Optional.of(
+                                clock.schedule(
+                                        this::enforceDeadline, millis, TimeUnit.MILLISECONDS));
+            }
+        }
+
+        private synchronized void answer(Found found) {
+            if (answered.compareAndSet(false, true)) {
+                deadline.ifPresent(it -> it.cancel(false));
+                Duration took = Duration.ofNanos(System.nanoTime() - start);
+                then.accept(new CheckResult(found.good(), hidden(check, found.text()), took));
+                sockets.close();
+            }
+        }
+    }
+
+    private Found failure(Throwable e) {
+        if (e instanceof LinkageError error) {
+            broken.accept(error);
+            return Found.bad("a class cannot be loaded: " + e);
+        }
+        return Found.bad(e instanceof InterruptedException ? "no answer" : words(cause(e)));
+    }
+
+    /** Some servers repeat what they did not like, passwords too. */
+    private static String hidden(ServerCheck check, String text) {
+        return check instanceof ServerCheck.Talk talk ? talk.account().hidden(text) : text;
+    }
+
+    /** Libraries wrap what happened to a connection. */
+    private static Throwable cause(Throwable e) {
+        return Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .filter(IOException.class::isInstance)
+                .findFirst()
+                .orElse(e);
+    }
+
+    /** What people call it. */
+    public static String words(Throwable e) {
+        String message = Optional.ofNullable(e.getMessage()).orElse(e.getClass().getSimpleName());
+        return switch (e) {
+            case NoRouteToHostException _ -> "no route to the server";
+            case SSLException _ when message.contains("unrecognized SSL message") ->
+                    "TLS handshake failed: the server does not speak TLS on this port";
+            case SSLHandshakeException _ -> "TLS handshake failed: " + message;
+            case SSLException _ -> "TLS error: " + message;
+            case PortUnreachableException _ -> "connection refused";
+            case NoSuchFileException _ -> "there is no file " + message;
+            case ConnectException _ ->
+                    message.isEmpty()
+                                    || message.equals("ConnectException")
+                                    || message.contains("refused")
+                            ? "connection refused"
+                            : message;
+            default -> message;
+        };
+    }
+
+    private Look look(ServerCheck check) {
+        return switch (check) {
+            case Fixed(boolean good) -> _ -> new Found(good, "not looked at");
+            case ServerCheck.Ping ping -> _ -> ping(ping);
+            case ServerCheck.Connect(Endpoint server, _) ->
+                    sockets -> {
+                        try (Socket _ = sockets.open(server)) {
+                            return Found.good("port " + server.port() + " answers");
+                        }
+                    };
+            case ServerCheck.Program program -> _ -> program(program);
+            case ServerCheck.Page page -> sockets -> HttpProbe.look(page, sockets);
+            case ServerCheck.Talk talk -> sockets -> ProtocolProbe.look(talk, sockets);
+            case ServerCheck.Agent agent ->
+                    sockets -> {
+                        try (Socket socket = sockets.open(agent.server())) {
+                            return Found.good(ProtocolProbe.line(ProtocolProbe.reader(socket)));
+                        }
+                    };
+            case Alternating a -> look(a.seldom());
+        };
+    }
+
+    private static Found ping(ServerCheck.Ping ping) throws IOException {
+        int millis = Math.clamp(ping.timeout().toMillis(), 1, Integer.MAX_VALUE);
+        for (int i = 0; i < ping.attempts() && !Thread.currentThread().isInterrupted(); i++) {
+            if (ping.host().isReachable(millis)) {
+                return Found.good("answers ping");
+            }
+        }
+        return Found.bad("no answer to ping");
+    }
+
+    private Found program(ServerCheck.Program check) throws InterruptedException {
+        String line =
+                check.perl() ? ServerCheck.Program.PERL + " " + check.command() : check.command();
+        ProgramRunner.Ended ended = programs.run(line, check.arguments(), check.timeout());
+        String words = ended.words().isEmpty() ? "exit code 0" : ended.words();
+        return new Found(ended.succeeded(), words);
+    }
+
+    @Override
+    public void close() {
+        clock.shutdownNow();
+        threads.shutdownNow();
+    }
+}

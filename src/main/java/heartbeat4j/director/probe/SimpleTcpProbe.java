@@ -1,0 +1,187 @@
+package heartbeat4j.director.probe;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import heartbeat4j.director.model.CheckResult;
+import heartbeat4j.director.model.FileText;
+import heartbeat4j.director.model.ServerCheck.Talk;
+import heartbeat4j.director.probe.ProbeRunner.Found;
+
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+
+/** The {@code simpletcp} check: sends a request and reads lines until one matches. */
+final class SimpleTcpProbe {
+    /** A longer line is matched in pieces. */
+    private static final int LINE_BYTES_MAX = 1 << 20;
+
+    private static final int PACKET_BYTES_MAX = 65_535;
+
+    /** TCP is tried after so long without a datagram. */
+    private static final int UDP_ALONE_MILLIS = 1000;
+
+    private final Talk talk;
+    private final ProbeSockets sockets;
+
+    /** The first line of the response, as long as no line matches. */
+    private Optional<Found> mismatch = Optional.empty();
+
+    private SimpleTcpProbe(Talk talk, ProbeSockets sockets) {
+        this.talk = talk;
+        this.sockets = sockets;
+    }
+
+    static Found look(Talk talk, ProbeSockets sockets)
+            throws IOException, InterruptedException, ExecutionException {
+        SimpleTcpProbe probe = new SimpleTcpProbe(talk, sockets);
+        return talk.udp() ? probe.byUdp() : probe.byTcp();
+    }
+
+    /** ldirectord drops a leading slash. */
+    private String request() {
+        return talk.request().replaceFirst("^/", "");
+    }
+
+    private static byte[] bytes(String request) {
+        return request.replace("\\n", "\n").replace("\\r", "\r").getBytes(ISO_8859_1);
+    }
+
+    /**
+     * Asks as ldirectord does. Some servers hang up on a client that has shut down its output, or
+     * need the slash: they are asked again.
+     */
+    private Found byTcp() throws IOException {
+        Optional<Found> match = exchange(request(), true);
+        if (match.isEmpty() && (mismatch.isEmpty() || !request().equals(talk.request()))) {
+            match = exchange(talk.request(), false);
+        }
+        return match.or(() -> mismatch).orElse(Found.bad("connection closed without an answer"));
+    }
+
+    private Optional<Found> exchange(String request, boolean halfClose) throws IOException {
+        try (Socket socket = sockets.open(talk.server())) {
+            InputStream in = new BufferedInputStream(socket.getInputStream());
+            try {
+                socket.getOutputStream().write(bytes(request));
+                if (halfClose) {
+                    socket.shutdownOutput();
+                }
+            } catch (SocketException _) {
+                // A server that does not read may have answered and closed already.
+            }
+            try {
+                return matchingLine(in);
+            } catch (SocketException _) {
+                return Optional.empty();
+            }
+        }
+    }
+
+    /** A UDP service may report its health on a TCP port, which is tried unless UDP matches. */
+    private Found byUdp() throws IOException, InterruptedException, ExecutionException {
+        try (DatagramSocket socket = sockets.keep(new DatagramSocket())) {
+            Optional<Found> match = Optional.empty();
+            try {
+                socket.connect(
+                        new InetSocketAddress(talk.server().address(), talk.server().port()));
+                socket.setSoTimeout(Math.clamp(talk.timeout().toMillis() / 2, 1, UDP_ALONE_MILLIS));
+                send(socket);
+                match = matchingPacket(socket);
+            } catch (SocketException _) {
+                return byTcp();
+            } catch (SocketTimeoutException _) {
+                // The answer may still come.
+            }
+            return match.isPresent() ? match.get() : byBoth(socket);
+        }
+    }
+
+    /** Either protocol may stay silent, so neither waits for the other. */
+    private Found byBoth(DatagramSocket socket)
+            throws IOException, InterruptedException, ExecutionException {
+        FutureTask<Found> tcp =
+                new FutureTask<>(
+                        () -> {
+                            Found found = new SimpleTcpProbe(talk, sockets).byTcp();
+                            if (found.good()) {
+                                socket.close();
+                            }
+                            return found;
+                        });
+        Thread.ofPlatform().daemon().name("simpletcp").start(tcp);
+        try {
+            socket.setSoTimeout(0);
+            send(socket);
+            Optional<Found> match = Optional.empty();
+            while (match.isEmpty()) {
+                match = matchingPacket(socket);
+            }
+            return match.get();
+        } catch (SocketException _) {
+            return tcp.get();
+        } finally {
+            tcp.cancel(true);
+        }
+    }
+
+    private void send(DatagramSocket socket) throws IOException {
+        byte[] request = bytes(request());
+        socket.send(new DatagramPacket(request, request.length));
+    }
+
+    private Optional<Found> matchingPacket(DatagramSocket socket) throws IOException {
+        byte[] buffer = new byte[PACKET_BYTES_MAX];
+        DatagramPacket packet = new DatagramPacket(buffer, buffer.length);
+        socket.receive(packet);
+        return matchingLine(new ByteArrayInputStream(buffer, 0, packet.getLength()));
+    }
+
+    private Optional<Found> matchingLine(InputStream in) throws IOException {
+        int total = 0;
+        while (total < ReceiveSearch.RESPONSE_BYTES_MAX) {
+            byte[] line = line(in);
+            if (line.length == 0) {
+                break;
+            }
+            sockets.budget().delivered();
+            total += line.length;
+            String text = CheckResult.printable(new String(line, UTF_8).strip());
+            String wanted = talk.receive().orElse("");
+            if (ReceiveSearch.find(wanted, line, sockets)
+                    || ReceiveSearch.find(wanted, text.getBytes(UTF_8), sockets)) {
+                return Optional.of(Found.good("answer \"" + text + '"'));
+            }
+            if (mismatch.isEmpty()) {
+                String reason =
+                        "answer \"%s\" does not match \"%s\""
+                                .formatted(text, FileText.decoded(wanted));
+                mismatch = Optional.of(Found.bad(reason));
+                sockets.atTimeout(reason);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** With its line feed; empty at the end of the response. */
+    private static byte[] line(InputStream in) throws IOException {
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        int next = 0;
+        while (next != '\n' && line.size() < LINE_BYTES_MAX && (next = in.read()) >= 0) {
+            line.write(next);
+        }
+        return line.toByteArray();
+    }
+}

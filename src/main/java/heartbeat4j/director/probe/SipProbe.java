@@ -1,0 +1,109 @@
+package heartbeat4j.director.probe;
+
+import heartbeat4j.director.model.Endpoint;
+import heartbeat4j.director.model.ServerCheck.Talk;
+import heartbeat4j.director.probe.ProbeRunner.Found;
+
+import java.io.IOException;
+import java.io.Reader;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+
+/** Asks a telephone server what it can do: one question, for which a library would be too much. */
+final class SipProbe {
+    /** A packet may be lost: it is sent again after so long, and then after twice that. */
+    private static final int FIRST_MILLIS = 500;
+
+    private static final int LAST_MILLIS = 4000;
+    private static final int PACKET_MAX = 65_535;
+
+    private SipProbe() {}
+
+    static Found look(Talk talk, ProbeSockets sockets) throws IOException {
+        return talk.udp() ? byPackets(talk, sockets) : byConnection(talk, sockets);
+    }
+
+    private static Found byPackets(Talk talk, ProbeSockets sockets) throws IOException {
+        try (DatagramSocket socket = sockets.keep(new DatagramSocket())) {
+            socket.connect(new InetSocketAddress(talk.server().address(), talk.server().port()));
+            Endpoint here = new Endpoint(socket.getLocalAddress(), socket.getLocalPort());
+            byte[] question = question(talk, here).getBytes(StandardCharsets.UTF_8);
+            byte[] answer = new byte[PACKET_MAX];
+            int pause = FIRST_MILLIS;
+            while (true) {
+                socket.send(new DatagramPacket(question, question.length));
+                socket.setSoTimeout(pause);
+                pause = Math.min(2 * pause, LAST_MILLIS);
+                try {
+                    while (true) {
+                        DatagramPacket packet = new DatagramPacket(answer, answer.length);
+                        socket.receive(packet);
+                        String text =
+                                new String(answer, 0, packet.getLength(), StandardCharsets.UTF_8);
+                        String line = text.lines().findFirst().orElse("");
+                        if (!preliminary(line)) {
+                            return found(line);
+                        }
+                    }
+                } catch (SocketTimeoutException _) {
+                    // The socket is closed under it when its time is over.
+                }
+            }
+        }
+    }
+
+    private static Found byConnection(Talk talk, ProbeSockets sockets) throws IOException {
+        try (Socket socket = sockets.open(talk.server())) {
+            Endpoint here = new Endpoint(socket.getLocalAddress(), socket.getLocalPort());
+            socket.getOutputStream().write(question(talk, here).getBytes(StandardCharsets.UTF_8));
+            Reader in = ProtocolProbe.reader(socket);
+            String line = ProtocolProbe.line(in);
+            while (preliminary(line) || !line.startsWith("SIP/")) {
+                line = ProtocolProbe.line(in);
+            }
+            return found(line);
+        }
+    }
+
+    private static boolean preliminary(String line) {
+        return line.startsWith("SIP/2.0 1");
+    }
+
+    private static Found found(String line) {
+        return new Found(line.startsWith("SIP/2.0 200"), "answer \"" + line.strip() + '"');
+    }
+
+    private static String question(Talk talk, Endpoint here) {
+        String me = "sip:" + talk.account().login().replaceFirst("^sip:", "");
+        String id = UUID.randomUUID().toString().replace("-", "");
+        return """
+        OPTIONS %s SIP/2.0
+        Via: SIP/2.0/%s %s;branch=z9hG4bK%s;rport
+        Max-Forwards: 70
+        From: <%s>;tag=%s
+        To: <%s>
+        Call-ID: %s
+        CSeq: 1 OPTIONS
+        Contact: <sip:%s>
+        Accept: application/sdp
+        Content-Length: 0
+
+        """
+                .formatted(
+                        me,
+                        talk.udp() ? "UDP" : "TCP",
+                        here,
+                        id,
+                        me,
+                        id.substring(0, 8),
+                        me,
+                        id,
+                        here)
+                .replace("\n", "\r\n");
+    }
+}

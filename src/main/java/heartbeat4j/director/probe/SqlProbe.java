@@ -1,0 +1,76 @@
+package heartbeat4j.director.probe;
+
+import heartbeat4j.director.model.ServerCheck.Account;
+import heartbeat4j.director.model.ServerCheck.Talk;
+import heartbeat4j.director.model.ServiceKind;
+import heartbeat4j.director.model.SqlDriver;
+import heartbeat4j.director.probe.ProbeRunner.Found;
+
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Driver;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Properties;
+
+/** Has a database answer a query, by the driver that is installed for it. */
+final class SqlProbe {
+    /** What MariaDB's driver puts around a server's words. */
+    private static final String FRAME = "(?s)^.*\\(conn=\\d+\\) |\\s+Current charset is .*";
+
+    private static final Map<ServiceKind, Driver> DRIVERS = new EnumMap<>(ServiceKind.class);
+
+    private SqlProbe() {}
+
+    static Found look(Talk talk, ProbeSockets sockets) throws Exception {
+        return ScopedValue.where(CurrentSockets.LOOK, sockets).call(() -> look(talk));
+    }
+
+    private static Found look(Talk talk) throws Exception {
+        SqlDriver driver = SqlDriver.of(talk.kind()).orElseThrow();
+        String query = talk.request().isEmpty() ? driver.usual() : talk.request();
+        Account account = talk.account();
+        Properties properties = new Properties();
+        properties.put("user", account.login());
+        properties.put("password", account.password());
+        properties.put("socketFactory", CurrentSockets.class.getName());
+        // Oracle's has no such word, but limits of its own.
+        String limit = "" + talk.timeout().toMillis();
+        properties.put("oracle.net.CONNECT_TIMEOUT", limit);
+        properties.put("oracle.jdbc.ReadTimeout", limit);
+        String url = driver.url().formatted(talk.server(), account.database());
+        try (Connection connection = load(talk.kind(), driver).connect(url, properties);
+                Statement statement = connection.createStatement()) {
+            statement.setMaxRows(1);
+            try (ResultSet rows = statement.executeQuery(query)) {
+                return rows.next()
+                        ? Found.good("the query gives a row")
+                        : Found.bad("the query gives no row");
+            }
+        } catch (SQLException e) {
+            String said = String.valueOf(e.getMessage()).replaceAll(FRAME, "");
+            throw new SQLException(said, e);
+        }
+    }
+
+    private static synchronized Driver load(ServiceKind kind, SqlDriver driver) throws Exception {
+        Driver known = DRIVERS.get(kind);
+        if (known == null) {
+            URL[] jar = {Path.of(driver.file()).toUri().toURL()};
+            // Never closed: it is needed as long as there are looks.
+            URLClassLoader loader = new URLClassLoader(jar, SqlProbe.class.getClassLoader());
+            known =
+                    Class.forName(driver.className(), true, loader)
+                            .asSubclass(Driver.class)
+                            .getDeclaredConstructor()
+                            .newInstance();
+            DRIVERS.put(kind, known);
+        }
+        return known;
+    }
+}

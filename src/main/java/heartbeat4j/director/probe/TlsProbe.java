@@ -1,0 +1,26 @@
+package heartbeat4j.director.probe;
+
+import heartbeat4j.director.model.ServerCheck.Talk;
+import heartbeat4j.director.probe.ProbeRunner.Found;
+
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
+
+/** Begins a connection with TLS, whatever is spoken in it. */
+final class TlsProbe {
+    private TlsProbe() {}
+
+    static Found look(Talk talk, ProbeSockets sockets) throws IOException {
+        try (SSLSocket socket = (SSLSocket) sockets.secured(talk.trust()).open(talk.server())) {
+            SSLSession session = socket.getSession();
+            X509Certificate own = (X509Certificate) session.getPeerCertificates()[0];
+            LocalDate end = LocalDate.ofInstant(own.getNotAfter().toInstant(), ZoneOffset.UTC);
+            return Found.good(session.getProtocol() + ", certificate until " + end);
+        }
+    }
+}

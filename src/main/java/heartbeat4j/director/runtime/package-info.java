@@ -1,0 +1,2 @@
+/** What the load balancer needs from the daemon, and its worker threads. */
+package heartbeat4j.director.runtime;

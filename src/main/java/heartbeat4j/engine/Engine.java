@@ -1,0 +1,576 @@
+package heartbeat4j.engine;
+
+import heartbeat4j.core.CheckName;
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.LinkName;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.NodeUuid;
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.address.AddressAction;
+import heartbeat4j.core.address.AddressEvent;
+import heartbeat4j.core.address.AddressMachine;
+import heartbeat4j.core.address.AddressStatus;
+import heartbeat4j.core.address.Vip;
+import heartbeat4j.core.membership.FormerLife;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.ClientEvent;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.node.Node;
+import heartbeat4j.core.policy.Check;
+import heartbeat4j.core.resource.BuiltInAddresses;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.FenceId;
+import heartbeat4j.core.step.FenceResult;
+import heartbeat4j.core.step.HostEvidence;
+import heartbeat4j.core.step.RequestId;
+import heartbeat4j.wire.Encoded;
+import heartbeat4j.wire.MessageCodec;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Verifies, decodes, lets the core decide, and performs what it decides: no thread, no clock, no
+ * socket of its own. Give it {@link #timePassed} only when no other input is waiting.
+ */
+public final class Engine implements EventLoop.Driven {
+    /** Stands in for a message that cannot be sent; nobody acts on it. */
+    private static final Body UNSENT = new Body.Custom("h4j_unsent");
+
+    private final Effects effects;
+    private final SignedMessageCodec door;
+    private final AddressMachine addresses;
+    private EngineConfig setup;
+    private RetransmitBuffer sent = new RetransmitBuffer();
+    private Node node;
+    private List<Check> interfaces = List.of();
+    private BuiltInAddresses builtIn = BuiltInAddresses.NONE;
+    private Message lastUnstamped;
+    private Message lastStamped;
+    private boolean ended;
+
+    /** The last result of feeding the watchdog, and whether the core has yet to learn it. */
+    private Optional<Event.WatchdogReport> watchdog = Optional.empty();
+
+    private boolean watchdogChanged;
+
+    private Engine(EngineConfig setup, Effects effects, Node node) {
+        this.setup = setup;
+        this.effects = effects;
+        this.door = new SignedMessageCodec(setup.keyring(), setup.sending());
+        this.node = node;
+        this.addresses =
+                new AddressMachine(effects.addresses(), node, setup.policy(), setup.addresses());
+    }
+
+    /**
+     * Begins the daemon's first life.
+     *
+     * @param generation already stored durably
+     * @param leftRunning what bears the mark of a former daemon
+     */
+    public static Engine begin(
+            Moment now,
+            EngineConfig setup,
+            Generation generation,
+            List<Group> leftRunning,
+            Effects effects) {
+        Node node =
+                new Node(
+                        now,
+                        setup.policy(),
+                        setup.uuid(),
+                        generation,
+                        leftRunning,
+                        FormerLife.stored(effects.storedTakeoverWait()));
+        node.daemonStartedAt(now, effects.wallSeconds());
+        node.restore(now, effects.storedPeerGenerations(), effects.storedAdminState());
+        return new Engine(setup, effects, node);
+    }
+
+    public void packetArrived(Moment now, byte[] packet, LinkName link, String sender) {
+        packetArrived(now, packet, link, sender, _ -> {});
+    }
+
+    /**
+     * The same for a caller that diagnoses rejected packets.
+     *
+     * @param opened hears what it is, before the rules do
+     */
+    public void packetArrived(
+            Moment now,
+            byte[] packet,
+            LinkName link,
+            String sender,
+            Consumer<SignedMessageCodec.Opening> opened) {
+        SignedMessageCodec.Opening opening = door.open(packet);
+        opened.accept(opening);
+        switch (opening) {
+            case SignedMessageCodec.Opening.Let(Message message) -> {
+                if (message.body() instanceof Body.Unreadable(String type, String reason)) {
+                    effects.rejected(
+                            link, DropReason.UNUSABLE, "message [" + type + "]: " + reason);
+                }
+
+                if (concernsUs(message)) {
+                    step(now, new Event.MessageArrived(message, link, Optional.of(sender)));
+                }
+            }
+            case SignedMessageCodec.Opening.Kept(DropReason reason, String text) ->
+                    effects.rejected(link, reason, text);
+        }
+    }
+
+    /**
+     * Among many nodes most packets acknowledge what another one has said. Without a number they
+     * tell nothing else: not even whether one is missing.
+     */
+    private boolean concernsUs(Message message) {
+        Message.Header header = message.header();
+        return header.sequence() != 0
+                || header.destination().map(setup.policy().self()::equals).orElse(true);
+    }
+
+    /** An echo that was sent in the name of a ping node came back from where it was sent to. */
+    public void pingAnswered(Moment now, NodeName node, byte[] packet) {
+        switch (door.open(packet)) {
+            case SignedMessageCodec.Opening.Let(Message message)
+                    when message.body() instanceof Body.PingStatus
+                            && message.header().source().equals(node) ->
+                    step(now, new Event.PingAnswered(node, message.extra()));
+            case SignedMessageCodec.Opening.Let _ ->
+                    effects.rejected(
+                            linkTo(node), DropReason.UNUSABLE, "it is no ping status of " + node);
+            case SignedMessageCodec.Opening.Kept(DropReason reason, String text) ->
+                    effects.rejected(linkTo(node), reason, text);
+        }
+    }
+
+    private static LinkName linkTo(NodeName pingNode) {
+        return new LinkName(pingNode.text());
+    }
+
+    @Override
+    public void timePassed(Moment now) {
+        step(now, new Event.TimePassed());
+    }
+
+    public void scriptFinished(Moment now, JobId job, ScriptResult result) {
+        scriptsFinished(now, List.of(new Event.ScriptFinished(job, result)));
+    }
+
+    /** At the same time. */
+    public void scriptsFinished(Moment now, List<Event.ScriptFinished> all) {
+        if (!ended) {
+            all.forEach(end -> addresses.jobEnded(now, end));
+            performAddressActions(now);
+        }
+    }
+
+    public void addressEvent(Moment now, AddressEvent event) {
+        if (!ended) {
+            addresses.handle(now, event);
+            performAddressActions(now);
+        }
+    }
+
+    /** A card of a heartbeat link has lost its carrier, or has it back. */
+    public void carrierChanged(Moment now, LinkName link, boolean present) {
+        step(now, new Event.CarrierChanged(link, present));
+    }
+
+    /** Something was seen of the host of a node that is not heard. */
+    public void hostSeen(Moment now, NodeName node, HostEvidence sign, String detail) {
+        step(now, new Event.HostSeen(node, sign, detail));
+    }
+
+    /** These of floating addresses are watched without a line of ha.cf. */
+    public void watchInterfaces(Moment now, List<Check> checks) {
+        interfaces = checks;
+        step(now, new Event.AddressInterfaces(checks));
+    }
+
+    /** These addresses are added, found and removed without their scripts. */
+    public void addressesBuiltIn(Moment now, BuiltInAddresses addresses) {
+        builtIn = addresses;
+        step(now, new Event.AddressesBuiltIn(addresses));
+    }
+
+    /** Something that this node watches was looked at. */
+    public void checkAnswered(Moment now, CheckName name, boolean good, String words) {
+        step(now, new Event.CheckAnswered(name, good, words));
+    }
+
+    /** See {@link Event.BuiltInCheck}. */
+    public void builtInCheck(Moment now, Event.BuiltInCheck result) {
+        step(now, result);
+    }
+
+    /** The hours have begun, or are over, in which groups may go home. */
+    public void failbackWindow(Moment now, boolean open) {
+        step(now, new Event.FailbackWindow(open));
+    }
+
+    public void fenceFinished(Moment now, FenceId attempt, FenceResult result) {
+        step(now, new Event.FenceFinished(attempt, result));
+    }
+
+    public void operatorAsked(Moment now, RequestId request, Event.Order order) {
+        step(now, new Event.OperatorAsked(request, order));
+    }
+
+    /** The answer comes before the end, or says why there is none. */
+    public void restartAsked(Moment now, RequestId request, int seconds) {
+        step(now, new Event.RestartAsked(request, seconds));
+    }
+
+    public void scriptSaid(Moment now, List<Message.Text> texts) {
+        step(now, new Event.ScriptSaid(texts));
+    }
+
+    public void shutdownAsked(Moment now, String why) {
+        step(now, new Event.ShutdownAsked(why));
+    }
+
+    /** The client programs with a name that are signed on now. */
+    public void clientsChanged(Moment now, List<String> names) {
+        step(now, new Event.ClientsChanged(names));
+    }
+
+    /** The other node's answer goes to the client of that name here. */
+    public void clientWanted(Moment now, NodeName node, String client, String asker) {
+        step(now, new Event.ClientWanted(node, client, asker));
+    }
+
+    /** Takes over a changed configuration of the same nodes. */
+    public void reload(Moment now, EngineConfig changed) {
+        setup = changed;
+        door.change(changed.keyring(), changed.sending());
+        addresses.reconfigure(node, setup.policy(), setup.addresses());
+        step(now, new Event.PolicyChanged(changed.policy()));
+    }
+
+    @Override
+    public Moment wakeAt() {
+        return ended ? Moment.NEVER : Moment.earlier(node.wakeAt(), addresses.wakeAt());
+    }
+
+    /** Unknown while that node has not been heard. */
+    public NodeUuid uuid(NodeName name) {
+        return node.uuid(name);
+    }
+
+    public int weight(NodeName name) {
+        return node.weight(name);
+    }
+
+    public String site(NodeName name) {
+        return node.site(name);
+    }
+
+    /** Client programs should wait before they send more. */
+    public boolean congested() {
+        return node.congested();
+    }
+
+    public Status status(Moment now) {
+        return node.status(now);
+    }
+
+    public List<Vip> managedAddresses() {
+        return addresses.managed();
+    }
+
+    public Optional<AddressStatus> addressStatus(Vip vip) {
+        return addresses.status(vip);
+    }
+
+    /** See {@link Node#unarmed}. */
+    public Optional<String> unarmed() {
+        return node.unarmed();
+    }
+
+    /** Whether that node would be reset by itself now, a sentence. */
+    public String fenceAdvice(Moment now, NodeName name) {
+        return node.fenceAdvice(now, name);
+    }
+
+    /** It beats for nobody, since it gives up what others have taken over by now. */
+    @Override
+    public boolean silent() {
+        return node.silent();
+    }
+
+    /** Signed messages of this life that were not acted on, by reason. */
+    public SortedMap<String, Long> ignored() {
+        return node.ignored();
+    }
+
+    @Override
+    public boolean ended() {
+        return ended;
+    }
+
+    private void step(Moment now, Event event) {
+        if (ended) {
+            return;
+        }
+        for (Action action : node.step(now, event)) {
+            perform(now, action);
+        }
+        if (watchdogChanged) {
+            watchdogChanged = false;
+            watchdog.ifPresent(report -> step(now, report));
+        }
+        if (!ended) {
+            addresses.settle(now);
+            performAddressActions(now);
+        }
+    }
+
+    private void performAddressActions(Moment now) {
+        for (AddressAction action : addresses.drain()) {
+            switch (action) {
+                case AddressAction.Run(Action.RunScript job) -> effects.run(job);
+                case AddressAction.Abort(JobId job) -> effects.abort(job);
+                case AddressAction.Command command -> effects.addresses().execute(command);
+                case AddressAction.Log(Notice notice) -> effects.announce(notice);
+                case AddressAction.Report(Event event) -> step(now, event);
+            }
+        }
+    }
+
+    private void perform(Moment now, Action action) {
+        switch (action) {
+            case Action.Send(Message message) -> send(now, message);
+            case Action.Ping(Message message) -> ping(message);
+            case Action.Resend(long sequence) ->
+                    sent.get(sequence).ifPresent(packet -> transmit(packet, false));
+            case Action.RunScript job -> addresses.request(now, job);
+            case Action.AbortScript(JobId job) -> addresses.abort(job);
+            case Action.GroupHeld(Group line) -> {
+                effects.held(line);
+                addresses.groupHeld(line);
+            }
+            case Action.GroupReleased(GroupName group) -> {
+                effects.released(group);
+                addresses.groupReleased(group);
+            }
+            case Action.Foresee(List<GroupName> groups, Moment from) -> {
+                effects.foresee(groups, from);
+                addresses.expectTakeover(groups, from);
+            }
+            case Action.AwaitHandOver(List<GroupName> groups) -> {
+                effects.awaitHandOver(groups);
+                addresses.expectHandOver(now, groups);
+            }
+            case Action.DropAddresses _ -> addresses.dropAll();
+            case Action.Fence attempt -> effects.fence(attempt);
+            case Action.EndFence(FenceId attempt) -> effects.endFence(attempt);
+            case Action.FeedWatchdog feed -> effects.feedWatchdog(feed).ifPresent(this::fed);
+            case Action.EndSelfFence _ -> endSelfFence();
+            case Action.StorePeerGenerations store -> effects.storePeerGenerations(store.all());
+            case Action.StoreAdminState store -> effects.storeAdminState(store.state());
+            case Action.StoreTakeoverWait store -> effects.storeTakeoverWait(store.length());
+            case Action.Reboot(String why) -> effects.reboot(why);
+            case Action.RunHandler(String type, Message message) ->
+                    handle(type, MessageCodec.texts(stamped(message)));
+            case Action.TellLink(NodeName node, LinkName link, boolean up) ->
+                    tellLink(linkTexts(node, link, up));
+            case Action.TellRole role -> effects.tellRole(role);
+            case Action.TellClients(ClientEvent news) -> tellClients(news);
+            case Action.Reply(RequestId request, boolean accepted, String text) ->
+                    effects.reply(request, accepted, text);
+            case Action.Announce(Notice notice) -> effects.announce(notice);
+            case Action.Joined _ -> effects.joined();
+            case Action.Rejoin(boolean joined, String why) -> rejoin(now, joined, why);
+            case Action.LeaveRunning(Moment until) -> {
+                end();
+                addresses.leaveRunning(until);
+                performAddressActions(now);
+                effects.leaveRunning(until);
+            }
+            case Action.Exit(String why) -> exit(why);
+        }
+    }
+
+    private void handle(String type, List<Message.Text> fields) {
+        effects.handle(type, fields, node.state());
+    }
+
+    private void tellLink(List<Message.Text> texts) {
+        handle("ifstat", texts);
+        effects.tellClients(() -> ClientNotifications.of(texts), true);
+    }
+
+    /** In Heartbeat this is a message that never travels; scripts know it by these fields. */
+    private static List<Message.Text> linkTexts(NodeName node, LinkName link, boolean up) {
+        return List.of(
+                new Message.Text("t", "ifstat"),
+                new Message.Text("node", node.text()),
+                new Message.Text("ifname", link.text()),
+                new Message.Text("st", up ? "up" : "dead"));
+    }
+
+    private void fed(Event.WatchdogReport report) {
+        watchdogChanged |= watchdog.filter(report::equals).isEmpty();
+        watchdog = Optional.of(report);
+    }
+
+    private void endSelfFence() {
+        watchdog = Optional.empty();
+        effects.endSelfFence();
+    }
+
+    private void end() {
+        ended = true;
+        if (node.needsWatchdog()) {
+            effects.keepWatchdogArmed();
+        }
+    }
+
+    private void exit(String why) {
+        end();
+        effects.exit(why);
+    }
+
+    private void send(Moment now, Message message) {
+        Message stamped = stamped(message);
+        switch (door.encode(stamped)) {
+            case Encoded.Refused(String reason) -> {
+                effects.announce(new Notice(Notice.Level.ERROR, "message not sent: " + reason, ""));
+                sendInstead(now, stamped);
+            }
+            case Encoded.Body(byte[] body) -> {
+                sent(now, stamped, body);
+                tellOwnClients(stamped);
+            }
+        }
+    }
+
+    /** What this node says, its clients hear too, as if it had come from another one. */
+    private void tellOwnClients(Message message) {
+        Message.Header header = message.header();
+        boolean toUs = header.destination().map(header.source()::equals).orElse(true);
+        if (toUs && message.body().numbered()) {
+            boolean changed = !(message.body() instanceof Body.Status);
+            tellClients(new ClientEvent.Heard(message, changed));
+        }
+    }
+
+    private void tellClients(ClientEvent news) {
+        switch (news) {
+            case ClientEvent.Heard(Message message, boolean changed) ->
+                    effects.tellClients(() -> MessageCodec.encode(stamped(message)), changed);
+            case ClientEvent.NodeDied(NodeName died, String kind) ->
+                    effects.tellClients(
+                            () -> ClientNotifications.died(died, kind, effects.wallSeconds()),
+                            true);
+        }
+    }
+
+    /** Its number is used up: without a packet, peers would ask for it again, C nodes for ever. */
+    private void sendInstead(Moment now, Message refused) {
+        if (refused.body().numbered()
+                && door.encode(new Message(refused.header(), UNSENT, List.of()))
+                        instanceof Encoded.Body(byte[] body)) {
+            sent(now, refused, body);
+        }
+    }
+
+    private void sent(Moment now, Message message, byte[] body) {
+        var packet =
+                new RetransmitBuffer.Sent(
+                        message.header(), message.body() instanceof Body.Status, body);
+        if (message.body().numbered()) {
+            sent.keep(packet);
+        }
+        transmit(packet, true);
+        if (message.body() instanceof Body.Status) {
+            effects.heartbeatSent(node.lease());
+            addresses.heartbeatSent(now, node.lease());
+            effects.observePeers(node.peers());
+        }
+    }
+
+    private void transmit(RetransmitBuffer.Sent packet, boolean redundant) {
+        if (packet.heartbeat()) {
+            door.datagrams(packet.header(), packet.body(), node.allPeersReassemble(), redundant)
+                    .forEach(effects::transmit);
+        } else {
+            effects.transmit(door.seal(packet.body()));
+        }
+    }
+
+    private void ping(Message message) {
+        switch (door.encodePing(stamped(message))) {
+            case Encoded.Refused(String reason) ->
+                    effects.announce(
+                            new Notice(Notice.Level.ERROR, "ping not sent: " + reason, ""));
+            case Encoded.Body(byte[] body) ->
+                    effects.ping(message.header().source(), door.seal(body));
+        }
+    }
+
+    /** What is sent and what our own handlers see of it bear one stamp. */
+    private Message stamped(Message message) {
+        if (message.header().sentAt() != 0) {
+            return message;
+        }
+        if (message.header().sequence() == 0 || !message.equals(lastUnstamped)) {
+            lastUnstamped = message;
+            lastStamped = stamp(message);
+        }
+        return lastStamped;
+    }
+
+    private Message stamp(Message message) {
+        Message.Header header = message.header();
+        return new Message(
+                new Message.Header(
+                        header.source(),
+                        header.uuid(),
+                        header.sequence(),
+                        header.generation(),
+                        effects.wallSeconds(),
+                        // A message that nobody sent has none.
+                        header.ttl() > 0 ? effects.load() : "",
+                        header.ttl(),
+                        header.destination(),
+                        header.destinationUuid()),
+                message.body(),
+                message.body() instanceof Body.Status
+                        ? Stream.concat(message.extra().stream(), effects.heartbeatTexts().stream())
+                                .toList()
+                        : message.extra());
+    }
+
+    /** Everything is released; the next life asks the others what they hold. */
+    private void rejoin(Moment now, boolean joined, String why) {
+        Optional<Generation> generation = effects.nextGeneration(node.generationFloor());
+        if (generation.isEmpty()) {
+            exit(why + ", and the next generation cannot be stored");
+            return;
+        }
+        List<Group> active = node.status(now).possiblyActive();
+        sent = new RetransmitBuffer();
+        watchdog = Optional.empty();
+        FormerLife former = node.remember(joined);
+        node = new Node(now, setup.policy(), setup.uuid(), generation.get(), active, former);
+        node.restore(now, effects.storedPeerGenerations(), effects.storedAdminState());
+        addresses.reconfigure(node, setup.policy(), setup.addresses());
+        watchInterfaces(now, interfaces);
+        addressesBuiltIn(now, builtIn);
+        timePassed(now);
+    }
+}

@@ -1,0 +1,11 @@
+package heartbeat4j.engine;
+
+import heartbeat4j.auth.Keyring;
+import heartbeat4j.core.NodeUuid;
+import heartbeat4j.core.address.AddressPolicy;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.wire.Sending;
+
+/** What the engine needs of the configuration. */
+public record EngineConfig(
+        Policy policy, AddressPolicy addresses, Keyring keyring, Sending sending, NodeUuid uuid) {}

@@ -1,0 +1,32 @@
+package heartbeat4j.engine;
+
+import heartbeat4j.core.message.Message;
+
+import java.util.LinkedHashMap;
+import java.util.Optional;
+
+/**
+ * Keeps what was sent, byte for byte, for peers that ask again. At its bound the oldest packet is
+ * forgotten; the core then answers that it cannot be repeated.
+ */
+final class RetransmitBuffer {
+    /** As in Heartbeat. */
+    static final int PACKETS_MAX = 500;
+
+    /** An encoded message without its signature. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Sent(Message.Header header, boolean heartbeat, byte[] body) {}
+
+    private final LinkedHashMap<Long, Sent> bodies = new LinkedHashMap<>();
+
+    void keep(Sent sent) {
+        bodies.put(sent.header().sequence(), sent);
+        if (bodies.size() > PACKETS_MAX) {
+            bodies.pollFirstEntry();
+        }
+    }
+
+    Optional<Sent> get(long sequence) {
+        return Optional.ofNullable(bodies.get(sequence));
+    }
+}

@@ -1,0 +1,149 @@
+package heartbeat4j.engine;
+
+import heartbeat4j.auth.Form;
+import heartbeat4j.auth.Keyring;
+import heartbeat4j.auth.Verdict;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.wire.Compression;
+import heartbeat4j.wire.Decoded;
+import heartbeat4j.wire.Encoded;
+import heartbeat4j.wire.Encoding;
+import heartbeat4j.wire.Envelope;
+import heartbeat4j.wire.Field;
+import heartbeat4j.wire.MessageCodec;
+import heartbeat4j.wire.PacketCodec;
+import heartbeat4j.wire.Reassembler;
+import heartbeat4j.wire.Segment;
+import heartbeat4j.wire.Sending;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** The only way in and out for messages: a signature is verified before any field is read. */
+public final class SignedMessageCodec {
+    /** For a heartbeat that exceeds the largest UDP packet; every release inflates it. */
+    private static final Sending COMPRESSED = new Sending(false, Compression.ZLIB, 0, true);
+
+    /** More segments are sent only once, or they would overflow a link's send queue. */
+    private static final int REPEATED_SEGMENTS_MAX = 32;
+
+    private final Reassembler reassembler = new Reassembler();
+    private Keyring keyring;
+    private Sending sending;
+
+    /** The last packet, which over a second link comes once more, and what became of it. */
+    private byte[] last = {};
+
+    private Opening lastOpening;
+
+    public SignedMessageCodec(Keyring keyring, Sending sending) {
+        this.keyring = keyring;
+        this.sending = sending;
+        this.lastOpening = opened(last);
+    }
+
+    void change(Keyring changedKeyring, Sending changedSending) {
+        keyring = changedKeyring;
+        sending = changedSending;
+        last = new byte[0];
+        lastOpening = opened(last);
+    }
+
+    /** What became of a packet at the door. */
+    public sealed interface Opening {
+        /** A message of a member. */
+        record Let(Message message) implements Opening {}
+
+        /** Dropped; the text holds no secret. */
+        record Kept(DropReason reason, String text) implements Opening {}
+    }
+
+    /** The bytes must not change any more. */
+    public Opening open(byte[] packet) {
+        if (!Arrays.equals(packet, last)) {
+            lastOpening = opened(packet);
+            last = packet;
+        }
+        return lastOpening;
+    }
+
+    private Opening opened(byte[] packet) {
+        return switch (Envelope.open(packet)) {
+            case Envelope.Rejected(String reason) -> new Opening.Kept(DropReason.MALFORMED, reason);
+            case Envelope.Opened opened -> verified(opened);
+        };
+    }
+
+    private Opening verified(Envelope.Opened opened) {
+        Verdict verdict =
+                keyring.verify(
+                        opened.keyNumber(),
+                        opened.token(),
+                        opened.signed(),
+                        formOf(opened.encoding()));
+        return switch (verdict) {
+            case Verdict.Invalid(String reason) ->
+                    new Opening.Kept(DropReason.BAD_SIGNATURE, reason);
+            case Verdict.Valid _ -> read(opened.body());
+        };
+    }
+
+    private Opening read(byte[] body) {
+        return switch (reassembler.decode(body)) {
+            case Decoded.Accepted<Message>(Message message) -> new Opening.Let(message);
+            case Decoded.Rejected<Message>(String reason) ->
+                    new Opening.Kept(DropReason.UNUSABLE, reason);
+        };
+    }
+
+    static Form formOf(Encoding encoding) {
+        return switch (encoding) {
+            case NETSTRING -> Form.NETSTRING;
+            case CLASSIC -> Form.CLASSIC;
+        };
+    }
+
+    /** The packet without its signature, which may change with the keys before it is repeated. */
+    Encoded encode(Message message) {
+        List<Field> fields = MessageCodec.encode(message);
+        Encoded encoded = PacketCodec.encode(fields, sending, keyring::sign);
+        return encoded instanceof Encoded.Refused && message.body() instanceof Body.Status
+                ? PacketCodec.encode(fields, COMPRESSED, keyring::sign)
+                : encoded;
+    }
+
+    /**
+     * The signed datagrams that carry a heartbeat, which must not depend on IP fragments.
+     *
+     * @param segmentsSuffice every peer reassembles segments, so that none needs the whole packet
+     * @param redundant send several segments twice, since losing any one loses the heartbeat
+     */
+    List<byte[]> datagrams(
+            Message.Header header, byte[] body, boolean segmentsSuffice, boolean redundant) {
+        byte[] whole = seal(body);
+        if (whole.length <= Segment.PAYLOAD_BYTES_MAX) {
+            return List.of(whole);
+        }
+        List<byte[]> segments = Segment.split(header, body).stream().map(this::seal).toList();
+        List<byte[]> all = new ArrayList<>();
+        if (!segmentsSuffice) {
+            all.add(whole);
+        }
+        all.addAll(segments);
+        if (redundant && segments.size() > 1 && segments.size() <= REPEATED_SEGMENTS_MAX) {
+            all.addAll(segments);
+        }
+        return all;
+    }
+
+    /** What a ping carries is always a netstring with both signatures, as in Heartbeat. */
+    Encoded encodePing(Message message) {
+        return PacketCodec.encode(MessageCodec.encode(message), Sending.DEFAULT, keyring::sign);
+    }
+
+    byte[] seal(byte[] body) {
+        return Envelope.seal(body, keyring.sign(body));
+    }
+}

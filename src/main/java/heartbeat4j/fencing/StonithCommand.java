@@ -1,0 +1,167 @@
+package heartbeat4j.fencing;
+
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.step.FenceId;
+import heartbeat4j.core.step.FenceResult;
+import heartbeat4j.core.step.FenceResult.Verdict;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Resets nodes, and asks after the device, through cluster-glue's {@code stonith} command. */
+public final class StonithCommand {
+    private static final List<Path> PLACES =
+            List.of(Path.of("/usr/sbin/stonith"), Path.of("/sbin/stonith"));
+
+    /** Its exit code for a node that the device does not control. */
+    private static final int NOT_ITS_HOST = 4;
+
+    /** By exit code; 0 is success. */
+    private static final List<String> MEANINGS =
+            List.of(
+                    "success",
+                    "the device's configuration is wrong",
+                    "the device refuses access",
+                    "the device cannot do that",
+                    "the device does not control that node",
+                    "the device failed to reset it",
+                    "the device did not answer in time",
+                    "the device's outlet is switched off",
+                    "the stonith command gave up");
+
+    private final List<Path> places;
+    private final FenceRunner runner;
+
+    /**
+     * Which device, and how it is reached.
+     *
+     * @param file that holds its parameters; absent when they are given here
+     * @param parameters may hold a password: they are never put on a command line
+     */
+    public record Device(String type, Optional<Path> file, String parameters) {
+        @Override
+        public String toString() {
+            return "Device[" + type + "]";
+        }
+    }
+
+    /**
+     * Commands that a killed daemon left running in this folder are ended first.
+     *
+     * @param workingDirectory of the device's scripts
+     * @param folder of its own, for parameters and output
+     */
+    public StonithCommand(Path workingDirectory, Path folder) {
+        this(workingDirectory, folder, PLACES);
+    }
+
+    StonithCommand(Path workingDirectory, Path folder, List<Path> places) {
+        this.places = places;
+        this.runner = new FenceRunner(workingDirectory, folder);
+    }
+
+    /** Returns at once; the answer comes exactly once, on another thread. */
+    public void reset(
+            FenceId attempt,
+            Device device,
+            NodeName node,
+            Map<String, String> environment,
+            Duration limit,
+            Consumer<FenceResult> whenDone) {
+        run(
+                runner.begin(attempt),
+                device,
+                List.of("-T", "reset", node.text()),
+                environment,
+                limit,
+                runner.ended(attempt, result -> whenDone.accept(judged(result))));
+    }
+
+    /** Asks whether the device can be reached. */
+    public void status(
+            Device device,
+            Map<String, String> environment,
+            Duration limit,
+            Consumer<FenceResult> whenDone) {
+        Consumer<ScriptResult> done = result -> whenDone.accept(judged(result));
+        run(runner.next(), device, List.of("-S"), environment, limit, done);
+    }
+
+    /** Ends an attempt; its answer comes all the same. Nothing if it has ended. */
+    public void end(FenceId attempt) {
+        runner.end(attempt);
+    }
+
+    /** Ends all that is under way. */
+    public void endAll() {
+        runner.endAll();
+    }
+
+    private void run(
+            JobId job,
+            Device device,
+            List<String> order,
+            Map<String, String> environment,
+            Duration limit,
+            Consumer<ScriptResult> whenDone) {
+        Optional<Path> command = places.stream().filter(Files::isExecutable).findFirst();
+        if (command.isEmpty()) {
+            Thread.ofPlatform()
+                    .daemon()
+                    .start(
+                            () ->
+                                    whenDone.accept(
+                                            notRun(
+                                                    "there is no "
+                                                            + places.getFirst()
+                                                            + "; install cluster-glue")));
+            return;
+        }
+        FenceRunner.Call call = new FenceRunner.Call(job, environment, limit, whenDone);
+        if (device.file().isPresent()) {
+            runner.run(call, command.get(), arguments(device, device.file().get(), order));
+        } else {
+            runner.runWithSecret(
+                    call,
+                    device.parameters() + "\n",
+                    command.get(),
+                    file -> arguments(device, file, order),
+                    reason -> whenDone.accept(notRun(reason)));
+        }
+    }
+
+    private static List<String> arguments(Device device, Path parameters, List<String> order) {
+        List<String> arguments =
+                new ArrayList<>(List.of("-t", device.type(), "-F", parameters.toString()));
+        arguments.addAll(order);
+        return arguments;
+    }
+
+    private static ScriptResult notRun(String reason) {
+        return new ScriptResult(1, false, "", reason);
+    }
+
+    static FenceResult judged(ScriptResult result) {
+        if (result.succeeded()) {
+            return new FenceResult(Verdict.OK, "");
+        }
+        int code = result.exitCode();
+        boolean known = code < MEANINGS.size() && !result.timedOut();
+        String meaning = known ? MEANINGS.get(code) : "stonith ended with code " + code;
+        String reason =
+                result.complaint().isEmpty()
+                        ? meaning
+                        : result.timedOut()
+                                ? result.complaint()
+                                : meaning + ": " + result.complaint();
+        return new FenceResult(code == NOT_ITS_HOST ? Verdict.BAD_HOST : Verdict.BAD, reason);
+    }
+}

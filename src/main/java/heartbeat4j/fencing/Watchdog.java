@@ -1,0 +1,221 @@
+package heartbeat4j.fencing;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import heartbeat4j.host.Libc;
+import heartbeat4j.host.NativeCallException;
+import heartbeat4j.host.NativeCalls;
+import heartbeat4j.host.Outcome;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * The kernel's watchdog: once it is open, the machine is reset unless it is fed in time. Used by
+ * one thread.
+ *
+ * <p>For rehearsals a named pipe can stand in for the device. Its reader receives the same bytes,
+ * and each new timeout as a line such as {@code T10}.
+ */
+public final class Watchdog {
+    private static final int O_WRONLY = 1;
+    private static final int O_NONBLOCK = 0x800;
+    private static final int O_CLOEXEC = 0x80000;
+    private static final long WDIOC_SETTIMEOUT = 0xC0045706L;
+    private static final long WDIOC_GETTIMEOUT = 0x80045707L;
+    private static final int S_IFMT = 0xF000;
+    private static final int S_IFIFO = 0x1000;
+    private static final byte FOOD = '\0';
+
+    /** Written last, it tells the device that the end is meant. */
+    private static final byte DISARM = 'V';
+
+    /** Between the timeout and deadtime. */
+    private static final Duration MARGIN = Duration.ofMillis(10);
+
+    private static final MethodHandle OPEN =
+            NativeCalls.capturing(
+                    "open",
+                    FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
+                    Linker.Option.firstVariadicArg(2));
+    private static final MethodHandle IOCTL =
+            NativeCalls.capturing(
+                    "ioctl",
+                    FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS),
+                    Linker.Option.firstVariadicArg(2));
+    private static final MethodHandle WRITE =
+            NativeCalls.capturing("write", NativeCalls.longOf(JAVA_INT, ADDRESS, JAVA_LONG));
+
+    private final String device;
+    private final int descriptor;
+
+    private Watchdog(String device, int descriptor) {
+        this.device = device;
+        this.descriptor = descriptor;
+    }
+
+    /** A watchdog that runs from now on, or why there is none. */
+    public sealed interface Opened {
+        /** It must be fed from now on. */
+        record Armed(Watchdog watchdog) implements Opened {}
+
+        /**
+         * Nothing guards this machine.
+         *
+         * @param reason cause and fix
+         */
+        record Failed(String reason) implements Opened {}
+    }
+
+    /** What became of the wish for a time limit. */
+    public sealed interface Limit {
+        /** The machine is reset when it was not fed for this long. */
+        record Set(int seconds) implements Limit {}
+
+        /**
+         * The device keeps its own limit, and does not report it.
+         *
+         * @param reason why
+         */
+        record Unchanged(String reason) implements Limit {}
+    }
+
+    public static Opened open(String device) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment path = arena.allocateFrom(device);
+            long descriptor =
+                    NativeCalls.checked(
+                            errno ->
+                                    (int)
+                                            OPEN.invokeExact(
+                                                    errno,
+                                                    path,
+                                                    O_WRONLY | O_NONBLOCK | O_CLOEXEC));
+            return new Opened.Armed(new Watchdog(device, (int) descriptor));
+        } catch (NativeCallException e) {
+            return new Opened.Failed(notOpened(e));
+        }
+    }
+
+    private static String notOpened(NativeCallException cause) {
+        String fix =
+                switch (cause.errno()) {
+                    case NativeCallException.EBUSY ->
+                            "; another program has it (systemd's RuntimeWatchdogSec, the watchdog"
+                                    + " package)";
+                    case NativeCallException.ENOENT ->
+                            "; load a driver, for example: modprobe softdog";
+                    default -> "";
+                };
+        return cause.getMessage() + fix;
+    }
+
+    /**
+     * The timeout of a device that is fed with each heartbeat. It expires before the peers declare
+     * this node dead, if possible even when they missed its last heartbeat. Where whole seconds
+     * would leave a healthy daemon too little time, it expires just after deadtime.
+     */
+    public static int secondsFor(Duration keepalive, Duration deadtime) {
+        long leastMillis = Math.max(keepalive.toMillis() * 3, deadtime.toMillis()) / 2;
+        for (int missed = 1; missed >= 0; missed--) {
+            long seconds = deadtime.minus(keepalive.multipliedBy(missed)).minus(MARGIN).toSeconds();
+            if (seconds * 1000 >= leastMillis) {
+                return Math.toIntExact(seconds);
+            }
+        }
+        return secondsAbove(deadtime);
+    }
+
+    /** The shortest timeout that is longer than that time. */
+    public static int secondsAbove(Duration time) {
+        return Math.toIntExact(time.plus(MARGIN).plusSeconds(1).minusNanos(1).toSeconds());
+    }
+
+    /** Requests a timeout, which also feeds the device. It may choose or keep another one. */
+    public Limit limit(int seconds) {
+        if (isPipe()) {
+            byte[] line = ("T" + seconds + "\n").getBytes(StandardCharsets.US_ASCII);
+            return write(line) instanceof Outcome.Failed(String why)
+                    ? new Limit.Unchanged(why)
+                    : new Limit.Set(seconds);
+        }
+        Limit set = timeout(WDIOC_SETTIMEOUT, seconds);
+        return set instanceof Limit.Set ? set : timeout(WDIOC_GETTIMEOUT, 0);
+    }
+
+    private boolean isPipe() {
+        try {
+            return ((int) Files.getAttribute(Path.of(device), "unix:mode") & S_IFMT) == S_IFIFO;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private Limit timeout(long request, int value) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment seconds = arena.allocateFrom(JAVA_INT, value);
+            NativeCalls.checked(
+                    errno -> (int) IOCTL.invokeExact(errno, descriptor, request, seconds));
+            return new Limit.Set(seconds.get(JAVA_INT, 0));
+        } catch (NativeCallException e) {
+            return new Limit.Unchanged(
+                    e.errno() == NativeCallException.ENOTTY
+                            ? device + " is no watchdog device"
+                            : "cannot read the timeout of " + device + ": " + e.getMessage());
+        }
+    }
+
+    public Outcome feed() {
+        return write(FOOD);
+    }
+
+    private Outcome write(byte... values) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, values);
+            long written =
+                    NativeCalls.checked(
+                            errno ->
+                                    (long)
+                                            WRITE.invokeExact(
+                                                    errno, descriptor, bytes, bytes.byteSize()));
+            return written == values.length
+                    ? new Outcome.Done()
+                    : failed("write to", "it takes nothing");
+        } catch (NativeCallException e) {
+            return failed("write to", e.getMessage());
+        }
+    }
+
+    private Outcome failed(String what, String cause) {
+        return new Outcome.Failed(
+                "cannot %s watchdog device %s: %s".formatted(what, device, cause));
+    }
+
+    /** Ends the guard in peace; a driver with nowayout guards on all the same. */
+    public Outcome disarm() {
+        Outcome told = write(DISARM);
+        Outcome closed = close();
+        return told instanceof Outcome.Failed ? told : closed;
+    }
+
+    /** Lets go of the device without a word: it resets the machine unless it is opened anew. */
+    public Outcome close() {
+        try {
+            Libc.close(descriptor);
+            return new Outcome.Done();
+        } catch (NativeCallException e) {
+            return failed("close", e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package heartbeat4j.fencing;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.host.Outcome;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Performs {@link Action.FeedWatchdog}: opens the device, sets its timeout and writes to it, as far
+ * as needed. Each of these system calls restarts the timer, so the deadline is checked around each.
+ */
+final class WatchdogFeeder {
+    private final Supplier<Moment> clock;
+    private Optional<Watchdog> watchdog;
+    private int requestedSeconds;
+    private int actualSeconds;
+
+    /** Continues with a device that is already open, if there is one. */
+    WatchdogFeeder(Supplier<Moment> clock, Optional<Watchdog> open) {
+        this.clock = clock;
+        this.watchdog = open;
+    }
+
+    Optional<Watchdog> watchdog() {
+        return watchdog;
+    }
+
+    /** Returns empty when the deadline has passed. */
+    Optional<Event.WatchdogReport> feed(String device, Action.FeedWatchdog feed) {
+        if (clock.get().reached(feed.deadline())) {
+            return Optional.empty();
+        }
+        Optional<Event.WatchdogReport> report = Optional.empty();
+        while (report.isEmpty()) {
+            report = nextCall(device, feed.timeoutSeconds());
+            if (clock.get().reached(feed.deadline())) {
+                // The call may have been late and used up the one extra timeout that peers allow
+                // for. Closing now keeps a later kill of the daemon from adding another.
+                close();
+                break;
+            }
+        }
+        return report;
+    }
+
+    /** Returns empty when another call has to follow. */
+    private Optional<Event.WatchdogReport> nextCall(String device, int seconds) {
+        if (watchdog.isEmpty()) {
+            return open(device);
+        }
+        if (requestedSeconds != seconds) {
+            return setTimeout(watchdog.get(), seconds);
+        }
+        if (watchdog.get().feed() instanceof Outcome.Failed(String why)) {
+            close();
+            return failed(why);
+        }
+        return Optional.of(new Event.WatchdogFed(seconds, actualSeconds));
+    }
+
+    private Optional<Event.WatchdogReport> open(String device) {
+        return switch (Watchdog.open(device)) {
+            case Watchdog.Opened.Armed(Watchdog opened) -> {
+                watchdog = Optional.of(opened);
+                yield Optional.empty();
+            }
+            case Watchdog.Opened.Failed(String why) ->
+                    failed("cannot open %s: %s".formatted(device, why));
+        };
+    }
+
+    private Optional<Event.WatchdogReport> setTimeout(Watchdog open, int seconds) {
+        return switch (open.limit(seconds)) {
+            case Watchdog.Limit.Set(int actual) -> {
+                requestedSeconds = seconds;
+                actualSeconds = actual;
+                yield Optional.empty();
+            }
+            case Watchdog.Limit.Unchanged(String why) -> {
+                // Its timer may be running all the same.
+                if (open.feed() instanceof Outcome.Failed) {
+                    close();
+                }
+                yield failed(why);
+            }
+        };
+    }
+
+    private static Optional<Event.WatchdogReport> failed(String why) {
+        return Optional.of(new Event.WatchdogFailed(why));
+    }
+
+    private void close() {
+        watchdog.ifPresent(Watchdog::close);
+        watchdog = Optional.empty();
+        requestedSeconds = 0;
+    }
+}

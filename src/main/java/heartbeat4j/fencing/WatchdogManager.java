@@ -1,0 +1,236 @@
+package heartbeat4j.fencing;
+
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.Notice.Level;
+import heartbeat4j.core.policy.Timing;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
+import heartbeat4j.host.Outcome;
+import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.runtime.SystemdNotifier;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Owns the watchdog device from the start until every group is released. It is fed with each
+ * heartbeat, or with {@code self_fence watchdog} when the core says so. On the event loop's thread
+ * only.
+ */
+public final class WatchdogManager {
+    private final DaemonContext context;
+    private final SystemdNotifier systemd;
+
+    /** The device while it is fed with each heartbeat. */
+    private Optional<Watchdog> watchdog = Optional.empty();
+
+    /** Has the device while the core decides. */
+    private Optional<WatchdogFeeder> feeder = Optional.empty();
+
+    private String device = "";
+    private String reason = "";
+    private boolean timeoutDue;
+    private int timeoutSeconds;
+    private Moment feedOverdueAt = Moment.LONG_AGO;
+    private boolean starved;
+    private boolean keptArmed;
+
+    public WatchdogManager(DaemonContext context, SystemdNotifier systemd) {
+        this.context = context;
+        this.systemd = systemd;
+    }
+
+    /** Without self-fencing, a missing watchdog is no reason to serve nobody. */
+    public void open() {
+        Configuration configuration = context.configuration();
+        if (configuration.quorum().selfFence()) {
+            // Not opened here: that would feed a device which is about to reset this machine.
+            if (!configuration.quorum().witnesses().contains(configuration.self())) {
+                feeder();
+            }
+            return;
+        }
+        device = configuration.daemon().watchdog().orElse("");
+        if (device.isEmpty()) {
+            return;
+        }
+        switch (Watchdog.open(device)) {
+            case Watchdog.Opened.Armed(Watchdog armed) -> {
+                watchdog = Optional.of(armed);
+                context.say(Level.INFO, "Using watchdog device: " + device);
+                // The rest of the start gets more time; the first heartbeat sets the real timeout.
+                armed.limit(Watchdog.secondsAbove(configuration.timing().deadtime()));
+                timeoutDue = true;
+            }
+            case Watchdog.Opened.Failed(String why) ->
+                    unguarded("Cannot open watchdog device: " + device, why);
+        }
+    }
+
+    private void unguarded(String line, String why) {
+        context.journal().write(new Notice(Level.ERROR, line, why));
+        watchdog = Optional.empty();
+        reason = why;
+        systemd.outlast(Duration.ZERO);
+    }
+
+    public boolean isOpen() {
+        return watchdog.isPresent() || feeder.flatMap(WatchdogFeeder::watchdog).isPresent();
+    }
+
+    /** After a reload: deadtime may be another one. */
+    public void changed() {
+        timeoutDue = true;
+        feed();
+    }
+
+    /** It is not fed any more: this machine has to be reset. */
+    public void starve() {
+        starved = true;
+    }
+
+    // ---- fed with each heartbeat ----
+
+    /** Called when the event loop has sent a heartbeat. */
+    public void feed() {
+        if (starved || watchdog.isEmpty()) {
+            return;
+        }
+        Watchdog armed = watchdog.get();
+        if (timeoutDue) {
+            timeoutDue = false;
+            setTimeout(armed, context.configuration().timing());
+        }
+        if (armed.feed() instanceof Outcome.Failed(String why)) {
+            unguarded("Watchdog write failure: closing " + device + "!", why);
+            tell(armed.close());
+        }
+    }
+
+    private void setTimeout(Watchdog armed, Timing timing) {
+        switch (armed.limit(Watchdog.secondsFor(timing.keepalive(), timing.deadtime()))) {
+            case Watchdog.Limit.Set(int seconds) -> {
+                reason = "resets this machine %d s after its last heartbeat".formatted(seconds);
+                timeoutSet(seconds);
+                if (Duration.ofSeconds(seconds).compareTo(timing.deadtime()) >= 0) {
+                    context.say(
+                            Level.WARN,
+                            "The watchdog timeout is not below deadtime: a peer may start the"
+                                    + " resources before this node is reset; raise deadtime");
+                }
+            }
+            case Watchdog.Limit.Unchanged(String why) -> {
+                reason = "with a time limit of its own: " + why;
+                systemd.outlast(timing.deadtime());
+                context.say(
+                        Level.WARN,
+                        "WDIOC_SETTIMEOUT: the watchdog %s keeps its own time limit: %s"
+                                .formatted(device, why));
+            }
+        }
+    }
+
+    private void timeoutSet(int seconds) {
+        timeoutSeconds = seconds;
+        systemd.outlast(Duration.ofSeconds(seconds));
+        context.say(Level.INFO, "Set watchdog timer to %d seconds.".formatted(seconds));
+    }
+
+    // ---- self-fencing ----
+
+    private WatchdogFeeder feeder() {
+        if (feeder.isEmpty()) {
+            feeder = Optional.of(new WatchdogFeeder(context::now, watchdog));
+            watchdog = Optional.empty();
+        }
+        String configured = context.configuration().daemon().watchdog().orElse(device);
+        if (feeder.get().watchdog().isEmpty() && !configured.equals(device)) {
+            device = configured;
+            context.say(Level.INFO, "Using watchdog device: " + device);
+        }
+        return feeder.get();
+    }
+
+    /** Returns empty when the device was not fed. */
+    public Optional<Event.WatchdogReport> selfFence(Action.FeedWatchdog feed) {
+        WatchdogFeeder current = feeder();
+        Optional<Event.WatchdogReport> report =
+                starved ? Optional.empty() : current.feed(device, feed);
+        report.ifPresent(this::reported);
+        return report;
+    }
+
+    private void reported(Event.WatchdogReport report) {
+        switch (report) {
+            case Event.WatchdogFed(_, int seconds) -> {
+                feedOverdueAt = context.now().plus(Duration.ofSeconds(seconds).dividedBy(2));
+                if (seconds != timeoutSeconds) {
+                    timeoutSet(seconds);
+                }
+            }
+            case Event.WatchdogFailed _ -> {
+                timeoutSeconds = 0;
+                systemd.outlast(Duration.ZERO);
+            }
+        }
+    }
+
+    /** The directive was removed: the device is fed with each heartbeat from now on. */
+    public void endSelfFence() {
+        watchdog = feeder().watchdog();
+        feeder = Optional.empty();
+        if (watchdog.isEmpty()) {
+            open();
+        }
+        changed();
+    }
+
+    /** The daemon ends while groups may be running. */
+    public void keepArmed() {
+        keptArmed = true;
+    }
+
+    // ---- the end ----
+
+    /** The daemon ends as planned. */
+    public void disarm() {
+        feeder.flatMap(WatchdogFeeder::watchdog)
+                .or(() -> watchdog)
+                .ifPresent(armed -> tell(keptArmed ? armed.close() : armed.disarm()));
+        feeder = Optional.empty();
+        watchdog = Optional.empty();
+    }
+
+    private void tell(Outcome outcome) {
+        if (outcome instanceof Outcome.Failed(String why)) {
+            context.say(Level.ERROR, why);
+        }
+    }
+
+    /**
+     * For operators; empty when no watchdog is needed.
+     *
+     * @param unarmed why the core does not accept the device for self-fencing
+     */
+    public Optional<StatusDocument.Helper> view(Optional<String> unarmed) {
+        if (device.isEmpty()) {
+            return Optional.empty();
+        }
+        if (feeder.isEmpty()) {
+            return line(watchdog.isPresent() ? "armed" : "not used", reason, watchdog.isEmpty());
+        }
+        if (unarmed.isPresent()) {
+            return line("not armed", unarmed.get(), true);
+        }
+        return context.now().reached(feedOverdueAt)
+                ? line("not fed", "groups run here without the votes of a majority", true)
+                : line("armed", "self_fence, timeout %d s".formatted(timeoutSeconds), false);
+    }
+
+    private Optional<StatusDocument.Helper> line(String state, String detail, boolean bad) {
+        return Optional.of(new StatusDocument.Helper("watchdog " + device, state, detail, bad));
+    }
+}

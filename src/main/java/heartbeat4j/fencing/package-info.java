@@ -1,0 +1,2 @@
+/** Fence devices, the watchdog and reboot. */
+package heartbeat4j.fencing;

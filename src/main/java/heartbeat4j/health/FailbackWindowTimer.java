@@ -1,0 +1,67 @@
+package heartbeat4j.health;
+
+import heartbeat4j.config.model.HealthConfig.Window;
+
+import java.time.Duration;
+import java.time.LocalTime;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Tells whether these are the hours in which groups may go home: at the start, when they begin or
+ * end, and now and then, so that nothing depends on one word being heard.
+ */
+final class FailbackWindowTimer {
+    /** So soon it is noticed that somebody has set the clock or the time zone. */
+    static final Duration LOOK_MAX = Duration.ofSeconds(10);
+
+    private final Supplier<LocalTime> clock;
+    private final Consumer<Boolean> listener;
+    private Optional<Window> window = Optional.empty();
+    private Optional<Thread> teller = Optional.empty();
+
+    /**
+     * Tells nothing yet.
+     *
+     * @param listener called on a thread that may wait
+     */
+    FailbackWindowTimer(Supplier<LocalTime> clock, Consumer<Boolean> listener) {
+        this.clock = clock;
+        this.listener = listener;
+    }
+
+    /** From now on these hours count; without any nothing is told. */
+    void keep(Optional<Window> changed) {
+        if (!changed.equals(window)) {
+            end();
+            window = changed;
+            teller = changed.map(hours -> Thread.ofPlatform().daemon().start(() -> tell(hours)));
+        }
+    }
+
+    private void tell(Window hours) {
+        try {
+            while (true) {
+                LocalTime now = clock.get();
+                listener.accept(hours.contains(now));
+                Thread.sleep(pause(hours, now));
+            }
+        } catch (InterruptedException _) {
+            // Other hours count now.
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Until the hours begin or end, and no longer than the look at the clock may wait. */
+    static Duration pause(Window hours, LocalTime now) {
+        LocalTime edge = hours.contains(now) ? hours.to() : hours.from();
+        Duration left = Duration.between(now, edge);
+        Duration ahead = left.isPositive() ? left : left.plusDays(1);
+        return ahead.compareTo(LOOK_MAX) < 0 ? ahead : LOOK_MAX;
+    }
+
+    void end() {
+        teller.ifPresent(Thread::interrupt);
+    }
+}

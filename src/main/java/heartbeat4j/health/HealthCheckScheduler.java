@@ -1,0 +1,122 @@
+package heartbeat4j.health;
+
+import heartbeat4j.config.model.HealthConfig;
+import heartbeat4j.config.model.Probe;
+import heartbeat4j.core.CheckName;
+import heartbeat4j.host.process.OperatorCommands;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+
+/**
+ * Looks at what ha.cf wants watched: one {@link HealthCheckLoop} for each probe, whatever the
+ * number of checks that go by it. Used on the event loop's thread.
+ */
+public final class HealthCheckScheduler {
+    /**
+     * The state of an interface is told at once when it changes, and so often again: a row of
+     * answers grows with time, whoever gives them.
+     */
+    static final Duration REPEAT = Duration.ofSeconds(1);
+
+    private final OperatorCommands commands;
+    private final Function<Probe.Interface, HealthProbe> interfaces;
+    private final HealthCheckLoop.Listener listener;
+    // As large as ha.cf makes it.
+    private final Map<Probe, HealthCheckLoop> watchers = new LinkedHashMap<>();
+    private final AtomicReference<Map<String, String>> environment =
+            new AtomicReference<>(Map.of());
+
+    /**
+     * Nothing is watched yet.
+     *
+     * @param interfaces how one is looked at
+     * @param listener called on threads that may wait
+     */
+    HealthCheckScheduler(
+            OperatorCommands commands,
+            Function<Probe.Interface, HealthProbe> interfaces,
+            HealthCheckLoop.Listener listener) {
+        this.commands = commands;
+        this.interfaces = interfaces;
+        this.listener = listener;
+    }
+
+    /**
+     * From now on these are watched. What was watched before goes on undisturbed.
+     *
+     * @param changed environment of the next scripts
+     */
+    void keep(List<HealthConfig.Watch> watches, Map<String, String> changed) {
+        environment.set(Map.copyOf(changed));
+        Map<Probe, List<CheckName>> wanted = new LinkedHashMap<>();
+        for (HealthConfig.Watch watch : watches) {
+            wanted.computeIfAbsent(watch.probe(), _ -> new ArrayList<>()).add(watch.check().name());
+        }
+        for (Probe probe : List.copyOf(watchers.keySet())) {
+            if (!wanted.containsKey(probe)) {
+                watchers.remove(probe).end();
+            }
+        }
+        wanted.forEach(
+                (probe, names) -> {
+                    HealthCheckLoop known = watchers.get(probe);
+                    if (known == null) {
+                        watchers.put(probe, begin(probe, names));
+                    } else {
+                        known.serve(names);
+                    }
+                });
+    }
+
+    private HealthCheckLoop begin(Probe probe, List<CheckName> names) {
+        return switch (probe) {
+            case Probe.Script script ->
+                    begin(
+                            HealthProbe.script(commands, script, environment::get),
+                            script.interval(),
+                            names);
+            case Probe.Program program ->
+                    begin(HealthProbe.program(program), program.interval(), names);
+            case Probe.File file -> begin(HealthProbe.file(file), file.interval(), names);
+            case Probe.Interface card -> begin(interfaces.apply(card), REPEAT, names);
+        };
+    }
+
+    private HealthCheckLoop begin(HealthProbe look, Duration interval, List<CheckName> names) {
+        return new HealthCheckLoop(look, interval, names, listener);
+    }
+
+    /** That interface is not as it was. */
+    void changed(String name) {
+        HealthCheckLoop watcher = watchers.get(new Probe.Interface(name));
+        if (watcher != null) {
+            watcher.hurry();
+        }
+    }
+
+    /** Tells again what was seen last. */
+    void repeat() {
+        watchers.values().forEach(HealthCheckLoop::repeat);
+    }
+
+    /** Until that is looked at again; absent while that is under way. */
+    public OptionalLong nextMillis(CheckName name) {
+        return watchers.values().stream()
+                .filter(watcher -> watcher.serves(name))
+                .findFirst()
+                .map(HealthCheckLoop::nextMillis)
+                .orElse(OptionalLong.empty());
+    }
+
+    /** Nothing is watched any more; its scripts are killed. */
+    void end() {
+        keep(List.of(), Map.of());
+    }
+}

@@ -1,0 +1,326 @@
+package heartbeat4j.health;
+
+import static java.util.stream.Collectors.joining;
+
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.HealthConfig;
+import heartbeat4j.config.model.Probe;
+import heartbeat4j.control.status.NotifyStatus;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.engine.Engine;
+import heartbeat4j.host.LocalHours;
+import heartbeat4j.host.address.AddressInterfaceLookup;
+import heartbeat4j.host.address.AddressResource;
+import heartbeat4j.host.netlink.Bridge;
+import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.host.netlink.NetworkEvent;
+import heartbeat4j.host.process.OperatorCommands;
+import heartbeat4j.runtime.DaemonContext;
+import heartbeat4j.vip.KnownInterfaces;
+import heartbeat4j.vip.VipManager;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+/**
+ * What ha.cf says about health, done on this machine: tells the core what is found, and the
+ * operator's commands what this node is. It judges nothing. Used on the event loop's thread.
+ */
+public final class HealthManager implements AutoCloseable {
+    /** Of the first node of a group, as in keepalived; each further one has a point less. */
+    private static final int PRIORITY_MAX = 100;
+
+    private final DaemonContext context;
+    private final OperatorCommands checks;
+    private final HealthCheckScheduler watches;
+    private final InterfaceMonitor interfaces = new InterfaceMonitor();
+    private final AddressInterfaces places;
+    private final AtomicBoolean looksForPlaces = new AtomicBoolean();
+    private final FailbackWindowTimer hours;
+    private final NotifyRunner notifier;
+    private List<HealthConfig.Watch> unordered = List.of();
+
+    /** Of haresources as it is now: their interface is found by their network. */
+    private List<AddressResource> placeless = List.of();
+
+    private boolean joined;
+    private boolean leaving;
+
+    public HealthManager(DaemonContext context, KnownInterfaces interfaces, Path run, Path state) {
+        this.context = context;
+        places = new AddressInterfaces(interfaces, Bridge::isEmpty);
+        checks = new OperatorCommands(state, run.resolve("checks"));
+        watches =
+                new HealthCheckScheduler(
+                        checks,
+                        card -> () -> look(card),
+                        (name, answer) ->
+                                context.loop()
+                                        .post(
+                                                engine ->
+                                                        engine.checkAnswered(
+                                                                context.now(),
+                                                                name,
+                                                                answer.good(),
+                                                                answer.words())));
+        hours =
+                new FailbackWindowTimer(
+                        LocalHours::now,
+                        open ->
+                                context.loop()
+                                        .post(
+                                                engine ->
+                                                        engine.failbackWindow(
+                                                                context.now(), open)));
+        OperatorCommands commands = new OperatorCommands(state, run.resolve("notify"));
+        notifier = new NotifyRunner(commands, context.journal()::write, NotifyRunner.STOP_MAX);
+        checks.endedAtStart().forEach(context::ended);
+        commands.endedAtStart().forEach(context::ended);
+    }
+
+    /** On a watcher's thread, which waits; what is known of interfaces belongs to the loop. */
+    private HealthProbe.Answer look(Probe.Interface card) throws InterruptedException {
+        CompletableFuture<HealthProbe.Answer> answer = new CompletableFuture<>();
+        context.loop().post(_ -> answer.complete(answer(card)));
+        try {
+            return answer.get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("an answer is never exceptional", e);
+        }
+    }
+
+    private HealthProbe.Answer answer(Probe.Interface card) {
+        HealthProbe.Answer seen = interfaces.answer(context.now(), card.name());
+        return ordered(card) ? seen : places.lenient(card.name(), seen);
+    }
+
+    /** By a line of ha.cf. */
+    private boolean ordered(Probe probe) {
+        return context.configuration().health().watches().stream()
+                .anyMatch(watch -> watch.probe().equals(probe));
+    }
+
+    /** At the start, and after each reload. */
+    public void changed() {
+        Configuration configuration = context.configuration();
+        placeless = AddressInterfaces.placeless(configuration.groups());
+        if (!leaving) {
+            watchAddresses();
+            keep();
+            hours.keep(configuration.health().failbackWindow());
+        }
+        notifier.keep(notifies(configuration, environment()));
+    }
+
+    private Map<String, String> environment() {
+        return context.environment().forCommands(context.configuration().env());
+    }
+
+    /** Interfaces only from when the kernel has told which there are. */
+    private void keep() {
+        List<HealthConfig.Watch> ordered = context.configuration().health().watches();
+        watches.keep(
+                Stream.concat(
+                                ordered.stream(),
+                                unordered.stream().filter(it -> !ordered(it.probe())))
+                        .filter(
+                                it ->
+                                        interfaces.looked()
+                                                || !(it.probe() instanceof Probe.Interface))
+                        .toList(),
+                environment());
+    }
+
+    // ---- the interfaces of addresses ----
+
+    /** haresources is another one, or the network is: some addresses may belong elsewhere. */
+    private void watchAddresses() {
+        lookForPlaces();
+        arrange();
+    }
+
+    private void lookForPlaces() {
+        lookForPlaces(Duration.ZERO);
+    }
+
+    /** Looks once for all that happens until it begins. */
+    private void lookForPlaces(Duration pause) {
+        List<AddressResource> asked = placeless;
+        if (!asked.isEmpty() && looksForPlaces.compareAndSet(false, true)) {
+            Executor thread =
+                    work -> Thread.ofPlatform().daemon().name("places of addresses").start(work);
+            CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS, thread)
+                    .execute(
+                            () -> {
+                                looksForPlaces.set(false);
+                                findPlaces(asked);
+                            });
+        }
+    }
+
+    private void findPlaces(List<AddressResource> asked) {
+        try {
+            Map<AddressResource, Integer> found = AddressInterfaceLookup.find(asked);
+            context.loop()
+                    .post(
+                            _ -> {
+                                places.found(asked, found);
+                                arrange();
+                            });
+        } catch (IOException e) {
+            context.say(
+                    Notice.Level.WARN,
+                    "the interfaces of addresses that name none are not watched: " + e);
+        }
+    }
+
+    private void arrange() {
+        context.loop().later(this::arrange);
+    }
+
+    private void arrange(Engine engine) {
+        if (leaving || !interfaces.looked() || !context.options().manageResources()) {
+            return;
+        }
+        Configuration configuration = context.configuration();
+        List<HealthConfig.Watch> next =
+                places.watches(configuration.groups(), configuration.health());
+        if (!next.equals(unordered)) {
+            unordered = next;
+            // First: an answer about what the core does not know is lost.
+            engine.watchInterfaces(
+                    context.now(), next.stream().map(HealthConfig.Watch::check).toList());
+            keep();
+        }
+    }
+
+    /** The kernel has told something of the network. */
+    public void happened(NetworkEvent event) {
+        switch (event) {
+            case NetworkEvent.InterfaceAdded(InterfaceState state) -> {
+                is(state);
+                arrange();
+            }
+            case NetworkEvent.InterfaceUp(InterfaceState state) -> {
+                is(state);
+                lookForPlaces();
+            }
+            case NetworkEvent.InterfaceDown(InterfaceState state) -> is(state);
+            case NetworkEvent.InterfaceRemoved(InterfaceState state) -> gone(state);
+            case NetworkEvent.InterfaceRenamed(InterfaceState before, InterfaceState state) -> {
+                if (!before.name().equals(state.name())) {
+                    gone(before);
+                }
+                is(state);
+                arrange();
+            }
+            case NetworkEvent.LookAgain(String _, var all, var _) -> look(all);
+            // It brings a route, by which others may find their place.
+            case NetworkEvent.AddressAdded _ -> lookForPlaces(VipManager.ADDED);
+            case NetworkEvent.MacChanged _,
+                    NetworkEvent.AddressChanged _,
+                    NetworkEvent.AddressRemoved _ -> {}
+        }
+    }
+
+    private void is(InterfaceState state) {
+        interfaces.is(context.now(), state);
+        state.names().forEach(watches::changed);
+    }
+
+    private void gone(InterfaceState state) {
+        interfaces.gone(state);
+        state.names().forEach(watches::changed);
+        arrange();
+    }
+
+    private void look(List<InterfaceState> all) {
+        boolean first = !interfaces.looked();
+        interfaces.all(context.now(), all);
+        if (first) {
+            changed();
+        } else {
+            watchAddresses();
+        }
+        for (HealthConfig.Watch watch : context.configuration().health().watches()) {
+            if (watch.probe() instanceof Probe.Interface(String name)) {
+                watches.changed(name);
+            }
+        }
+    }
+
+    /** This node is a member; each later life of it has forgotten what was found. */
+    public void joined() {
+        if (joined) {
+            watches.repeat();
+        }
+        joined = true;
+    }
+
+    public void tell(Action.TellRole role) {
+        notifier.tell(role);
+    }
+
+    // ---- what operators see ----
+
+    public HealthCheckScheduler watches() {
+        return watches;
+    }
+
+    /** The last command of each group, in the order of haresources. */
+    public List<NotifyStatus> notified() {
+        return context.configuration().groups().stream()
+                .flatMap(group -> notifier.last(group.name()).stream())
+                .toList();
+    }
+
+    /** This node was told to stop: what its groups still need is no question any more. */
+    public void leave() {
+        leaving = true;
+        watches.end();
+        hours.end();
+    }
+
+    /** Checks are killed; what commands are to be told last is awaited, within a bound. */
+    @Override
+    public void close() {
+        leave();
+        checks.close();
+        notifier.close();
+    }
+
+    /**
+     * The notify commands with their environment and priorities.
+     *
+     * @param environment of all commands
+     */
+    private static NotifyRunner.Orders notifies(
+            Configuration configuration, Map<String, String> environment) {
+        Policy policy = configuration.policy();
+        String peers = policy.peers().stream().map(NodeName::text).collect(joining(" "));
+        Map<GroupName, Integer> priorities = new LinkedHashMap<>();
+        for (Group group : policy.groups()) {
+            int place = policy.candidates(group).indexOf(policy.self());
+            priorities.put(group.name(), place < 0 ? 0 : Math.max(1, PRIORITY_MAX - place));
+        }
+        Map<String, String> all = new LinkedHashMap<>(environment);
+        all.put("HA_PEER", peers);
+        configuration.logging().debugfile().ifPresent(file -> all.put("HA_DEBUGLOG", file));
+        return new NotifyRunner.Orders(configuration.health().notifies(), all, priorities);
+    }
+}

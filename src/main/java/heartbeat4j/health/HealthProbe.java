@@ -1,0 +1,91 @@
+package heartbeat4j.health;
+
+import heartbeat4j.config.model.Probe;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.host.process.OperatorCommands;
+import heartbeat4j.host.process.OperatorCommands.Command;
+import heartbeat4j.host.process.ProgramCount;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Looks at one thing once, and says whether it is good. May take as long as its probe allows. */
+@FunctionalInterface
+interface HealthProbe {
+    /**
+     * What was found.
+     *
+     * @param words for people; may be empty
+     */
+    record Answer(boolean good, String words) {}
+
+    Answer now() throws InterruptedException;
+
+    /** A command of the operator's; exit code 0 is good. */
+    static HealthProbe script(
+            OperatorCommands commands,
+            Probe.Script probe,
+            Supplier<Map<String, String>> environment) {
+        Command command = new Command(probe.command(), probe.user());
+        return () -> {
+            ScriptResult result =
+                    commands.run(command, List.of(), environment.get(), probe.timeout());
+            return new Answer(result.succeeded(), OperatorCommands.words(result));
+        };
+    }
+
+    /** Processes of one name; so many are good. */
+    static HealthProbe program(Probe.Program probe) {
+        ProgramCount count = new ProgramCount(probe.name());
+        return () -> {
+            try {
+                int running = count.count(probe.quorum());
+                return running >= probe.quorum()
+                        ? new Answer(true, probe.name() + " runs")
+                        : new Answer(false, missing(probe, running));
+            } catch (IOException e) {
+                return new Answer(false, "the processes cannot be looked at: " + e.getMessage());
+            }
+        };
+    }
+
+    private static String missing(Probe.Program probe, int running) {
+        return running == 0
+                ? "no process " + probe.name() + " runs"
+                : "%d of %d processes %s run".formatted(running, probe.quorum(), probe.name());
+    }
+
+    /** A file by which an operator says that something is wrong. */
+    static HealthProbe file(Probe.File probe) {
+        Path file = Path.of(probe.path());
+        return () -> {
+            if (Files.exists(file) && !Files.isRegularFile(file)) {
+                // Reading a pipe would wait for a writer.
+                return new Answer(false, file + " is no regular file");
+            }
+            try (InputStream stream = Files.newInputStream(file)) {
+                return said(file, new String(stream.readNBytes(TEXT_MAX), StandardCharsets.UTF_8));
+            } catch (NoSuchFileException e) {
+                return new Answer(true, "there is no " + file);
+            } catch (IOException e) {
+                return new Answer(false, file + " cannot be read: " + e.getMessage());
+            }
+        };
+    }
+
+    /** What follows is not shown, nor looked at. */
+    int TEXT_MAX = 100;
+
+    private static Answer said(Path file, String text) {
+        String line = text.lines().findFirst().orElse("").strip();
+        boolean good = text.isBlank() || text.strip().equals("0");
+        return new Answer(good, text.isBlank() ? file + " is empty" : file + " says " + line);
+    }
+}

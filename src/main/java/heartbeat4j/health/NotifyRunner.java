@@ -1,0 +1,265 @@
+package heartbeat4j.health;
+
+import heartbeat4j.config.model.HealthConfig.Notify;
+import heartbeat4j.control.status.NotifyStatus;
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Role;
+import heartbeat4j.host.process.OperatorCommands;
+import heartbeat4j.host.process.OperatorCommands.Command;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+/**
+ * Runs the operator's commands when this node becomes something else for a group: those of one
+ * group one after the other, those of different groups side by side. Nobody waits for them, but the
+ * end of the daemon for its last word.
+ */
+final class NotifyRunner implements AutoCloseable {
+    /**
+     * The end of the daemon waits so long for what runs. Then that is killed, and what is left to
+     * be told has the same time once more.
+     */
+    static final Duration STOP_MAX = Duration.ofSeconds(10);
+
+    private static final Duration POLL = Duration.ofMillis(20);
+
+    private final OperatorCommands commands;
+    private final Consumer<Notice> log;
+    private final Duration stopMax;
+    private final AtomicReference<Orders> orders =
+            new AtomicReference<>(new Orders(List.of(), Map.of(), Map.of()));
+    private final AtomicLong sequence = new AtomicLong();
+    // One entry for each group of haresources.
+    private final Map<GroupName, AtomicReference<NotificationState>> turns =
+            new ConcurrentHashMap<>();
+    private final Map<GroupName, Told> last = new ConcurrentHashMap<>();
+
+    /** An entry is used only by the thread that has its group's turn. */
+    private final Map<GroupName, Delivery> deliveries = new ConcurrentHashMap<>();
+
+    /** The last role of a group, and the lines that have been run for it. */
+    private record Delivery(Role role, long sequence, List<Notify> informed) {
+        /** A line whose timeout or groups were edited is still the same command. */
+        boolean includes(Notify notify) {
+            return informed.stream()
+                    .anyMatch(
+                            it ->
+                                    it.role().equals(notify.role())
+                                            && it.command().equals(notify.command())
+                                            && it.user().equals(notify.user()));
+        }
+    }
+
+    /**
+     * What ha.cf says.
+     *
+     * @param environment of all commands
+     * @param priorities by group, a number such as keepalived's scripts expect
+     */
+    record Orders(
+            List<Notify> notifies,
+            Map<String, String> environment,
+            Map<GroupName, Integer> priorities) {}
+
+    /**
+     * The last command of a group.
+     *
+     * @param outcome how it ended; empty while it runs
+     */
+    record Told(Role role, String command, String outcome, boolean failed, long endedNanos) {}
+
+    NotifyRunner(OperatorCommands commands, Consumer<Notice> log, Duration stopMax) {
+        this.commands = commands;
+        this.log = log;
+        this.stopMax = stopMax;
+    }
+
+    /** From now on these are told; added commands get the current role of each group. */
+    void keep(Orders changed) {
+        if (orders.getAndSet(changed).notifies().equals(changed.notifies())) {
+            return;
+        }
+        // Groups that have left haresources have no priority.
+        for (GroupName group : changed.priorities().keySet()) {
+            AtomicReference<NotificationState> turn = turns.get(group);
+            if (turn != null && turn.get().current().isPresent()) {
+                NotificationState before = turn.getAndUpdate(NotificationState::reloaded);
+                if (!before.busy()) {
+                    begin(turn, before.told().orElseThrow());
+                }
+            }
+        }
+    }
+
+    /** Returns at once. */
+    void tell(Action.TellRole change) {
+        AtomicReference<NotificationState> turn =
+                turns.computeIfAbsent(
+                        change.group(), _ -> new AtomicReference<>(NotificationState.NONE));
+        if (!turn.getAndUpdate(now -> now.changed(change)).busy()) {
+            begin(turn, change);
+        }
+    }
+
+    private void begin(AtomicReference<NotificationState> turn, Action.TellRole change) {
+        if (concerned(orders.get().notifies(), change).isEmpty()) {
+            // Nothing is run, and a takeover of hundreds of groups needs no thread for each.
+            work(turn);
+        } else {
+            Thread.ofPlatform().daemon().name("notify " + change.group()).start(() -> work(turn));
+        }
+    }
+
+    private void work(AtomicReference<NotificationState> turn) {
+        try {
+            for (NotificationState now = turn.updateAndGet(NotificationState::next);
+                    now.busy();
+                    now = turn.updateAndGet(NotificationState::next)) {
+                if (now.told().isPresent()) {
+                    tell(now.told().get(), now.before());
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void tell(Action.TellRole change, Optional<Role> before) throws InterruptedException {
+        Orders now = orders.get();
+        Delivery earlier = deliveries.get(change.group());
+        // Consecutive changes differ in their role, so the same role means a reload.
+        boolean catchUp = earlier != null && earlier.role() == change.role();
+        long number = catchUp ? earlier.sequence() : sequence.incrementAndGet();
+        List<Notify> concerned = concerned(now.notifies(), change);
+        deliveries.put(change.group(), new Delivery(change.role(), number, concerned));
+        int priority = now.priorities().getOrDefault(change.group(), 0);
+        Map<String, String> environment = new LinkedHashMap<>(now.environment());
+        environment.put("HA_GROUP", change.group().text());
+        environment.put("HA_ROLE", change.role().name());
+        environment.put("HA_OLD_ROLE", catchUp ? "" : before.map(Role::name).orElse(""));
+        environment.put("HA_REASON", change.because());
+        environment.put("HA_SEQUENCE", Long.toString(number));
+        for (Notify notify : concerned) {
+            if (catchUp && earlier.includes(notify)) {
+                continue;
+            }
+            List<String> further =
+                    notify.role().isPresent() ? List.of() : arguments(change, priority);
+            run(notify, change, further, environment);
+        }
+    }
+
+    /** Those for this role first, then those for all, each in the order of ha.cf. */
+    private static List<Notify> concerned(List<Notify> notifies, Action.TellRole change) {
+        List<Notify> specific = new ArrayList<>();
+        List<Notify> general = new ArrayList<>();
+        for (Notify notify : notifies) {
+            if (notify.group().map(change.group()::equals).orElse(true)) {
+                if (notify.role().isEmpty()) {
+                    general.add(notify);
+                } else if (notify.role().get() == change.role()) {
+                    specific.add(notify);
+                }
+            }
+        }
+        specific.addAll(general);
+        return specific;
+    }
+
+    /** As keepalived appends them to a command for all roles; one for a single role gets none. */
+    private static List<String> arguments(Action.TellRole change, int priority) {
+        return List.of(
+                "INSTANCE",
+                change.group().text(),
+                change.role().name(),
+                Integer.toString(priority));
+    }
+
+    private void run(
+            Notify notify,
+            Action.TellRole change,
+            List<String> further,
+            Map<String, String> environment)
+            throws InterruptedException {
+        String what = "%s (%s is %s)".formatted(notify.command(), change.group(), change.role());
+        log.accept(new Notice(Notice.Level.INFO, "Running " + what, change.because()));
+        last.put(change.group(), new Told(change.role(), notify.command(), "", false, 0));
+        Command command = new Command(notify.command(), notify.user());
+        ScriptResult result = commands.run(command, further, environment, notify.timeout());
+        String words = OperatorCommands.words(result);
+        if (!result.succeeded()) {
+            log.accept(new Notice(Notice.Level.WARN, what + " failed", words));
+        }
+        last.put(
+                change.group(),
+                new Told(
+                        change.role(),
+                        notify.command(),
+                        words.isEmpty() ? "exit code 0" : words,
+                        !result.succeeded(),
+                        System.nanoTime()));
+    }
+
+    /** What was run last for that group. */
+    Optional<NotifyStatus> last(GroupName group) {
+        return Optional.ofNullable(last.get(group)).map(told -> view(group, told));
+    }
+
+    private static NotifyStatus view(GroupName group, Told told) {
+        boolean runs = told.outcome().isEmpty();
+        long ago = (System.nanoTime() - told.endedNanos()) / 1_000_000;
+        return new NotifyStatus(
+                group.text(),
+                told.role().name(),
+                told.command(),
+                told.outcome(),
+                told.failed(),
+                runs ? OptionalLong.empty() : OptionalLong.of(ago));
+    }
+
+    /** Returns when the last word of a daemon that ends has been told, or had its time. */
+    @Override
+    public void close() {
+        try {
+            if (!awaitLastWord()) {
+                log.accept(late("they are killed"));
+                commands.killAll();
+                if (!awaitLastWord()) {
+                    log.accept(late("what is left is not told"));
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        commands.close();
+    }
+
+    private Notice late(String then) {
+        String line = "notify commands still run after %d s while heartbeat stops; %s";
+        return new Notice(Notice.Level.WARN, line.formatted(stopMax.toSeconds(), then), "");
+    }
+
+    private boolean awaitLastWord() throws InterruptedException {
+        long start = System.nanoTime();
+        while (turns.values().stream().anyMatch(turn -> turn.get().stopping())) {
+            if (System.nanoTime() - start >= stopMax.toNanos()) {
+                return false;
+            }
+            Thread.sleep(POLL);
+        }
+        return true;
+    }
+}

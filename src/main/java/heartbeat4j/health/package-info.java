@@ -1,0 +1,2 @@
+/** Runs this node's health checks and notify commands. */
+package heartbeat4j.health;

@@ -1,0 +1,53 @@
+package heartbeat4j.host;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** The numbers of a user of this machine and of all its groups; Java itself tells only names. */
+public record UnixUser(int userId, Set<Integer> groupIds) {
+    /** A directory server that does not answer must not keep a node from starting. */
+    private static final int SECONDS_MAX = 5;
+
+    private static final String NUMBERS = "id -u -- \"$1\" && id -G -- \"$1\"";
+
+    public UnixUser {
+        groupIds = Set.copyOf(groupIds);
+    }
+
+    /** Wherever the machine knows its users from; empty when there is none of that name. */
+    public static Optional<UnixUser> named(String name) {
+        if (name.equals("root")) {
+            return Optional.of(new UnixUser(0, Set.of(0)));
+        }
+        try {
+            Process process =
+                    new ProcessBuilder("/bin/sh", "-c", NUMBERS, "sh", name)
+                            .redirectError(ProcessBuilder.Redirect.DISCARD)
+                            .start();
+            if (!process.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
+                process.destroyForcibly();
+                return Optional.empty();
+            }
+            byte[] output = process.getInputStream().readAllBytes();
+            return process.exitValue() == 0
+                    ? Optional.of(read(new String(output, StandardCharsets.US_ASCII)))
+                    : Optional.empty();
+        } catch (IOException _) {
+            return Optional.empty();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+    }
+
+    private static UnixUser read(String numbers) {
+        int[] all =
+                Arrays.stream(numbers.strip().split("\\s+")).mapToInt(Integer::parseInt).toArray();
+        return new UnixUser(all[0], Arrays.stream(all).skip(1).boxed().collect(Collectors.toSet()));
+    }
+}

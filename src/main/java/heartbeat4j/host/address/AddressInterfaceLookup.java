@@ -1,0 +1,38 @@
+package heartbeat4j.host.address;
+
+import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.host.netlink.Netlink;
+import heartbeat4j.host.netlink.Route;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Finds out to which interfaces the scripts of addresses would add them now. */
+public final class AddressInterfaceLookup {
+    private AddressInterfaceLookup() {}
+
+    /**
+     * Waits for the kernel.
+     *
+     * @return the index of each interface; what has no place now is left out
+     */
+    public static Map<AddressResource, Integer> find(Collection<AddressResource> resources)
+            throws IOException {
+        Map<AddressResource, Integer> places = new LinkedHashMap<>();
+        try (Netlink netlink = Netlink.open()) {
+            List<InterfaceState> interfaces = netlink.interfaces().orThrow();
+            List<Route> routes =
+                    netlink.routes(resources.stream().map(AddressResource::address).toList())
+                            .orThrow();
+            for (AddressResource resource : resources) {
+                if (resource.place(interfaces, routes) instanceof InterfaceSelector.Found found) {
+                    places.put(resource, found.index());
+                }
+            }
+        }
+        return places;
+    }
+}

@@ -1,0 +1,174 @@
+package heartbeat4j.host.address;
+
+import static heartbeat4j.core.Invariants.check;
+
+import heartbeat4j.core.resource.AddressArgument;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.host.netlink.AddressMessage;
+import heartbeat4j.host.netlink.AddressText;
+import heartbeat4j.host.netlink.InterfaceAddress;
+import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.host.netlink.Route;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/**
+ * The address that a resource of haresources stands for, read as the scripts IPaddr, IPaddr2 and
+ * IPv6addr read it.
+ *
+ * @param prefix where the operator wrote one
+ * @param interfaceName where the operator wrote one, without a label
+ */
+public record AddressResource(
+        Resource resource,
+        InetAddress address,
+        OptionalInt prefix,
+        Optional<String> interfaceName) {
+
+    /** What the daemon tells address scripts begins so; a script that names it understands it. */
+    public static final String VARIABLES = "HA_ADDRESS_";
+
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,3}");
+    private static final Pattern HEX_AND_COLONS = Pattern.compile("[0-9a-fA-F:.]+");
+    private static final int COLONS_OF_FULL_V6 = 7;
+
+    public AddressResource {
+        int bits = address.getAddress().length * Byte.SIZE;
+        check(prefix.stream().allMatch(p -> 0 <= p && p <= bits), "%s/%s", address, prefix);
+    }
+
+    /** Empty for a resource of another kind, and for what those scripts refuse as no address. */
+    public static Optional<AddressResource> of(Resource resource) {
+        return AddressArgument.of(resource).flatMap(argument -> read(resource, argument));
+    }
+
+    /**
+     * Whether the script is one of those that come with this program, changed by the operator or
+     * not, and so heeds what the daemon tells it; another one of the same name may stand in its
+     * place.
+     */
+    public static boolean heeds(Path script) {
+        return ScriptFingerprint.of(script).heedsDaemon();
+    }
+
+    /** The address that a script of ours adds; reads the script. */
+    public static Optional<AddressResource> of(Resource resource, Path script) {
+        return of(resource).filter(_ -> heeds(script));
+    }
+
+    private static Optional<AddressResource> read(Resource resource, AddressArgument argument) {
+        Optional<InetAddress> address =
+                argument.v6() ? v6(argument.address()) : v4(argument.address());
+        String mask = argument.mask();
+        OptionalInt prefix = mask.isEmpty() ? OptionalInt.empty() : prefix(mask);
+        int bits = argument.v6() ? 128 : 32;
+        boolean sound = mask.isEmpty() || (prefix.isPresent() && prefix.getAsInt() <= bits);
+        String name = argument.interfaceName();
+        Optional<String> on = name.isEmpty() ? Optional.empty() : Optional.of(name);
+        return address.filter(_ -> sound).map(a -> new AddressResource(resource, a, prefix, on));
+    }
+
+    private static Optional<InetAddress> v4(String text) {
+        String[] parts = text.split("\\.", -1);
+        byte[] bytes = new byte[parts.length];
+        for (int i = 0; i < parts.length; i++) {
+            if (!NUMBER.matcher(parts[i]).matches() || Integer.parseInt(parts[i]) > 255) {
+                return Optional.empty();
+            }
+            bytes[i] = (byte) Integer.parseInt(parts[i]);
+        }
+        return parts.length == 4 ? Optional.of(AddressMessage.ip(bytes)) : Optional.empty();
+    }
+
+    private static Optional<InetAddress> v6(String text) {
+        long colons = text.chars().filter(c -> c == ':').count();
+        // "2001:db8::" has lost its end when nothing follows it.
+        boolean torn = !text.contains("::") && colons < COLONS_OF_FULL_V6;
+        String whole = torn ? text + "::" : text;
+        if (!HEX_AND_COLONS.matcher(whole).matches()) {
+            return Optional.empty();
+        }
+        try {
+            // A text with a colon is never looked up as a name.
+            return Optional.of(InetAddress.getByName(whole)).filter(Inet6Address.class::isInstance);
+        } catch (UnknownHostException _) {
+            return Optional.empty();
+        }
+    }
+
+    private static OptionalInt prefix(String mask) {
+        if (NUMBER.matcher(mask).matches()) {
+            return OptionalInt.of(Integer.parseInt(mask));
+        }
+        Optional<InetAddress> dotted = v4(mask);
+        if (dotted.isEmpty()) {
+            return OptionalInt.empty();
+        }
+        int bits = 0;
+        for (byte part : dotted.get().getAddress()) {
+            bits = (bits << Byte.SIZE) | (part & 0xff);
+        }
+        int ones = Integer.numberOfLeadingZeros(~bits);
+        boolean contiguous = ones == Integer.SIZE || bits << ones == 0;
+        return contiguous ? OptionalInt.of(ones) : OptionalInt.empty();
+    }
+
+    /** Where it is on this host now, as the scripts' status looks for it; mostly at one place. */
+    public List<InterfaceAddress> places(
+            List<InterfaceState> interfaces, List<InterfaceAddress> addresses) {
+        List<Integer> on =
+                interfaces.stream().filter(mayBeOn(interfaces)).map(i -> i.index()).toList();
+        return addresses.stream()
+                .filter(there -> there.address().equals(address) && on.contains(there.index()))
+                .toList();
+    }
+
+    /**
+     * An interface that was renamed has taken the address along. What the loopback interface has
+     * reaches no client: a real server behind a load balancer has the address there too, and keeps
+     * it. Only who names that interface means it.
+     */
+    private Predicate<InterfaceState> mayBeOn(List<InterfaceState> interfaces) {
+        return interfaceName
+                .flatMap(name -> InterfaceState.named(name, interfaces))
+                .<Predicate<InterfaceState>>map(there -> there::equals)
+                .orElse(i -> !i.loopback());
+    }
+
+    /** Where its script will add it. */
+    public InterfaceSelector place(List<InterfaceState> interfaces, List<Route> routes) {
+        Optional<InterfaceState> on =
+                interfaceName.flatMap(name -> InterfaceState.named(name, interfaces));
+        if (interfaceName.isPresent() && on.isEmpty()) {
+            return new InterfaceSelector.Unknown();
+        }
+        OptionalInt index = on.stream().mapToInt(InterfaceState::index).findFirst();
+        List<Integer> loopback =
+                interfaces.stream().filter(InterfaceState::loopback).map(i -> i.index()).toList();
+        List<Route> usable =
+                routes.stream()
+                        .filter(r -> on.isPresent() || !loopback.contains(r.index()))
+                        .toList();
+        return InterfaceSelector.find(address, index, prefix, usable);
+    }
+
+    /** Why {@link #place} is not known. */
+    String placeless() {
+        return interfaceName
+                .map(name -> "there is no interface " + name)
+                .orElse("no interface has a route to it");
+    }
+
+    @Override
+    public String toString() {
+        return AddressText.of(address);
+    }
+}

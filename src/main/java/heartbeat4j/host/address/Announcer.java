@@ -1,0 +1,90 @@
+package heartbeat4j.host.address;
+
+import heartbeat4j.host.Outcome;
+import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.host.netlink.MacAddress;
+import heartbeat4j.host.packet.ArpPacket;
+import heartbeat4j.host.packet.FrameSocket;
+import heartbeat4j.host.packet.NeighbourPacket;
+
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Tells all neighbours on an interface that an address is at its hardware address now. Switches
+ * learn from it too, where to send. One round for each call; who repeats it, and how often, decides
+ * the caller. Belongs to one thread.
+ */
+public final class Announcer implements AutoCloseable {
+    /** Kept for all that are announced in one go. */
+    private final Map<Socket, FrameSocket> sockets = new HashMap<>();
+
+    private record Socket(int index, int protocol) {}
+
+    /** Whether this process may announce anything at all. */
+    public static Outcome allowed() {
+        try {
+            FrameSocket.mayOpen();
+            return new Outcome.Done();
+        } catch (IOException e) {
+            return new Outcome.Failed(e.getMessage());
+        }
+    }
+
+    /** Never waits. */
+    public Outcome announce(InterfaceState on, InetAddress address) {
+        if (on.mac().isEmpty() || on.loopback()) {
+            return new Outcome.Failed(on + " has no hardware address to announce");
+        }
+        MacAddress own = on.mac().get();
+        boolean v4 = address instanceof Inet4Address;
+        int protocol = v4 ? ArpPacket.PROTOCOL : NeighbourPacket.PROTOCOL;
+        try {
+            FrameSocket socket = socket(on, protocol);
+            if (v4) {
+                byte[] question = ArpPacket.announcement(own, address).encoded();
+                socket.send(MacAddress.BROADCAST, question);
+                byte[] answer = ArpPacket.unaskedReply(own, address).encoded();
+                socket.send(MacAddress.BROADCAST, answer);
+            } else {
+                NeighbourPacket told = NeighbourPacket.announcement(own, address, routes(on));
+                socket.send(told.group(), told.encoded());
+            }
+            return new Outcome.Done();
+        } catch (IOException e) {
+            return new Outcome.Failed(
+                    "cannot announce " + address.getHostAddress() + ": " + e.getMessage());
+        }
+    }
+
+    private FrameSocket socket(InterfaceState on, int protocol) throws IOException {
+        Socket key = new Socket(on.index(), protocol);
+        FrameSocket open = sockets.get(key);
+        if (open == null) {
+            open = FrameSocket.open(on, protocol);
+            sockets.put(key, open);
+        }
+        return open;
+    }
+
+    /** Neighbours that use this host as their router would stop it, were it said to be none. */
+    private static boolean routes(InterfaceState on) {
+        try {
+            Path file = Path.of("/proc/sys/net/ipv6/conf", on.name(), "forwarding");
+            return Files.readString(file).strip().equals("1");
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        sockets.values().forEach(FrameSocket::close);
+        sockets.clear();
+    }
+}

@@ -1,0 +1,263 @@
+package heartbeat4j.host.address;
+
+import static java.util.stream.Collectors.toMap;
+
+import heartbeat4j.host.netlink.InterfaceAddress;
+import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.host.netlink.MacAddress;
+import heartbeat4j.host.netlink.Netlink;
+import heartbeat4j.host.netlink.Route;
+
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/** Asks the neighbours for an address on the interface to which its script will add it. */
+public final class ConflictSearch {
+    private final NetworkSnapshot network;
+    private final Duration time;
+    private final Collection<InetAddress> hosts;
+
+    private ConflictSearch(NetworkSnapshot network, Duration time, Collection<InetAddress> hosts) {
+        this.network = network;
+        this.time = time;
+        this.hosts = hosts;
+    }
+
+    /**
+     * What was found.
+     *
+     * @param on the interface on which the neighbours were asked; empty where none could be
+     * @param host the one of the hosts that were asked for whose hardware address it is
+     * @param placed false while this host has no interface for the address: no script can add it
+     */
+    public record Finding(
+            AddressProbe.Answer answer,
+            String on,
+            Optional<InetAddress> host,
+            boolean placed,
+            Origin origin) {
+        public static Finding failed(String reason) {
+            return new Finding(
+                    new AddressProbe.Answer.Failed(reason),
+                    "",
+                    Optional.empty(),
+                    true,
+                    Origin.HOST);
+        }
+    }
+
+    /** Who sent a reply. */
+    public enum Origin {
+        HOST,
+        /** A switch or router, and no host was found behind it. */
+        PROXY,
+        /** A switch or router, but the address also answers ping. */
+        PROXY_FOR_LIVE_HOST
+    }
+
+    /**
+     * Blocks a platform thread for up to that time, less when somebody answers.
+     *
+     * @param time for all questions about the address together, and for those about each host; zero
+     *     to send nothing and only check that there is an interface
+     * @param hosts whom it may be, by the addresses from which they speak elsewhere
+     */
+    public static Map<AddressResource, Finding> find(
+            Collection<AddressResource> resources, Duration time, Collection<InetAddress> hosts) {
+        try (Netlink netlink = Netlink.open()) {
+            return new ConflictSearch(network(netlink, resources), time, hosts).all(resources);
+        } catch (IOException e) {
+            return resources.stream()
+                    .collect(toMap(it -> it, _ -> Finding.failed(e.getMessage()), (one, _) -> one));
+        }
+    }
+
+    private static Finding placeless(AddressResource resource) {
+        return new Finding(
+                new AddressProbe.Answer.Failed(resource.placeless()),
+                "",
+                Optional.empty(),
+                false,
+                Origin.HOST);
+    }
+
+    /** Routes only tell what the resource leaves open, and a router may have a great many. */
+    private static NetworkSnapshot network(Netlink netlink, Collection<AddressResource> resources)
+            throws IOException {
+        NetworkSnapshot network = NetworkSnapshot.read(netlink);
+        List<InetAddress> open =
+                resources.stream()
+                        .filter(it -> it.prefix().isEmpty() || it.interfaceName().isEmpty())
+                        .map(AddressResource::address)
+                        .toList();
+        return open.isEmpty() ? network : network.withRoutes(netlink, open);
+    }
+
+    /** The same for an address that this host has: whether another one has it too. */
+    public static AddressProbe.Answer again(
+            NetworkSnapshot network, InterfaceState on, InetAddress address, Duration time) {
+        Finding finding =
+                new ConflictSearch(network, time, List.of())
+                        .probe(on, List.of(address))
+                        .get(address);
+        return finding.origin() == Origin.PROXY ? new AddressProbe.Answer.Free() : finding.answer();
+    }
+
+    /** All that are asked for on one socket. */
+    private record Where(InterfaceState on, boolean v4) {}
+
+    private Map<AddressResource, Finding> all(Collection<AddressResource> resources) {
+        Map<AddressResource, Finding> findings = new ConcurrentHashMap<>();
+        Map<Where, List<AddressResource>> places = new LinkedHashMap<>();
+        for (AddressResource resource : resources) {
+            where(resource)
+                    .ifPresentOrElse(
+                            w -> places.computeIfAbsent(w, _ -> new ArrayList<>()).add(resource),
+                            () -> findings.put(resource, placeless(resource)));
+        }
+        if (places.size() == 1) {
+            places.forEach((where, there) -> findings.putAll(there(where, there)));
+            return findings;
+        }
+        List<Thread> threads = new ArrayList<>();
+        places.forEach(
+                (where, there) ->
+                        threads.add(
+                                Thread.ofPlatform()
+                                        .daemon()
+                                        .name("address question on " + where.on().name())
+                                        .start(() -> findings.putAll(there(where, there)))));
+        try {
+            for (Thread thread : threads) {
+                thread.join();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        resources.forEach(it -> findings.putIfAbsent(it, Finding.failed("it was not asked for")));
+        return findings;
+    }
+
+    private Optional<Where> where(AddressResource resource) {
+        return resource.place(network.interfaces(), network.routes())
+                        instanceof InterfaceSelector.Found(int index, int _)
+                ? network.interfaces().stream()
+                        .filter(on -> on.index() == index)
+                        .map(on -> new Where(on, resource.address() instanceof Inet4Address))
+                        .findFirst()
+                : Optional.empty();
+    }
+
+    private Map<AddressResource, Finding> there(Where where, List<AddressResource> resources) {
+        List<InetAddress> addresses =
+                resources.stream().map(AddressResource::address).distinct().toList();
+        Map<InetAddress, Finding> probed = time.isZero() ? Map.of() : probe(where.on(), addresses);
+        Finding placed =
+                new Finding(
+                        new AddressProbe.Answer.Free(),
+                        where.on().name(),
+                        Optional.empty(),
+                        true,
+                        Origin.HOST);
+        Map<AddressResource, Finding> findings = new LinkedHashMap<>();
+        resources.forEach(it -> findings.put(it, probed.getOrDefault(it.address(), placed)));
+        return findings;
+    }
+
+    private Map<InetAddress, Finding> probe(InterfaceState on, List<InetAddress> addresses) {
+        Duration wait = AddressProbe.perQuestion(time);
+        Set<MacAddress> ignored = new HashSet<>(own(network.interfaces()));
+        Map<InetAddress, AddressProbe.Answer> answers =
+                AddressProbe.ask(on, addresses, ignored, wait);
+        ProxyDetection detection = new ProxyDetection(network, on, wait);
+        Set<InetAddress> proxied = new HashSet<>(detection.proxied(answers));
+        if (!proxied.isEmpty()) {
+            // The proxy may only have been faster than an owner.
+            proxied.forEach(it -> mac(answers.get(it)).ifPresent(ignored::add));
+            Map<InetAddress, AddressProbe.Answer> others =
+                    AddressProbe.ask(on, List.copyOf(proxied), ignored, wait);
+            others.values().removeIf(it -> mac(it).filter(by -> !ignored.contains(by)).isEmpty());
+            others.keySet().removeAll(detection.proxied(others));
+            answers.putAll(others);
+            proxied.removeAll(others.keySet());
+        }
+        Set<InetAddress> live = proxied.isEmpty() ? Set.of() : detection.reachable(proxied);
+        Map<MacAddress, Optional<InetAddress>> known = new LinkedHashMap<>();
+        Map<InetAddress, Finding> findings = new LinkedHashMap<>();
+        for (InetAddress address : addresses) {
+            AddressProbe.Answer answer = answers.get(address);
+            Origin proxy = live.contains(address) ? Origin.PROXY_FOR_LIVE_HOST : Origin.PROXY;
+            Origin origin = proxied.contains(address) ? proxy : Origin.HOST;
+            Optional<InetAddress> host =
+                    mac(answer)
+                            .filter(_ -> origin == Origin.HOST)
+                            .flatMap(mac -> known.computeIfAbsent(mac, m -> host(m, on)));
+            findings.put(address, new Finding(answer, on.name(), host, true, origin));
+        }
+        return findings;
+    }
+
+    private static Optional<MacAddress> mac(AddressProbe.Answer answer) {
+        return switch (answer) {
+            case AddressProbe.Answer.Taken(var mac) -> Optional.of(mac);
+            case AddressProbe.Answer.Contested(var mac) -> Optional.of(mac);
+            case AddressProbe.Answer.Free _, AddressProbe.Answer.Failed _ -> Optional.empty();
+        };
+    }
+
+    /** The host that answers for its own address by that hardware address too. */
+    private Optional<InetAddress> host(MacAddress mac, InterfaceState on) {
+        Optional<InetAddress> from =
+                network.addresses().stream()
+                        .filter(ours -> ours.index() == on.index() && ours.ipv4())
+                        .map(InterfaceAddress::address)
+                        .findFirst();
+        Set<MacAddress> own = own(network.interfaces());
+        Duration wait = AddressProbe.perQuestion(time);
+        return hosts.stream()
+                .filter(h -> mac(AddressProbe.ask(on, from, h, own, wait)).equals(Optional.of(mac)))
+                .findFirst();
+    }
+
+    private static Set<MacAddress> own(List<InterfaceState> interfaces) {
+        return interfaces.stream().flatMap(i -> i.mac().stream()).collect(Collectors.toSet());
+    }
+
+    /**
+     * The hardware addresses with which this host has those addresses, when it has them: others can
+     * tell by them that a rival is this host.
+     */
+    public static Set<String> macs(List<AddressResource> resources) {
+        Set<String> macs = new TreeSet<>();
+        try (Netlink netlink = Netlink.open()) {
+            List<InterfaceState> interfaces = netlink.interfaces().orThrow();
+            List<InetAddress> addresses = resources.stream().map(r -> r.address()).toList();
+            List<Route> routes = netlink.routes(addresses).orThrow();
+            for (AddressResource resource : resources) {
+                if (resource.place(interfaces, routes) instanceof InterfaceSelector.Found found) {
+                    interfaces.stream()
+                            .filter(i -> i.index() == found.index() && !i.loopback())
+                            .flatMap(i -> i.mac().stream())
+                            .forEach(mac -> macs.add(mac.toString()));
+                }
+            }
+        } catch (IOException _) {
+            // Without it a rival is unknown to the others, which is said where it matters.
+            return Set.of();
+        }
+        return macs;
+    }
+}

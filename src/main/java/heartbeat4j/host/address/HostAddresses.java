@@ -1,0 +1,35 @@
+package heartbeat4j.host.address;
+
+import heartbeat4j.host.netlink.InterfaceAddress;
+import heartbeat4j.host.netlink.InterfaceState;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** What addresses this host has, found without a look at the others: there may be thousands. */
+public final class HostAddresses {
+    private final List<InterfaceState> interfaces;
+    private final Map<InetAddress, List<InterfaceAddress>> all = new HashMap<>();
+
+    public HostAddresses(List<InterfaceState> interfaces, List<InterfaceAddress> addresses) {
+        this.interfaces = interfaces;
+        addresses.forEach(this::add);
+    }
+
+    void add(InterfaceAddress address) {
+        all.computeIfAbsent(address.address(), _ -> new ArrayList<>(1)).add(address);
+    }
+
+    void remove(InterfaceAddress address) {
+        all.getOrDefault(address.address(), new ArrayList<>()).remove(address);
+    }
+
+    /** Where the address of a resource is. */
+    public List<InterfaceAddress> places(AddressResource resource) {
+        List<InterfaceAddress> there = all.getOrDefault(resource.address(), List.of());
+        return there.isEmpty() ? there : resource.places(interfaces, there);
+    }
+}

@@ -1,0 +1,90 @@
+package heartbeat4j.host.address;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * What a script does, as far as its text tells.
+ *
+ * @param fingerprint of the text without comments and indentation: two scripts that differ in
+ *     nothing else have the same; empty where there is no such file
+ * @param heedsDaemon it names what the daemon tells address scripts
+ */
+record ScriptFingerprint(String fingerprint, boolean heedsDaemon) {
+    private static final ScriptFingerprint NONE = new ScriptFingerprint("", false);
+
+    /** A script is far shorter; what is beyond is not looked at. */
+    private static final int BYTES_MAX = 1 << 18;
+
+    /** More than there are names of scripts; then all are read anew. */
+    private static final int KNOWN_MAX = 100;
+
+    private static final String STATE = "unix:ctime,ino,size";
+    private static final Pattern SPACE = Pattern.compile("[ \t]+");
+
+    private record Known(Map<String, Object> state, ScriptFingerprint text) {}
+
+    /** Each is asked about at every call of every address. */
+    private static final Map<Path, Known> KNOWN = new ConcurrentHashMap<>();
+
+    /** As the file is now. */
+    static ScriptFingerprint of(Path script) {
+        try {
+            Map<String, Object> state = Files.readAttributes(script, STATE);
+            Known known = KNOWN.get(script);
+            if (known != null && known.state().equals(state)) {
+                return known.text();
+            }
+            try (InputStream file = Files.newInputStream(script)) {
+                ScriptFingerprint text = read(file);
+                if (KNOWN.size() >= KNOWN_MAX) {
+                    KNOWN.clear();
+                }
+                KNOWN.put(script, new Known(state, text));
+                return text;
+            }
+        } catch (IOException _) {
+            return NONE;
+        }
+    }
+
+    /** The one of that name that came with this program, whatever was made of it since. */
+    static ScriptFingerprint shipped(String name) {
+        try (InputStream file =
+                ScriptFingerprint.class.getResourceAsStream("/resource.d/" + name)) {
+            return file == null ? NONE : read(file);
+        } catch (IOException _) {
+            return NONE;
+        }
+    }
+
+    private static ScriptFingerprint read(InputStream file) throws IOException {
+        String text = new String(file.readNBytes(BYTES_MAX), StandardCharsets.ISO_8859_1);
+        String code =
+                text.lines()
+                        .map(line -> SPACE.matcher(line.strip()).replaceAll(" "))
+                        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                        .collect(Collectors.joining("\n", "", "\n"));
+        return new ScriptFingerprint(fingerprint(code), text.contains(AddressResource.VARIABLES));
+    }
+
+    private static String fingerprint(String code) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            return HexFormat.of()
+                    .formatHex(digest.digest(code.getBytes(StandardCharsets.ISO_8859_1)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+}

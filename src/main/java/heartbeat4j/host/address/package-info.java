@@ -1,0 +1,2 @@
+/** Adds, probes and announces IP addresses. */
+package heartbeat4j.host.address;

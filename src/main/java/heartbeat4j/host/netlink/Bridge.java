@@ -1,0 +1,24 @@
+package heartbeat4j.host.netlink;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Knows whether anything is plugged into a bridge of this machine. */
+public final class Bridge {
+    private static final Path INTERFACES = Path.of("/sys/class/net");
+
+    private Bridge() {}
+
+    /** No interface belongs to it, which takes its carrier as well. */
+    public static boolean isEmpty(String name) {
+        try (DirectoryStream<Path> ports =
+                Files.newDirectoryStream(INTERFACES.resolve(name).resolve("brif"))) {
+            return !ports.iterator().hasNext();
+        } catch (IOException _) {
+            // It is no bridge, or has just gone.
+            return false;
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package heartbeat4j.host.netlink;
+
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Picks from the routes of this machine those that lead to a few addresses, and one for each
+ * router. A machine may have the routes of the whole internet: what is not picked costs no more
+ * than a look at its bytes.
+ */
+final class RouteFilter {
+    /** No interface has so many routers; those beyond are left out. */
+    private static final int ROUTERS_MAX = 1000;
+
+    private final List<byte[]> about;
+    private final Set<Router> routers = new HashSet<>();
+
+    private record Router(int index, ByteBuffer address) {}
+
+    RouteFilter(Collection<InetAddress> about) {
+        this.about = about.stream().map(InetAddress::getAddress).toList();
+    }
+
+    Optional<Route> picked(NetlinkMessage message) {
+        if (!RouteMessage.isMain(message)) {
+            return Optional.empty();
+        }
+        RouteMessage.Glance glance = RouteMessage.glance(message);
+        return leadsToOne(glance) || isByNewRouter(glance)
+                ? RouteMessage.decode(message)
+                : Optional.empty();
+    }
+
+    private boolean leadsToOne(RouteMessage.Glance route) {
+        for (byte[] address : about) {
+            if (address.length == route.addressBytes() && covers(route, address)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean covers(RouteMessage.Glance route, byte[] address) {
+        ByteBuffer destination = route.destination();
+        for (int bit = 0; bit < route.prefix(); bit += Byte.SIZE) {
+            int mask = 0xff00 >> Math.min(Byte.SIZE, route.prefix() - bit);
+            int at = bit / Byte.SIZE;
+            if (((destination.get(destination.position() + at) ^ address[at]) & mask & 0xff) != 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isByNewRouter(RouteMessage.Glance route) {
+        return route.gateway().hasRemaining()
+                && routers.size() < ROUTERS_MAX
+                && routers.add(new Router(route.index(), route.gateway()));
+    }
+}

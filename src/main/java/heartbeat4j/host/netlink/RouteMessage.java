@@ -1,0 +1,133 @@
+package heartbeat4j.host.netlink;
+
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** Routes in the kernel's words. */
+final class RouteMessage {
+    static final int GET = 26;
+
+    private static final int FIXED_BYTES = 12;
+    private static final int V4_BYTES = 4;
+    private static final int V6_BYTES = 16;
+    private static final int AF_INET = 2;
+    private static final int AF_INET6 = 10;
+    private static final int DESTINATION = 1;
+    private static final int INTERFACE = 4;
+    private static final int GATEWAY = 5;
+    private static final int SEVERAL_WAYS = 9;
+    private static final int TIMES = 12;
+    private static final int EXPIRES_AT = 8;
+    private static final int TICKS_A_SECOND = 100;
+    private static final int MAIN_TABLE = 254;
+    private static final int UNICAST = 1;
+    private static final int LINK_SCOPE = 253;
+    private static final int CLONED = 0x200;
+
+    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+
+    private RouteMessage() {}
+
+    static NetlinkMessage list() {
+        return new NetlinkMessage.Body()
+                .bytes(0, 0, 0, 0, 0, 0, 0, 0)
+                .word(0)
+                .message(GET, NetlinkMessage.DUMP);
+    }
+
+    /** Of the main table, to other hosts. */
+    static boolean isMain(NetlinkMessage message) {
+        byte[] body = message.body();
+        return body.length >= FIXED_BYTES
+                && (body[0] == AF_INET || body[0] == AF_INET6)
+                && Byte.toUnsignedInt(body[4]) == MAIN_TABLE
+                && body[7] == UNICAST
+                && (NetlinkMessage.wrap(body).getInt(8) & CLONED) == 0;
+    }
+
+    /**
+     * What decides whether a route is of interest, without a copy of anything.
+     *
+     * @param destination empty for the default route
+     * @param gateway empty where there is none, or several
+     */
+    record Glance(
+            int addressBytes, int prefix, int index, ByteBuffer destination, ByteBuffer gateway) {}
+
+    static Glance glance(NetlinkMessage message) {
+        ByteBuffer body = NetlinkMessage.wrap(message.body());
+        int index = 0;
+        ByteBuffer destination = NOTHING;
+        ByteBuffer gateway = NOTHING;
+        for (int at = FIXED_BYTES; at + 4 <= body.limit(); ) {
+            int length = Short.toUnsignedInt(body.getShort(at));
+            if (length < 4 || length > body.limit() - at) {
+                break;
+            }
+            switch (body.getShort(at + 2)) {
+                case DESTINATION -> destination = body.slice(at + 4, length - 4);
+                case GATEWAY -> gateway = body.slice(at + 4, length - 4);
+                case INTERFACE -> index = body.getInt(at + 4);
+                default -> {}
+            }
+            at += (length + 3) & ~3;
+        }
+        int bytes = body.get(0) == AF_INET6 ? V6_BYTES : V4_BYTES;
+        int prefix = destination.hasRemaining() ? Byte.toUnsignedInt(body.get(1)) : 0;
+        return new Glance(bytes, prefix, index, destination, gateway);
+    }
+
+    /** Empty for what leads to no interface, or {@linkplain #isMain is not of interest}. */
+    static Optional<Route> decode(NetlinkMessage message) {
+        Map<Integer, byte[]> attributes = message.attributes(FIXED_BYTES);
+        int index = index(attributes);
+        if (!isMain(message) || index == 0) {
+            return Optional.empty();
+        }
+        ByteBuffer fixed = message.fixed(FIXED_BYTES);
+        int family = Byte.toUnsignedInt(fixed.get());
+        int prefix = Byte.toUnsignedInt(fixed.get());
+        int scope = Byte.toUnsignedInt(fixed.get(6));
+        byte[] everything = new byte[family == AF_INET6 ? V6_BYTES : V4_BYTES];
+        byte[] destination = attributes.getOrDefault(DESTINATION, everything);
+        Optional<InetAddress> gateway =
+                Optional.ofNullable(attributes.get(GATEWAY)).map(AddressMessage::ip);
+        // The scope says it, but IPv6 has none.
+        boolean direct =
+                family == AF_INET
+                        ? scope == LINK_SCOPE
+                        : gateway.isEmpty() && !attributes.containsKey(SEVERAL_WAYS);
+        return Optional.of(
+                new Route(
+                        AddressMessage.ip(destination),
+                        prefix,
+                        index,
+                        gateway,
+                        direct,
+                        secondsLeft(attributes.getOrDefault(TIMES, new byte[0]))));
+    }
+
+    private static OptionalInt secondsLeft(byte[] times) {
+        int ticks =
+                times.length < EXPIRES_AT + Integer.BYTES
+                        ? 0
+                        : NetlinkMessage.wrap(times).getInt(EXPIRES_AT);
+        return ticks == 0 ? OptionalInt.empty() : OptionalInt.of(ticks / TICKS_A_SECOND);
+    }
+
+    /** Of several ways to one network the first; 0 for none. */
+    private static int index(Map<Integer, byte[]> attributes) {
+        byte[] one = attributes.get(INTERFACE);
+        if (one != null) {
+            return (int) NetlinkMessage.unsigned(one);
+        }
+        byte[] several = attributes.getOrDefault(SEVERAL_WAYS, new byte[0]);
+        // Length and flags of a way come before its interface.
+        return several.length < 2 * Integer.BYTES
+                ? 0
+                : NetlinkMessage.wrap(several).getInt(Integer.BYTES);
+    }
+}

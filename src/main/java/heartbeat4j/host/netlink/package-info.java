@@ -1,0 +1,2 @@
+/** Addresses, interfaces, routes and conntrack through netlink. */
+package heartbeat4j.host.netlink;

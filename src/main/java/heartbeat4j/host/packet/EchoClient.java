@@ -1,0 +1,48 @@
+package heartbeat4j.host.packet;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
+/**
+ * A program that asks one IPv4 address fifty times a second and prints a line for each answer: the
+ * microseconds since 1970 and the answer's time-to-live. It runs until it is killed.
+ */
+public final class EchoClient {
+    private static final Duration INTERVAL = Duration.ofMillis(20);
+
+    private EchoClient() {}
+
+    public static void main(String[] address) throws IOException {
+        InetAddress asked = InetAddress.getByName(address[0]);
+        // All requests are alike, so that an answer which comes late is still one.
+        EchoRequest request = EchoRequest.of(false, ProcessHandle.current().pid(), 0);
+        try (IcmpSocket socket = IcmpSocket.open(false)) {
+            for (long next = System.nanoTime(); ; next += INTERVAL.toNanos()) {
+                ask(socket, asked, request);
+                for (long left = next + INTERVAL.toNanos() - System.nanoTime();
+                        left > 0;
+                        left = next + INTERVAL.toNanos() - System.nanoTime()) {
+                    socket.receive(Duration.ofNanos(left))
+                            .filter(answer -> request.answeredBy(answer.message()))
+                            .ifPresent(EchoClient::print);
+                }
+            }
+        }
+    }
+
+    private static void ask(IcmpSocket socket, InetAddress asked, EchoRequest request) {
+        try {
+            socket.send(asked, request.message());
+        } catch (IOException _) {
+            // "No route to host", while nobody has the address: the next request will tell more.
+        }
+    }
+
+    private static void print(IcmpSocket.Received answer) {
+        long micros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+        System.out.println(micros + " " + answer.timeToLive());
+    }
+}

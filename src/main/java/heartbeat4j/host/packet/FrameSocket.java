@@ -1,0 +1,222 @@
+package heartbeat4j.host.packet;
+
+import static heartbeat4j.host.packet.PacketFilter.ALL_BYTES;
+import static heartbeat4j.host.packet.PacketFilter.JUMP_EQUAL;
+import static heartbeat4j.host.packet.PacketFilter.LOAD_BYTE;
+import static heartbeat4j.host.packet.PacketFilter.RETURN;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
+
+import heartbeat4j.host.NativeCallException;
+import heartbeat4j.host.NativeSocket;
+import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.host.netlink.MacAddress;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.StandardProtocolFamily;
+import java.nio.ByteOrder;
+import java.nio.channels.DatagramChannel;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Sends and hears the packets by which neighbours on one interface find each other: ARP, or the
+ * neighbour messages of IPv6. Hears what others send only. Belongs to one thread; needs
+ * CAP_NET_RAW.
+ */
+public final class FrameSocket implements AutoCloseable {
+    private static final int AF_PACKET = 17;
+    private static final int ADDRESS_BYTES = 20;
+    private static final int PROTOCOL_AT = 2;
+    private static final int INTERFACE_AT = 4;
+    private static final int MAC_LENGTH_AT = 11;
+    private static final int MAC_AT = 12;
+
+    /** Neighbours' packets are far shorter; of a longer one the rest is cut off. */
+    private static final int RECEIVE_BYTES = 2048;
+
+    /** So many wait to be closed; whoever brings one more closes it himself. */
+    private static final int CLOSING_MAX = 32;
+
+    /** The kernel takes some 10 ms to close one, for which no address is to wait. */
+    private static final Executor CLOSER =
+            new ThreadPoolExecutor(
+                    0,
+                    1,
+                    1,
+                    TimeUnit.SECONDS,
+                    new ArrayBlockingQueue<>(CLOSING_MAX),
+                    Thread.ofPlatform().daemon().name("socket closer").factory(),
+                    new ThreadPoolExecutor.CallerRunsPolicy());
+
+    private static final int ICMP_V6 = 58;
+
+    /** Passes neighbour messages of IPv6, so that all other traffic is not even looked at. */
+    private static final int[][] NEIGHBOUR_MESSAGES = {
+        {LOAD_BYTE, 0, 0, 6},
+        {JUMP_EQUAL, 0, 4, ICMP_V6},
+        {LOAD_BYTE, 0, 0, 40},
+        {JUMP_EQUAL, 1, 0, NeighbourPacket.SOLICITATION},
+        {JUMP_EQUAL, 0, 1, NeighbourPacket.ADVERTISEMENT},
+        {RETURN, 0, 0, ALL_BYTES},
+        {RETURN, 0, 0, 0},
+    };
+
+    private static final ValueLayout.OfShort NETWORK_SHORT =
+            JAVA_SHORT.withOrder(ByteOrder.BIG_ENDIAN);
+
+    private final Arena arena = Arena.ofShared();
+    private final MemorySegment buffer = arena.allocate(RECEIVE_BYTES);
+    private final MemorySegment sender = arena.allocate(ADDRESS_BYTES, Integer.BYTES);
+    private final NativeSocket socket;
+    private final int index;
+    private final int protocol;
+
+    /** The kernel asks the switches for as long as it is open. */
+    private Optional<DatagramChannel> member = Optional.empty();
+
+    /**
+     * A packet without its Ethernet header.
+     *
+     * @param from the hardware address in that header
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    public // never compared
+    record Frame(MacAddress from, byte[] packet) {}
+
+    private FrameSocket(NativeSocket socket, int index, int protocol) {
+        this.socket = socket;
+        this.index = index;
+        this.protocol = protocol;
+    }
+
+    /**
+     * Opens a socket for one protocol on one interface.
+     *
+     * @param protocol {@link ArpPacket#PROTOCOL} or {@link NeighbourPacket#PROTOCOL}
+     * @throws IOException with cause and fix
+     */
+    public static FrameSocket open(InterfaceState on, int protocol) throws IOException {
+        try {
+            // Protocol 0: nothing is received before the filter is in place.
+            NativeSocket socket = NativeSocket.open(AF_PACKET, NativeSocket.DATAGRAM, 0);
+            FrameSocket frames = new FrameSocket(socket, on.index(), protocol);
+            try {
+                frames.listen();
+                return frames;
+            } catch (NativeCallException e) {
+                frames.close();
+                throw e;
+            }
+        } catch (NativeCallException e) {
+            throw new IOException(explained(on, e), e);
+        }
+    }
+
+    /**
+     * Tests whether this process may open a packet socket.
+     *
+     * @throws IOException with cause and fix, where this process may not open one
+     */
+    public static void mayOpen() throws IOException {
+        try {
+            NativeSocket.open(AF_PACKET, NativeSocket.DATAGRAM, 0).close();
+        } catch (NativeCallException e) {
+            throw new IOException(explained("any interface", e), e);
+        }
+    }
+
+    private static String explained(Object on, NativeCallException e) {
+        String fix =
+                switch (e.errno()) {
+                    case NativeCallException.EPERM ->
+                            "; start heartbeat as root, or with the capability CAP_NET_RAW";
+                    case NativeCallException.ENODEV -> "; see \"ip link\"";
+                    default -> "";
+                };
+        return "cannot speak to the neighbours on " + on + ": " + e.getMessage() + fix;
+    }
+
+    private void listen() throws NativeCallException {
+        if (protocol == NeighbourPacket.PROTOCOL) {
+            PacketFilter.attach(socket, NEIGHBOUR_MESSAGES);
+        }
+        try (Arena local = Arena.ofConfined()) {
+            socket.bind(address(local, new MacAddress(0)));
+        }
+    }
+
+    private MemorySegment address(Arena local, MacAddress mac) {
+        MemorySegment address = local.allocate(ADDRESS_BYTES, Integer.BYTES);
+        address.set(JAVA_SHORT, 0, (short) AF_PACKET);
+        address.set(NETWORK_SHORT, PROTOCOL_AT, (short) protocol);
+        address.set(JAVA_INT, INTERFACE_AT, index);
+        address.set(JAVA_BYTE, MAC_LENGTH_AT, (byte) MacAddress.BYTES);
+        MemorySegment.copy(mac.bytes(), 0, address, JAVA_BYTE, MAC_AT, MacAddress.BYTES);
+        return address;
+    }
+
+    /**
+     * Hears what is sent to that group of IPv6 hosts on switches too that pass it only to those who
+     * have asked for it. This socket alone asks nobody: it takes what comes.
+     */
+    public void join(InetAddress group) {
+        try {
+            if (member.isEmpty()) {
+                member = Optional.of(DatagramChannel.open(StandardProtocolFamily.INET6));
+            }
+            member.get().join(group, NetworkInterface.getByIndex(index));
+        } catch (IOException _) {
+            // Most switches pass it to everybody.
+        }
+    }
+
+    /** Never waits: where there is no room the packet is refused. */
+    public void send(MacAddress to, byte[] packet) throws IOException {
+        try (Arena local = Arena.ofConfined()) {
+            socket.send(packet, NativeSocket.DO_NOT_WAIT, address(local, to));
+        }
+    }
+
+    /** Waits for the next packet; empty when none came in time. */
+    public Optional<Frame> receive(Duration limit) throws IOException {
+        if (!socket.await(limit.isNegative() ? Duration.ZERO : limit)) {
+            return Optional.empty();
+        }
+        OptionalInt length = socket.receive(buffer, sender);
+        if (length.isEmpty() || sender.get(JAVA_BYTE, MAC_LENGTH_AT) != MacAddress.BYTES) {
+            return Optional.empty();
+        }
+        byte[] mac = sender.asSlice(MAC_AT, MacAddress.BYTES).toArray(JAVA_BYTE);
+        byte[] packet = buffer.asSlice(0, length.getAsInt()).toArray(JAVA_BYTE);
+        return Optional.of(new Frame(MacAddress.of(mac), packet));
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (member.isPresent()) {
+                member.get().close();
+            }
+        } catch (IOException _) {
+            // It is closed all the same.
+        }
+        CLOSER.execute(
+                () -> {
+                    socket.close();
+                    arena.close();
+                });
+    }
+}

@@ -1,0 +1,50 @@
+package heartbeat4j.host.packet;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+
+import heartbeat4j.host.Descriptors;
+import heartbeat4j.host.NativeCallException;
+import heartbeat4j.host.NativeSocket;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.DatagramChannel;
+
+/**
+ * Joins a socket to a multicast group on an interface that is told by its index. The JDK tells an
+ * IPv4 interface by one of its addresses, which may be on another interface too, or be gone.
+ */
+public final class MulticastGroup {
+    private static final int IPPROTO_IP = 0;
+    private static final int IP_ADD_MEMBERSHIP = 35;
+    private static final int IPPROTO_IPV6 = 41;
+    private static final int IPV6_JOIN_GROUP = 20;
+
+    private MulticastGroup() {}
+
+    /** Ends with the socket. */
+    public static void join(DatagramChannel socket, InetAddress group, int interfaceIndex)
+            throws IOException {
+        int descriptor = Descriptors.of(socket);
+        boolean v4 = group instanceof Inet4Address;
+        byte[] address = group.getAddress();
+        // The group, for IPv4 an address of the interface, which counts for nothing, and the index.
+        int bytes = address.length + (v4 ? address.length : 0) + Integer.BYTES;
+        ByteBuffer request = ByteBuffer.allocate(bytes).order(ByteOrder.nativeOrder());
+        request.put(address).putInt(bytes - Integer.BYTES, interfaceIndex);
+        try (Arena arena = Arena.ofConfined()) {
+            NativeSocket.set(
+                    descriptor,
+                    v4 ? IPPROTO_IP : IPPROTO_IPV6,
+                    v4 ? IP_ADD_MEMBERSHIP : IPV6_JOIN_GROUP,
+                    arena.allocateFrom(JAVA_BYTE, request.array()));
+        } catch (NativeCallException e) {
+            throw new IOException(
+                    "cannot join group " + group.getHostAddress() + ": " + e.getMessage(), e);
+        }
+    }
+}

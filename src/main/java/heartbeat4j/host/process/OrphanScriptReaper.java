@@ -1,0 +1,86 @@
+package heartbeat4j.host.process;
+
+import heartbeat4j.host.Libc;
+
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Ends the scripts that a killed daemon has left running: such a start may finish long after its
+ * group was given to another node. What a script had started before it ended is not touched.
+ */
+final class OrphanScriptReaper {
+    private OrphanScriptReaper() {}
+
+    /**
+     * Blocks for at most the grace and some seconds, however many scripts there are.
+     *
+     * @param undying learns of each start that survives
+     */
+    static List<ScriptRunner.Ended> end(Path folder, Duration grace, UnkillableCommands undying) {
+        Map<RunRecord, List<Long>> running = new LinkedHashMap<>();
+        for (Path file : records(folder)) {
+            RunRecord.read(file)
+                    .filter(RunRecord::scriptRuns)
+                    .ifPresent(run -> running.put(run, groupsOf(run)));
+        }
+        List<Long> survivors = end(running.values().stream().flatMap(List::stream).toList(), grace);
+        List<Path> obsolete = new ArrayList<>(records(folder));
+        List<ScriptRunner.Ended> ended = new ArrayList<>();
+        running.forEach(
+                (run, groups) -> {
+                    List<Long> alive = groups.stream().filter(survivors::contains).toList();
+                    if (run.isStart() && !alive.isEmpty()) {
+                        undying.remember(RunRecord.withoutVerb(run.script()), alive);
+                        obsolete.remove(run.file());
+                    }
+                    ended.add(
+                            new ScriptRunner.Ended(
+                                    run.abbreviated(), run.group(), alive.isEmpty()));
+                });
+        // Last: should this daemon be killed too, the next one goes on from here.
+        obsolete.forEach(RunRecord::forget);
+        return ended;
+    }
+
+    /** Returns the groups that survive. */
+    private static List<Long> end(List<Long> groups, Duration grace) {
+        for (long group : groups) {
+            boolean unused = Libc.signalGroup(group, Libc.SIGTERM);
+        }
+        try {
+            return ProcessGroup.kill(ProcessGroup.await(groups, grace));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return groups;
+        }
+    }
+
+    private static List<Long> groupsOf(RunRecord run) {
+        List<Long> groups = new ArrayList<>(List.of(run.group()));
+        if (run.isStart()) {
+            groups.addAll(ProcessGroup.groupsBelow(run.group()));
+        }
+        return groups;
+    }
+
+    private static List<Path> records(Path folder) {
+        List<Path> files = new ArrayList<>();
+        try (DirectoryStream<Path> found =
+                Files.newDirectoryStream(folder, "*" + RunRecord.SUFFIX)) {
+            found.forEach(files::add);
+        } catch (IOException | DirectoryIteratorException e) {
+            // No folder yet: nothing was running.
+            return List.of();
+        }
+        return files;
+    }
+}

@@ -1,0 +1,87 @@
+package heartbeat4j.host.process;
+
+import heartbeat4j.host.process.RunRecord.ProcessStat;
+
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Counts the processes of one program. It remembers the ones it has found, so that all processes of
+ * the machine are looked at only when some of them are gone.
+ */
+public final class ProgramCount {
+    private static final Path PROC = Path.of("/proc");
+
+    private final String name;
+    private final String shortName;
+    private List<Long> found = List.of();
+
+    /**
+     * For the processes of one program.
+     *
+     * @param name as {@code ps -e} shows it, or that of the program file; exactly, and in full
+     */
+    public ProgramCount(String name) {
+        this.name = name;
+        this.shortName = name.substring(0, Math.min(name.length(), ProcessStat.NAME_MAX));
+    }
+
+    /** How many run now; may be less than all when that is enough. The dead do not count. */
+    public int count(int enough) throws IOException {
+        found = found.stream().filter(this::matches).toList();
+        if (found.size() < enough) {
+            found = all();
+        }
+        return found.size();
+    }
+
+    private List<Long> all() throws IOException {
+        List<Long> matching = new ArrayList<>();
+        try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {
+            for (Path process : processes) {
+                long id = Long.parseLong(process.getFileName().toString());
+                if (matches(id)) {
+                    matching.add(id);
+                }
+            }
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        }
+        return List.copyOf(matching);
+    }
+
+    private boolean matches(long process) {
+        return ProcessStat.of(process)
+                .filter(stat -> !stat.dead())
+                .filter(stat -> stat.name().equals(shortName) && isWhole(process))
+                .isPresent();
+    }
+
+    /** The kernel cuts long names: then the file or the first words of the command decide. */
+    private boolean isWhole(long process) {
+        if (name.length() <= ProcessStat.NAME_MAX) {
+            return true;
+        }
+        Path folder = PROC.resolve(Long.toString(process));
+        try {
+            if (Files.readSymbolicLink(folder.resolve("exe")).endsWith(name)) {
+                return true;
+            }
+            // A script is the first argument of its interpreter, or follows its switches.
+            for (String word : Files.readString(folder.resolve("cmdline")).split("\0")) {
+                if (word.equals(name) || word.endsWith("/" + name)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException e) {
+            // It has ended meanwhile.
+            return false;
+        }
+    }
+}

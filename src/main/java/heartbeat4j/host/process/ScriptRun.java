@@ -1,0 +1,283 @@
+package heartbeat4j.host.process;
+
+import heartbeat4j.core.resource.JobId;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.host.DurableFile;
+import heartbeat4j.host.Libc;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/**
+ * One script run, from its start to its result. The script leads a session of its own, so that it
+ * and all it started can be signalled as one group.
+ *
+ * <pre>
+ *   waiting --turn--> running --exit--------------------------> result
+ *      |                 |                                        ^
+ *      |                 +--limit or kill--> TERM --grace--> KILL-+
+ *      +--kill----------------------------------------------------+
+ * </pre>
+ */
+final class ScriptRun {
+    /** A process that the kernel takes so long to make does not exist for us. */
+    private static final Duration START_MAX = Duration.ofSeconds(5);
+
+    /** Between TERM and KILL of an aborted call; short, because a peer is about to take over. */
+    private static final Duration ABORT_GRACE = Duration.ofMillis(200);
+
+    private static final Duration LOOK_INTERVAL = Duration.ofMillis(250);
+    private static final int KILLED_EXIT_CODE = 128 + Libc.SIGKILL;
+    private static final int COMPLAINT_MAX = 500;
+
+    // $1 is the record, $2 and $3 are the output files, the rest is the command. The redirections
+    // come last, so that the shell's own complaint ("not found") is kept too.
+    private static final String PROLOGUE =
+            "umask 022; r=$1 o=$2 e=$3; shift 3; "
+                    + RunRecord.SHELL
+                    + "exec \"$@\" </dev/null >>\"$o\" 2>>\"$e\"";
+
+    // The same for a command with its user before it.
+    private static final String PROLOGUE_OF_USER =
+            "umask 022; r=$1 o=$2 e=$3; shift 3; "
+                    + RunRecord.SHELL
+                    + "exec </dev/null >>\"$o\" 2>>\"$e\"; u=$1 c=$2; shift 2; ";
+
+    // A script may want to open its own output anew (>/dev/stderr), so the files become its user's.
+    private static final String HAND_OVER_OUTPUT = "chown \"$u\" \"$o\" \"$e\" || exit 1; ";
+
+    private sealed interface Wake {
+        record Exited(int code) implements Wake {}
+
+        record NotStarted(String reason) implements Wake {}
+
+        record KillWanted() implements Wake {}
+    }
+
+    /**
+     * What is to be run.
+     *
+     * @param environment asked for when it is run
+     * @param user as whom, for a command that may have arguments of its own; absent: as the daemon
+     */
+    record Job(
+            JobId id,
+            Optional<String> user,
+            String command,
+            List<String> arguments,
+            Supplier<Map<String, String>> environment,
+            Duration limit) {}
+
+    /** Where and how it is run. */
+    record Place(
+            Path setsid, Path workingDirectory, Duration killGrace, UnkillableCommands undying) {}
+
+    private final Job job;
+    private final Place place;
+    private final Path record;
+    private final OutputFile output;
+    private final OutputFile errors;
+    private final CompletableFuture<Process> process = new CompletableFuture<>();
+    private final AtomicBoolean killWanted = new AtomicBoolean();
+    private final AtomicBoolean aborted = new AtomicBoolean();
+    // Room for all there can be: one end, and one kill.
+    private final BlockingQueue<Wake> wakes = new ArrayBlockingQueue<>(2);
+
+    ScriptRun(Job job, Place place, Path record, OutputFile output, OutputFile errors) {
+        this.job = job;
+        this.place = place;
+        this.record = record;
+        this.output = output;
+        this.errors = errors;
+    }
+
+    void kill() {
+        if (killWanted.compareAndSet(false, true)) {
+            wakes.add(new Wake.KillWanted());
+        }
+    }
+
+    void abort() {
+        aborted.set(true);
+        kill();
+    }
+
+    /** For a run that has not had its turn yet. */
+    boolean isKillWanted() {
+        return killWanted.get();
+    }
+
+    boolean isStop() {
+        return is(Verb.STOP);
+    }
+
+    /** The command, or for a resource script the resource, whatever the verb. */
+    private String subject() {
+        List<String> arguments = job.arguments();
+        return job.user().isPresent() || arguments.isEmpty()
+                ? job.command()
+                : RunRecord.withoutVerb(job.command() + " " + String.join(" ", arguments));
+    }
+
+    private boolean is(Verb verb) {
+        return !job.arguments().isEmpty()
+                && job.arguments().getLast().equals(verb.word())
+                && job.user().isEmpty();
+    }
+
+    static ScriptResult neverStarted(String reason) {
+        return new ScriptResult(ScriptResult.NOT_EXECUTED, false, "", reason);
+    }
+
+    /**
+     * Blocks until the run is over.
+     *
+     * @param goesOn called when it has been at work for a while
+     */
+    ScriptResult perform(Runnable goesOn) throws InterruptedException {
+        Optional<String> hindrance = place.undying().against(subject());
+        if (hindrance.isPresent()) {
+            return neverStarted(hindrance.get());
+        }
+        try {
+            output.create();
+            errors.create();
+        } catch (IOException e) {
+            return neverStarted(
+                    "not run, its output has no place: " + DurableFile.explain(output.file(), e));
+        }
+        Thread.ofPlatform().daemon().name("script " + job.id().number()).start(this::execute);
+        try {
+            return await(goesOn);
+        } finally {
+            RunRecord.forget(record);
+        }
+    }
+
+    private void execute() {
+        try {
+            int code =
+                    ProcessLauncher.shell(
+                            place.setsid(),
+                            job.user().map(ScriptRun::prologue).orElse(PROLOGUE),
+                            arguments(),
+                            place.workingDirectory(),
+                            job.environment().get(),
+                            process);
+            wakes.add(new Wake.Exited(code));
+        } catch (IOException e) {
+            wakes.add(new Wake.NotStarted("cannot run " + job.command() + ": " + e.getMessage()));
+        }
+    }
+
+    private static String prologue(String user) {
+        return PROLOGUE_OF_USER
+                + (UserCommand.isOurs(user) ? "" : HAND_OVER_OUTPUT)
+                + UserCommand.shell(user);
+    }
+
+    private List<String> arguments() {
+        List<String> words = new ArrayList<>();
+        words.add(record.toString());
+        words.add(output.file().toString());
+        words.add(errors.file().toString());
+        job.user().ifPresent(words::add);
+        words.add(job.command());
+        words.addAll(job.arguments());
+        return words;
+    }
+
+    private ScriptResult await(Runnable goesOn) throws InterruptedException {
+        long start = System.nanoTime();
+        while (true) {
+            long left = job.limit().toNanos() - (System.nanoTime() - start);
+            Wake wake =
+                    left <= 0
+                            ? wakes.poll()
+                            : wakes.poll(
+                                    Math.min(left, LOOK_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
+            output.copyNews();
+            errors.copyNews();
+            if (wake == null && left > 0) {
+                goesOn.run();
+                continue;
+            }
+            return switch (wake) {
+                case null -> killed(true, "killed: not finished within " + seconds(job.limit()));
+                case Wake.KillWanted _ -> killed(false, "killed on request");
+                case Wake.Exited exited -> finished(exited.code());
+                case Wake.NotStarted not -> neverStarted(not.reason());
+            };
+        }
+    }
+
+    private static String seconds(Duration duration) {
+        return duration.toMillis() % 1000 == 0
+                ? duration.toSeconds() + " s"
+                : duration.toMillis() + " ms";
+    }
+
+    private ScriptResult finished(int code) {
+        String complaint = lastLine(errors.tail());
+        if (complaint.isEmpty() && code != 0) {
+            complaint = lastLine(output.tail());
+        }
+        return new ScriptResult(code, false, output.tail(), complaint);
+    }
+
+    private ScriptResult killed(boolean timedOut, String reason) throws InterruptedException {
+        boolean dead = killGroup();
+        output.copyNews();
+        errors.copyNews();
+        String last = lastLine(errors.tail());
+        String complaint =
+                reason
+                        + (dead ? "" : ", but it does not die (see its state in ps: D = disk wait)")
+                        + (last.isEmpty() ? "" : "; its last words: " + last);
+        return new ScriptResult(KILLED_EXIT_CODE, timedOut, output.tail(), complaint);
+    }
+
+    private boolean killGroup() throws InterruptedException {
+        Optional<Process> leader = leader();
+        if (leader.isEmpty()) {
+            return true;
+        }
+        Duration grace = aborted.get() ? ABORT_GRACE : place.killGrace();
+        if (job.user().isEmpty() && !is(Verb.START)) {
+            return ProcessGroup.end(leader.get(), grace);
+        }
+        // A start that survives KILL, such as a mount in disk wait, may still take effect. Until
+        // it is gone, no stop or status may report the resource as stopped.
+        List<Long> survivors = ProcessGroup.endWithChildren(leader.get(), grace);
+        place.undying().remember(subject(), survivors);
+        return survivors.isEmpty();
+    }
+
+    private Optional<Process> leader() throws InterruptedException {
+        try {
+            return Optional.of(process.get(START_MAX.toNanos(), TimeUnit.NANOSECONDS));
+        } catch (ExecutionException | TimeoutException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static String lastLine(String text) {
+        String stripped = text.strip();
+        String line = stripped.substring(stripped.lastIndexOf('\n') + 1).strip();
+        return line.length() <= COMPLAINT_MAX ? line : line.substring(0, COMPLAINT_MAX);
+    }
+}

@@ -1,0 +1,2 @@
+/** Runs scripts and respawned programs. */
+package heartbeat4j.host.process;

@@ -1,0 +1,71 @@
+package heartbeat4j.host.state;
+
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.host.DurableFile;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** Keeps the newest known generation of each peer across reboots: a line "NODE NUMBER" for each. */
+public final class PeerGenerationsFile {
+    private final Path file;
+    private final Executor writer;
+    private final Consumer<String> errors;
+    private volatile SortedMap<NodeName, Generation> generations;
+
+    /**
+     * Reads the file; a missing file or a damaged line leaves those peers unknown.
+     *
+     * @param writer runs the writes, so that a slow disk delays no heartbeat
+     */
+    public PeerGenerationsFile(Path stateDirectory, Executor writer, Consumer<String> errors) {
+        this.file = stateDirectory.resolve("peer_generations");
+        this.writer = writer;
+        this.errors = errors;
+        this.generations = read(file);
+    }
+
+    private static SortedMap<NodeName, Generation> read(Path file) {
+        SortedMap<NodeName, Generation> found = new TreeMap<>();
+        try {
+            for (String line : Files.readAllLines(file)) {
+                String[] fields = line.split(" ");
+                if (fields.length == 2
+                        && NodeName.isValid(fields[0])
+                        && fields[1].matches("\\d{1,18}")) {
+                    found.put(NodeName.of(fields[0]), new Generation(Long.parseLong(fields[1])));
+                }
+            }
+            return found;
+        } catch (IOException _) {
+            return found;
+        }
+    }
+
+    /** The last stored value, even if it has not reached the disk yet. */
+    public SortedMap<NodeName, Generation> get() {
+        return new TreeMap<>(generations);
+    }
+
+    public void store(SortedMap<NodeName, Generation> changed) {
+        generations = new TreeMap<>(changed);
+        writer.execute(this::write);
+    }
+
+    private synchronized void write() {
+        StringBuilder text = new StringBuilder();
+        generations.forEach((node, generation) -> text.append(node + " " + generation + "\n"));
+        try {
+            DurableFile.replace(file, text.toString().getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            errors.accept(DurableFile.explain(file, e));
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package heartbeat4j.link;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketOption;
+import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The sockets of one link: one receives on the port, one for each address that the link speaks from
+ * sends from a port of its own. All are tied to the device, so that two interfaces are two
+ * independent links.
+ */
+final class LinkSockets implements Closeable {
+    /** A burst of the longest packets fits; the kernel may grant less. */
+    private static final int BUFFER_BYTES = 1 << 20;
+
+    /** Low delay, as Heartbeat marks its unicast packets. */
+    private static final int LOW_DELAY = 0x10;
+
+    private final Medium medium;
+    private final Device device;
+    private final Devices devices;
+    private final LinkDestinations route;
+    private final DatagramChannel in;
+    private final Map<Optional<InetAddress>, DatagramChannel> out = new LinkedHashMap<>();
+
+    private LinkSockets(Medium medium, Device device, Devices devices, LinkDestinations route)
+            throws IOException {
+        this.medium = medium;
+        this.device = device;
+        this.devices = devices;
+        this.route = route;
+        this.in = DatagramChannel.open(medium.family());
+    }
+
+    static LinkSockets open(Medium medium, Device device, LinkDestinations route, Devices devices)
+            throws IOException {
+        LinkSockets sockets = new LinkSockets(medium, device, devices, route);
+        try {
+            sockets.openForReceiving();
+            for (LinkDestinations.Way way : route.ways()) {
+                if (!sockets.out.containsKey(way.from())) {
+                    sockets.openForSending(way.from());
+                }
+            }
+            return sockets;
+        } catch (IOException | RuntimeException e) {
+            sockets.close();
+            throw e;
+        }
+    }
+
+    private void openForReceiving() throws IOException {
+        // Before the port: whether it is in use is a matter of the device then.
+        devices.bind(in, device);
+        in.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+        in.setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES);
+        switch (medium) {
+            case Medium.Ucast _ -> {
+                in.setOption(StandardSocketOptions.SO_REUSEPORT, true);
+                in.bind(new InetSocketAddress(any(), medium.port()));
+            }
+            case Medium.Bcast _ -> in.bind(new InetSocketAddress(any(), medium.port()));
+            case Medium.Mcast mcast -> {
+                in.bind(new InetSocketAddress(mcast.group(), mcast.port()));
+                devices.join(in, mcast.group(), device);
+            }
+        }
+    }
+
+    private InetAddress any() throws IOException {
+        int bytes = medium.family() == StandardProtocolFamily.INET6 ? 16 : 4;
+        return InetAddress.getByAddress(new byte[bytes]);
+    }
+
+    private void openForSending(Optional<InetAddress> from) throws IOException {
+        DatagramChannel channel = DatagramChannel.open(medium.family());
+        out.put(from, channel);
+        devices.bind(channel, device);
+        channel.setOption(StandardSocketOptions.SO_SNDBUF, BUFFER_BYTES);
+        switch (medium) {
+            case Medium.Ucast ucast -> {
+                if (ucast.family() == StandardProtocolFamily.INET) {
+                    channel.setOption(StandardSocketOptions.IP_TOS, LOW_DELAY);
+                }
+            }
+            case Medium.Bcast _ -> channel.setOption(StandardSocketOptions.SO_BROADCAST, true);
+            // Not IP_MULTICAST_IF: Java gives the kernel an address for it, which may go.
+            case Medium.Mcast mcast -> {
+                set(channel, StandardSocketOptions.IP_MULTICAST_TTL, mcast.ttl());
+                set(channel, StandardSocketOptions.IP_MULTICAST_LOOP, mcast.loop());
+            }
+        }
+        channel.bind(new InetSocketAddress(from.isPresent() ? from.get() : any(), 0));
+    }
+
+    private static <T> void set(DatagramChannel channel, SocketOption<T> option, T value)
+            throws IOException {
+        channel.setOption(option, value);
+    }
+
+    LinkDestinations route() {
+        return route;
+    }
+
+    DatagramChannel in() {
+        return in;
+    }
+
+    boolean areOpen() {
+        return in.isOpen() && out.values().stream().allMatch(DatagramChannel::isOpen);
+    }
+
+    void send(byte[] packet, LinkDestinations.Way way) throws IOException {
+        out.get(way.from()).send(ByteBuffer.wrap(packet), way.to());
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (in) {
+            for (DatagramChannel channel : out.values()) {
+                channel.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package heartbeat4j.log;
+
+import heartbeat4j.core.Notice.Level;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+
+/**
+ * Writes to one place of the log, on a thread of its own: a system log or a disk that stands still
+ * holds up neither the other places nor the daemon. What it cannot take is dropped and counted.
+ */
+final class AsyncSink {
+    /** Lines that wait; beyond it, or beyond the characters, new ones are dropped. */
+    static final int LINES_MAX = 8_192;
+
+    static final int CHARS_MAX = 2_000_000;
+
+    /** Lines written in one go. */
+    private static final int BATCH_LINES_MAX = 256;
+
+    private sealed interface Entry {
+        record Line(LogLine line) implements Entry {}
+
+        record Flush(CountDownLatch done) implements Entry {}
+
+        record End() implements Entry {}
+    }
+
+    private final Sink sink;
+    private final InstantSource clock;
+    private final BiConsumer<AsyncSink, LogLine> trouble;
+    private final BlockingQueue<Entry> queue = new ArrayBlockingQueue<>(LINES_MAX);
+    private final AtomicLong charsWaiting = new AtomicLong();
+    private final AtomicLong dropped = new AtomicLong();
+    private final AtomicBoolean dropping = new AtomicBoolean();
+    private final RepeatSuppressor folding = new RepeatSuppressor();
+    private final Thread writer;
+    private long droppedTold;
+    private volatile long lost;
+
+    /**
+     * Begins to write.
+     *
+     * @param trouble takes what the other places are to tell of this one
+     */
+    AsyncSink(Sink sink, InstantSource clock, BiConsumer<AsyncSink, LogLine> trouble) {
+        this.sink = sink;
+        this.clock = clock;
+        this.trouble = trouble;
+        writer = Thread.ofPlatform().daemon().name("log").unstarted(this::writeQueued);
+        writer.start();
+    }
+
+    /** Never waits. */
+    void offer(LogLine line) {
+        int chars = line.text().length();
+        if (charsWaiting.get() + chars <= CHARS_MAX && queue.offer(new Entry.Line(line))) {
+            charsWaiting.addAndGet(chars);
+            return;
+        }
+        dropped.incrementAndGet();
+        if (dropping.compareAndSet(false, true)) {
+            String text = sink.name() + " takes no lines for now; what it misses is counted";
+            trouble.accept(this, LogLine.of(clock.instant(), Level.WARN, text));
+        }
+    }
+
+    /** Whether it is a file, as those are that fail together when a disk is full. */
+    boolean isFile() {
+        return sink instanceof FileSink;
+    }
+
+    long lost() {
+        return dropped.get() + lost;
+    }
+
+    /**
+     * Counts down when everything offered so far is out; false when not even that can be asked for
+     * within the limit.
+     */
+    boolean flush(CountDownLatch done, Duration limit) throws InterruptedException {
+        return queue.offer(new Entry.Flush(done), limit.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Has the place closed when what waits is written. */
+    void end() {
+        while (!queue.offer(new Entry.End())) {
+            // It stands still, or is far behind: the last lines are not worth a late end.
+            queue.clear();
+        }
+    }
+
+    /** Waits for that, but no longer than the limit. */
+    void awaitEnd(Duration limit) throws InterruptedException {
+        writer.join(limit);
+    }
+
+    private void writeQueued() {
+        boolean ended = false;
+        try {
+            while (!ended) {
+                List<Entry> batch = nextBatch();
+                List<LogLine> lines = new ArrayList<>(folding.expired(clock.instant()));
+                addDropped(lines);
+                List<CountDownLatch> flushed = new ArrayList<>();
+                for (Entry entry : batch) {
+                    switch (entry) {
+                        case Entry.Line(LogLine line) -> {
+                            charsWaiting.addAndGet(-line.text().length());
+                            lines.addAll(folding.take(line));
+                        }
+                        case Entry.Flush(CountDownLatch done) -> flushed.add(done);
+                        case Entry.End() -> ended = true;
+                    }
+                }
+                if (ended) {
+                    lines.addAll(folding.finish(clock.instant()));
+                }
+                write(lines);
+                flushed.forEach(CountDownLatch::countDown);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            sink.close();
+        }
+    }
+
+    private List<Entry> nextBatch() throws InterruptedException {
+        List<Entry> batch = new ArrayList<>();
+        // Once a second at least, to tell the counts of folded lines.
+        Entry first = queue.poll(1, TimeUnit.SECONDS);
+        if (first != null) {
+            batch.add(first);
+            queue.drainTo(batch, BATCH_LINES_MAX - 1);
+        }
+        return batch;
+    }
+
+    private void addDropped(List<LogLine> lines) {
+        long now = dropped.get();
+        if (now > droppedTold) {
+            String text = (now - droppedTold) + " log lines were dropped: writing was too slow";
+            lines.add(LogLine.of(clock.instant(), Level.WARN, text));
+            droppedTold = now;
+            dropping.set(false);
+        }
+    }
+
+    private void write(List<LogLine> lines) {
+        if (!lines.isEmpty()) {
+            sink.write(lines).ifPresent(line -> trouble.accept(this, line));
+            lost = sink.lost();
+        }
+    }
+}

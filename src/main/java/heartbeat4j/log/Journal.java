@@ -1,0 +1,150 @@
+package heartbeat4j.log;
+
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.Notice.Level;
+
+import java.io.PrintStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Writes what operators are told, in the form of Heartbeat's log, to all places configured. Each
+ * place has a thread of its own: none delays another one, and none a heartbeat.
+ */
+public final class Journal implements AutoCloseable {
+    static final int DEBUG_LEVEL_MAX = 255;
+
+    /** For all places together; what is still queued then is lost. */
+    private static final Duration CLOSE_MAX = Duration.ofSeconds(3);
+
+    private final InstantSource clock;
+
+    /** Complete before the first line comes. */
+    private final List<AsyncSink> outlets;
+
+    private volatile int debugLevel;
+
+    public Journal(JournalSettings settings, InstantSource clock) {
+        this(settings, clock, System.err);
+    }
+
+    Journal(JournalSettings settings, InstantSource clock, PrintStream stderr) {
+        this.clock = clock;
+        this.debugLevel = bounded(settings.debugLevel());
+        this.outlets =
+                sinks(settings, clock, stderr).stream()
+                        .map(sink -> new AsyncSink(sink, clock, this::tellOthers))
+                        .toList();
+    }
+
+    private static List<Sink> sinks(
+            JournalSettings settings, InstantSource clock, PrintStream stderr) {
+        LogIdentity identity = settings.identity();
+        List<Sink> sinks = new ArrayList<>();
+        settings.logfile()
+                // One file for both gets each line once.
+                .filter(f -> !settings.debugfile().equals(Optional.of(f)))
+                .map(f -> new FileSink(f, identity, l -> l.level() != Level.DEBUG, clock))
+                .ifPresent(sinks::add);
+        settings.debugfile()
+                .map(f -> new FileSink(f, identity, _ -> true, clock))
+                .ifPresent(sinks::add);
+        settings.syslog().map(s -> new SyslogSink(s, identity)).ifPresent(sinks::add);
+        if (settings.stderr()) {
+            sinks.add(new StreamSink(stderr, identity));
+        }
+        return sinks;
+    }
+
+    /**
+     * Writes the notice in Heartbeat's wording. The reason follows on a line of its own, so that
+     * monitoring which matches Heartbeat's lines finds them unchanged.
+     */
+    public void write(Notice notice) {
+        boolean debug = notice.level() == Level.DEBUG;
+        if (debug && debugLevel == 0) {
+            return;
+        }
+        Instant now = clock.instant();
+        enqueue(LogLine.of(now, notice.level(), notice.line()));
+        if (!notice.because().isEmpty()) {
+            Level level = debug ? Level.DEBUG : Level.INFO;
+            enqueue(LogLine.of(now, level, "why: " + notice.because()));
+        }
+    }
+
+    /**
+     * Writes a line of which there may be many, each with another text that a stranger chose: of
+     * one kind only the first few in a minute are written, the others are counted.
+     */
+    public void write(Notice notice, String kind) {
+        enqueue(LogLine.of(clock.instant(), notice.level(), notice.line(), kind));
+    }
+
+    private void enqueue(LogLine line) {
+        outlets.forEach(outlet -> outlet.offer(line));
+    }
+
+    /** From 0 (no debug lines) to 255. */
+    public int debugLevel() {
+        return debugLevel;
+    }
+
+    /** Sets the level, within 0 to 255; USR1 and USR2 move it by one. */
+    public int debugLevel(int level) {
+        debugLevel = bounded(level);
+        return debugLevel;
+    }
+
+    private static int bounded(int level) {
+        return Math.clamp(level, 0, DEBUG_LEVEL_MAX);
+    }
+
+    /** Lines that a place did not receive, summed over all: its queue or its disk was full. */
+    public long lostLines() {
+        return outlets.stream().mapToLong(AsyncSink::lost).sum();
+    }
+
+    /** Waits until everything written so far is out, but no longer than the limit. */
+    public boolean flush(Duration limit) throws InterruptedException {
+        long end = System.nanoTime() + limit.toNanos();
+        CountDownLatch done = new CountDownLatch(outlets.size());
+        for (AsyncSink outlet : outlets) {
+            if (!outlet.flush(done, until(end))) {
+                return false;
+            }
+        }
+        return done.await(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
+
+    private static Duration until(long end) {
+        return Duration.ofNanos(Math.max(1, end - System.nanoTime()));
+    }
+
+    /** Writes what is queued, waiting a few seconds at most, and closes the files. */
+    @Override
+    public void close() {
+        long end = System.nanoTime() + CLOSE_MAX.toNanos();
+        outlets.forEach(AsyncSink::end);
+        try {
+            for (AsyncSink outlet : outlets) {
+                outlet.awaitEnd(until(end));
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** A disk that is full or stands still has all the files. */
+    private void tellOthers(AsyncSink troubled, LogLine trouble) {
+        outlets.stream()
+                .filter(other -> other != troubled && !(troubled.isFile() && other.isFile()))
+                .forEach(other -> other.offer(trouble));
+    }
+}

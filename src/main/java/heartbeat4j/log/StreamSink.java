@@ -1,0 +1,38 @@
+package heartbeat4j.log;
+
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Optional;
+
+/** Prints all lines to a stream, which is standard error. */
+final class StreamSink implements Sink {
+    private final PrintStream stream;
+    private final LogIdentity identity;
+
+    StreamSink(PrintStream stream, LogIdentity identity) {
+        this.stream = stream;
+        this.identity = identity;
+    }
+
+    @Override
+    public String name() {
+        return "Standard error";
+    }
+
+    @Override
+    public Optional<LogLine> write(List<LogLine> lines) {
+        lines.forEach(line -> stream.println(line.inFile(identity)));
+        stream.flush();
+        return Optional.empty();
+    }
+
+    @Override
+    public long lost() {
+        return 0;
+    }
+
+    @Override
+    public void close() {
+        stream.flush();
+    }
+}

@@ -1,0 +1,13 @@
+package heartbeat4j.log;
+
+/** Passes a line on to the system's log; the caller of the journal supplies it. */
+@FunctionalInterface
+public interface Syslog {
+    /**
+     * May wait for a system log that stands still: nobody else does, and lines come in order.
+     *
+     * @param severity from 0 (emergency) to 7 (debug), without facility
+     * @param text without time, host and program: {@code [pid]: info: text}
+     */
+    void log(int severity, String text);
+}

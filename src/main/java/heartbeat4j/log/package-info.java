@@ -1,0 +1,2 @@
+/** The log, its destinations, and the statistics counters. */
+package heartbeat4j.log;

@@ -1,0 +1,41 @@
+package heartbeat4j.migrate;
+
+import heartbeat4j.migrate.keepalived.VrrpInstance;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Instances that move together: one line of haresources.
+ *
+ * @param sync the vrrp_sync_group that binds them, if there is one
+ * @param resources what moves, at least one
+ */
+record ImportedGroup(
+        Optional<VrrpInstance> sync,
+        List<VrrpInstance> members,
+        NodeRanking rank,
+        List<String> resources) {
+    VrrpInstance first() {
+        return members.getFirst();
+    }
+
+    /** As people call it. */
+    String title() {
+        return sync.orElse(first()).name;
+    }
+
+    /** The sync group, where there is one, and its instances. */
+    List<VrrpInstance> all() {
+        List<VrrpInstance> all = new ArrayList<>();
+        sync.ifPresent(all::add);
+        all.addAll(members);
+        return all;
+    }
+
+    /** What other lines call the group. */
+    String key() {
+        return resources.getFirst();
+    }
+}

@@ -1,0 +1,262 @@
+package heartbeat4j.migrate;
+
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.migrate.keepalived.KeepalivedConfig;
+import heartbeat4j.migrate.keepalived.VirtualAddress;
+import heartbeat4j.migrate.keepalived.VrrpInstance;
+import heartbeat4j.migrate.syntax.IpAddress;
+import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.migrate.syntax.Word;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds out which instances move together, and which node is to have them. */
+final class ImportedGroups {
+    private final List<KeepalivedConfig> hosts;
+    private final List<String> nodes;
+    private final Remarks notes;
+    private final List<Draft> drafts = new ArrayList<>();
+
+    /** Where each address stands that some group has. */
+    private final Map<IpAddress, Taken> taken = new HashMap<>();
+
+    /** Each needs a name of its own, and a delay of 00 s is one of 0 s. */
+    private int standIns;
+
+    private ImportedGroups(List<KeepalivedConfig> hosts, List<String> nodes, Remarks notes) {
+        this.hosts = hosts;
+        this.nodes = nodes;
+        this.notes = notes;
+    }
+
+    /** An address and who has it. */
+    private record Taken(VirtualAddress address, KeepalivedConfig host) {}
+
+    /** A group that may still grow. */
+    private record Draft(Optional<VrrpInstance> sync, List<VrrpInstance> members) {
+        boolean has(VrrpInstance instance) {
+            return members.stream().anyMatch(member -> member.identity == instance.identity);
+        }
+    }
+
+    /**
+     * Finds them.
+     *
+     * @param nodes all of the cluster; those behind the hosts have no file of their own
+     */
+    static List<ImportedGroup> of(List<KeepalivedConfig> hosts, List<String> nodes, Remarks notes) {
+        ImportedGroups found = new ImportedGroups(hosts, nodes, notes);
+        hosts.forEach(found::add);
+        return found.drafts.stream().flatMap(draft -> found.unit(draft).stream()).toList();
+    }
+
+    private void add(KeepalivedConfig host) {
+        host.syncGroups.forEach(sync -> add(host, sync));
+        host.instances.stream()
+                .filter(instance -> home(instance).isEmpty())
+                .forEach(
+                        instance ->
+                                drafts.add(
+                                        new Draft(
+                                                Optional.empty(),
+                                                new ArrayList<>(List.of(instance)))));
+    }
+
+    private Optional<Draft> home(VrrpInstance instance) {
+        return drafts.stream().filter(draft -> draft.has(instance)).findFirst();
+    }
+
+    private void add(KeepalivedConfig host, VrrpInstance sync) {
+        List<VrrpInstance> members = members(host, sync);
+        Optional<Draft> known =
+                members.stream().map(this::home).flatMap(Optional::stream).findFirst();
+        Draft draft = known.orElseGet(() -> new Draft(Optional.of(sync), new ArrayList<>()));
+        if (known.isEmpty() && !members.isEmpty()) {
+            drafts.add(draft);
+        }
+        for (VrrpInstance member : members) {
+            Optional<Draft> home = home(member);
+            if (home.isEmpty()) {
+                draft.members().add(member);
+                if (known.isPresent()) {
+                    notes.different(
+                            member.place,
+                            "only %s has %s in %s; now it moves with the rest on all nodes",
+                            host.node,
+                            member.name,
+                            sync.name);
+                }
+            } else if (!home.get().equals(draft)) {
+                notes.different(
+                        sync.place,
+                        "%s binds %s to %s, and elsewhere they move each for itself; so they do"
+                                + " here",
+                        sync.name,
+                        members.getFirst().name,
+                        member.name);
+            }
+        }
+    }
+
+    private List<VrrpInstance> members(KeepalivedConfig host, VrrpInstance sync) {
+        List<VrrpInstance> members = new ArrayList<>();
+        for (Word word : sync.members) {
+            host.instances.stream()
+                    .filter(instance -> instance.name.equals(word.text()))
+                    .findFirst()
+                    .ifPresentOrElse(
+                            members::add,
+                            () ->
+                                    notes.leftOut(
+                                            word.place(),
+                                            "%s: there is no such vrrp_instance%s",
+                                            word.text(),
+                                            ConfigText.didYouMean(word.text(), names(host))));
+        }
+        return members;
+    }
+
+    private static List<String> names(KeepalivedConfig host) {
+        return host.instances.stream().map(i -> i.name).toList();
+    }
+
+    private Optional<ImportedGroup> unit(Draft draft) {
+        List<VrrpInstance> members = draft.members();
+        List<String> resources = resources(draft);
+        if (resources.isEmpty()) {
+            members.forEach(
+                    member ->
+                            notes.leftOut(
+                                    member.place,
+                                    "%s has no virtual_ipaddress and runs no command: there is"
+                                            + " nothing to move",
+                                    member.name));
+            return Optional.empty();
+        }
+        NodeRanking rank = rank(members.getFirst());
+        for (VrrpInstance member : members) {
+            String wanted = rank(member).nodes().getFirst();
+            if (!wanted.equals(rank.nodes().getFirst())) {
+                notes.different(
+                        member.place,
+                        "%s prefers %s, unlike the rest of its sync group; a group has one node",
+                        member.name,
+                        wanted);
+            }
+        }
+        return Optional.of(new ImportedGroup(draft.sync(), members, rank, resources));
+    }
+
+    /** Where a command moves the address, something has to stand for it in haresources. */
+    private List<String> resources(Draft draft) {
+        List<String> addresses = addresses(draft);
+        VrrpInstance first = draft.members().getFirst();
+        boolean commands =
+                Stream.concat(draft.sync().stream(), draft.members().stream())
+                        .anyMatch(i -> !i.told.isEmpty());
+        if (!addresses.isEmpty() || !commands) {
+            return addresses;
+        }
+        notes.different(
+                first.place,
+                "%s has no virtual_ipaddress: a resource that does nothing (Delay) stands for it,"
+                        + " and its notify commands run as before. For a provider's reserved"
+                        + " address there is the resource floatip, which also checks that the"
+                        + " address arrived",
+                first.name);
+        standIns++;
+        return List.of("Delay::" + "0".repeat(standIns));
+    }
+
+    /** Those of all hosts, each once. */
+    private List<String> addresses(Draft draft) {
+        List<String> resources = new ArrayList<>();
+        for (VrrpInstance member : draft.members()) {
+            for (KeepalivedConfig host : hosts) {
+                for (VirtualAddress address :
+                        counterpart(member, host).map(i -> i.addresses).orElse(List.of())) {
+                    Taken own = new Taken(address, host);
+                    Taken before = taken.putIfAbsent(address.address(), own);
+                    if (before == null) {
+                        resources.add(address.resource());
+                        if (!member.addresses.contains(address)) {
+                            notes.different(
+                                    address.place(),
+                                    "%s: only %s has this address in %s; now every node has it"
+                                            + " together with the others",
+                                    address.address().text(),
+                                    host.node,
+                                    member.name);
+                        }
+                    } else {
+                        compare(own, before);
+                    }
+                }
+            }
+        }
+        return resources;
+    }
+
+    private void compare(Taken own, Taken before) {
+        VirtualAddress address = own.address();
+        VirtualAddress first = before.address();
+        boolean here = own.host() == before.host();
+        if (here || !address.sameForm(first)) {
+            notes.different(
+                    address.place(),
+                    "%s: line %d%s has it too, as %s, and that counts",
+                    address.resource(),
+                    first.place().line(),
+                    here ? "" : " of " + first.place().file(),
+                    first.resource());
+        }
+    }
+
+    static Optional<VrrpInstance> counterpart(VrrpInstance instance, KeepalivedConfig host) {
+        return host.instances.stream()
+                .filter(other -> other.identity == instance.identity)
+                .findFirst();
+    }
+
+    /** The sync group that binds a group on this host. */
+    static Optional<VrrpInstance> syncGroup(ImportedGroup unit, KeepalivedConfig host) {
+        List<String> names =
+                unit.members().stream()
+                        .flatMap(member -> counterpart(member, host).stream())
+                        .map(member -> member.name)
+                        .toList();
+        return host.syncGroups.stream()
+                .filter(sync -> sync.members.stream().anyMatch(w -> names.contains(w.text())))
+                .findFirst();
+    }
+
+    private NodeRanking rank(VrrpInstance instance) {
+        record Candidate(String node, int priority, boolean master) {}
+        List<Candidate> known = new ArrayList<>();
+        for (KeepalivedConfig host : hosts) {
+            counterpart(instance, host)
+                    .map(own -> new Candidate(host.node, own.effectivePriority(), own.master))
+                    .ifPresent(known::add);
+        }
+        known.sort(
+                Comparator.comparing(Candidate::priority)
+                        .thenComparing(Candidate::master)
+                        .reversed());
+        List<String> order = new ArrayList<>(known.stream().map(Candidate::node).toList());
+        nodes.stream().filter(node -> !order.contains(node)).forEach(order::add);
+        if (known.size() > 1) {
+            int lead = known.get(0).priority() - known.get(1).priority();
+            return new NodeRanking(order, Optional.of(lead));
+        }
+        if (hosts.size() == 1 && instance.second()) {
+            order.addLast(order.removeFirst());
+        }
+        return new NodeRanking(order, Optional.empty());
+    }
+}

@@ -1,0 +1,87 @@
+package heartbeat4j.migrate;
+
+import heartbeat4j.migrate.keepalived.KeepalivedConfig;
+import heartbeat4j.migrate.keepalived.VrrpInstance;
+import heartbeat4j.migrate.syntax.Remarks;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+
+/** Finds out which instances of several hosts are one and the same, and numbers them. */
+final class InstanceMatcher {
+    /** The surest signs first. Within one host no two instances are the same. */
+    private static final List<BiPredicate<VrrpInstance, VrrpInstance>> SIGNS =
+            List.of(
+                    (one, other) -> sameName(one, other) && sameRouter(one, other),
+                    (one, other) -> sameRouter(one, other) && sharesAddress(one, other),
+                    InstanceMatcher::sharesAddress,
+                    InstanceMatcher::sameRouter,
+                    (one, other) -> sameName(one, other) && (one.router == 0 || other.router == 0));
+
+    private InstanceMatcher() {}
+
+    static void number(List<KeepalivedConfig> hosts, Remarks notes) {
+        List<VrrpInstance> known = new ArrayList<>();
+        for (KeepalivedConfig host : hosts) {
+            List<VrrpInstance> free = new ArrayList<>(known);
+            for (BiPredicate<VrrpInstance, VrrpInstance> sign : SIGNS) {
+                for (VrrpInstance instance : host.instances) {
+                    if (instance.identity == 0) {
+                        free.stream()
+                                .filter(other -> sign.test(instance, other))
+                                .findFirst()
+                                .ifPresent(other -> join(instance, other, free, notes));
+                    }
+                }
+            }
+            for (VrrpInstance instance : host.instances) {
+                if (instance.identity == 0) {
+                    known.add(instance);
+                    instance.identity = known.size();
+                }
+            }
+        }
+    }
+
+    private static void join(
+            VrrpInstance instance, VrrpInstance other, List<VrrpInstance> free, Remarks notes) {
+        instance.identity = other.identity;
+        free.remove(other);
+        if (instance.router != other.router && instance.router != 0 && other.router != 0) {
+            notes.different(
+                    instance.place,
+                    "%s has virtual_router_id %d here and %d in line %d of %s, so that both hosts"
+                            + " had the address at once; now one has it",
+                    instance.name,
+                    instance.router,
+                    other.router,
+                    other.place.line(),
+                    other.place.file());
+        }
+    }
+
+    private static boolean sameName(VrrpInstance one, VrrpInstance other) {
+        return one.name.equals(other.name);
+    }
+
+    /** Two hosts mean the same address by the same number, whatever the names are. */
+    private static boolean sameRouter(VrrpInstance one, VrrpInstance other) {
+        return one.router != 0
+                && one.router == other.router
+                && (one.device.equals(other.device) || sameName(one, other))
+                && v4(one) == v4(other);
+    }
+
+    private static boolean v4(VrrpInstance instance) {
+        return instance.addresses.isEmpty() || instance.addresses.getFirst().address().v4();
+    }
+
+    private static boolean sharesAddress(VrrpInstance one, VrrpInstance other) {
+        return one.addresses.stream()
+                .anyMatch(
+                        address ->
+                                other.addresses.stream()
+                                        .anyMatch(a -> a.address().equals(address.address())));
+    }
+}

@@ -1,0 +1,104 @@
+package heartbeat4j.migrate;
+
+import heartbeat4j.migrate.keepalived.KeepalivedConfig;
+import heartbeat4j.migrate.keepalived.VrrpInstance;
+import heartbeat4j.migrate.syntax.IpAddress;
+import heartbeat4j.migrate.syntax.Remarks;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The lines of ha.cf by which the nodes hear each other. */
+final class LinkDirectiveWriter {
+    /** A group for each virtual router, so that two clusters do not hear each other. */
+    private static final String GROUP = "239.192.0.";
+
+    /** Each costs packets all the time, and heartbeat takes 63 lines at most. */
+    static final int INTERFACES_MAX = 8;
+
+    private final List<KeepalivedConfig> hosts;
+    private final Set<String> lines = new LinkedHashSet<>();
+    private final Set<String> devices = new LinkedHashSet<>();
+    private final List<String> unknown = new ArrayList<>();
+
+    private LinkDirectiveWriter(List<KeepalivedConfig> hosts) {
+        this.hosts = hosts;
+    }
+
+    static LinkDirectiveWriter of(List<KeepalivedConfig> hosts, Remarks notes) {
+        LinkDirectiveWriter links = new LinkDirectiveWriter(hosts);
+        Map<Integer, VrrpInstance> known = new HashMap<>();
+        for (KeepalivedConfig host : hosts) {
+            for (VrrpInstance instance : host.instances) {
+                VrrpInstance before = known.putIfAbsent(instance.identity, instance);
+                if (before == null) {
+                    links.add(instance, notes);
+                } else if (!before.device.equals(instance.device)) {
+                    notes.different(
+                            instance.place,
+                            "%s is on %s here and on %s elsewhere: write that name into ha.cf on"
+                                    + " %s, and leave the interface out of haresources"
+                                    + " (192.0.2.10/24)",
+                            instance.name,
+                            instance.device,
+                            before.device,
+                            host.node);
+                }
+            }
+        }
+        return links;
+    }
+
+    private void add(VrrpInstance instance, Remarks notes) {
+        if (!devices.contains(instance.device) && devices.size() == INTERFACES_MAX) {
+            notes.different(
+                    instance.place,
+                    "%s: the nodes hear each other by %d other interfaces, which is enough; ha.cf"
+                            + " has no link on this one",
+                    instance.device,
+                    INTERFACES_MAX);
+        } else if (instance.unicast && !instance.peers.isEmpty()) {
+            unicast(instance);
+        } else if (devices.add(instance.device)) {
+            lines.add("mcast " + instance.device + " " + GROUP + instance.router + " 694 1 0");
+        }
+    }
+
+    /** A node ignores the line with its own address, so all have the same lines. */
+    private void unicast(VrrpInstance instance) {
+        devices.add(instance.device);
+        Set<IpAddress> addresses = new LinkedHashSet<>();
+        for (KeepalivedConfig host : hosts) {
+            Optional<VrrpInstance> own = ImportedGroups.counterpart(instance, host);
+            own.flatMap(i -> i.source).ifPresent(addresses::add);
+            own.ifPresent(i -> addresses.addAll(i.peers));
+        }
+        addresses.forEach(address -> lines.add(ucast(instance.device, address)));
+        boolean own = instance.source.isPresent() || hosts.size() > 1;
+        if (!own) {
+            unknown.add(instance.device);
+        }
+    }
+
+    private static String ucast(String device, IpAddress address) {
+        return (address.v4() ? "ucast " : "ucast6 ") + device + " " + address.text();
+    }
+
+    List<String> lines() {
+        return List.copyOf(lines);
+    }
+
+    List<String> devices() {
+        return List.copyOf(devices);
+    }
+
+    /** Interfaces on which the address of the first host is not known. */
+    List<String> unknown() {
+        return List.copyOf(unknown);
+    }
+}

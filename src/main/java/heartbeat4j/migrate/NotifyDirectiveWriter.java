@@ -1,0 +1,154 @@
+package heartbeat4j.migrate;
+
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.migrate.keepalived.KeepalivedConfig;
+import heartbeat4j.migrate.keepalived.NotifyCommand;
+import heartbeat4j.migrate.keepalived.VrrpInstance;
+import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.migrate.syntax.SourcePosition;
+import heartbeat4j.migrate.syntax.Statement;
+import heartbeat4j.migrate.syntax.Word;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** The lines of ha.cf that run commands when a group comes, goes or cannot run here. */
+final class NotifyDirectiveWriter {
+    private static final String MAIL = "/etc/ha.d/resource.d/MailTo";
+
+    private static final List<String> ROLES = List.of("master", "backup", "fault", "stop");
+
+    private final KeepalivedConfig host;
+    private final List<ImportedGroup> units;
+    private final Remarks notes;
+    private final List<OutputLine> lines = new ArrayList<>();
+
+    private NotifyDirectiveWriter(KeepalivedConfig host, List<ImportedGroup> units, Remarks notes) {
+        this.host = host;
+        this.units = units;
+        this.notes = notes;
+    }
+
+    static List<OutputLine> of(KeepalivedConfig host, List<ImportedGroup> units, Remarks notes) {
+        NotifyDirectiveWriter notify = new NotifyDirectiveWriter(host, units, notes);
+        units.forEach(notify::add);
+        return notify.lines;
+    }
+
+    private void add(ImportedGroup unit) {
+        Optional<VrrpInstance> sync = ImportedGroups.syncGroup(unit, host);
+        sync.ifPresent(group -> add(unit, group, true));
+        unit.members().stream()
+                .flatMap(member -> ImportedGroups.counterpart(member, host).stream())
+                .forEach(instance -> add(unit, instance, false));
+        mail(unit, sync);
+    }
+
+    private void add(ImportedGroup unit, VrrpInstance instance, boolean group) {
+        // keepalived runs the command for all changes last.
+        instance.told.stream()
+                .sorted(Comparator.comparing(NotifyCommand::forAll))
+                .forEach(told -> tell(unit, instance, group, told));
+        routes(unit, "route", instance.routes);
+        routes(unit, "rule", instance.rules);
+    }
+
+    /** keepalived adds four words to the command of a plain notify. */
+    private void tell(
+            ImportedGroup unit, VrrpInstance instance, boolean group, NotifyCommand told) {
+        String user = told.user().map(u -> " user=" + u).orElse("");
+        if (!told.forAll()) {
+            add(told.place(), unit, told.word(), user + " " + told.command());
+            return;
+        }
+        String kind = group ? "GROUP" : "INSTANCE";
+        for (String role : ROLES) {
+            String state = role.toUpperCase(Locale.ROOT);
+            String words =
+                    "%s %s %s %d"
+                            .formatted(kind, quoted(instance.name), state, VrrpInstance.PRIORITY);
+            String command = told.command() + " " + words;
+            add(told.place(), unit, "notify_" + role, user + " " + command);
+        }
+        notes.different(
+                told.place(),
+                "notify: the command gets the four words that keepalived adds; the last one, the"
+                        + " priority, is always %d",
+                VrrpInstance.PRIORITY);
+    }
+
+    private void add(SourcePosition place, ImportedGroup unit, String word, String rest) {
+        String text = word + HealthDirectiveWriter.groups(List.of(unit), units) + rest;
+        lines.add(new OutputLine(place, text));
+    }
+
+    private void routes(ImportedGroup unit, String kind, List<Statement> all) {
+        for (Statement line : all) {
+            String words =
+                    line.used().stream()
+                            .map(Word::text)
+                            .filter(word -> !word.equals("no_track"))
+                            .map(word -> word.equals("gw") ? "via" : word)
+                            .collect(Collectors.joining(" "));
+            if (words.contains(" or ")) {
+                notes.leftOut(
+                        line.place(),
+                        "%s %s: \"ip route\" knows no \"or\"; write nexthop via ADDRESS for each",
+                        kind,
+                        ConfigText.visible(words));
+                continue;
+            }
+            String put = kind.equals("route") ? "replace" : "add";
+            add(line.place(), unit, "notify_master", " ip " + kind + " " + put + " " + words);
+            for (String role : ROLES.subList(1, ROLES.size())) {
+                add(line.place(), unit, "notify_" + role, " ip " + kind + " del " + words);
+            }
+            notes.different(
+                    line.place(),
+                    "%s %s: set and removed by notify lines, a moment after the address",
+                    kind,
+                    ConfigText.visible(words));
+        }
+    }
+
+    private void mail(ImportedGroup unit, Optional<VrrpInstance> sync) {
+        Optional<VrrpInstance> own = ImportedGroups.counterpart(unit.first(), host);
+        boolean wanted =
+                sync.flatMap(group -> group.mail)
+                        .or(() -> own.flatMap(instance -> instance.mail))
+                        .or(() -> host.globals.mailOfGroups)
+                        .or(() -> host.globals.mail)
+                        .orElse(false);
+        if (host.globals.mailPlace.isEmpty()) {
+            return;
+        }
+        SourcePosition place = host.globals.mailPlace.get();
+        if (!wanted || !host.globals.mailServer) {
+            notes.leftOut(
+                    place,
+                    "notification_email: keepalived sends no mail about %s without %s, and so it"
+                            + " stays",
+                    unit.title(),
+                    wanted ? "smtp_server" : "smtp_alert");
+            return;
+        }
+        String to = String.join(",", host.globals.mailTo);
+        String title = quoted(unit.title());
+        add(place, unit, "notify_master", " " + MAIL + " " + to + " " + title + " start");
+        for (String role : ROLES.subList(1, ROLES.size())) {
+            add(place, unit, "notify_" + role, " " + MAIL + " " + to + " " + title + " stop");
+        }
+        notes.different(
+                place,
+                "notification_email: notify lines call MailTo, which sends a mail when a group"
+                        + " comes to a node and when it leaves");
+    }
+
+    private static String quoted(String name) {
+        return name.matches("\\S*") ? name : "'" + name + "'";
+    }
+}

@@ -1,0 +1,70 @@
+package heartbeat4j.migrate;
+
+import heartbeat4j.core.policy.AddressLease;
+import heartbeat4j.core.policy.Timing;
+import heartbeat4j.migrate.keepalived.KeepalivedConfig;
+import heartbeat4j.migrate.keepalived.TimeFormat;
+import heartbeat4j.migrate.keepalived.VrrpInstance;
+import heartbeat4j.migrate.syntax.Remarks;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The times of ha.cf that find a dead node as fast as keepalived did.
+ *
+ * @param advertMillis between two advertisements of the instance that finds a dead node first
+ */
+record TimingDirectives(long advertMillis, long keepaliveMillis, long deadMillis) {
+    /**
+     * A backup waits for so many 256ths of an advertisement longer as its priority is below that.
+     */
+    private static final int PRIORITIES = 256;
+
+    private static final long ROUNDED_MILLIS = 100;
+
+    static TimingDirectives of(List<KeepalivedConfig> hosts, Remarks notes) {
+        List<VrrpInstance> all = hosts.stream().flatMap(host -> host.instances.stream()).toList();
+        TimingDirectives fastest =
+                all.stream()
+                        .map(TimingDirectives::of)
+                        .min(Comparator.comparing(TimingDirectives::deadMillis))
+                        .orElseThrow();
+        for (VrrpInstance instance : all) {
+            if (instance.advertPlace.isPresent()
+                    && of(instance).advertMillis() != fastest.advertMillis()) {
+                notes.different(
+                        instance.advertPlace.get(),
+                        "advert_int %s: there is one keepalive for all, and the fastest counts, %s",
+                        TimeFormat.seconds(instance.advertMillis),
+                        TimeFormat.seconds(fastest.advertMillis()));
+            }
+        }
+        return fastest;
+    }
+
+    /**
+     * The backup may be on either host, so the usual priority of one counts. Heartbeats are twice
+     * as frequent as advertisements: several may be lost, and a lease of the address fits in.
+     */
+    private static TimingDirectives of(VrrpInstance instance) {
+        long advert = instance.advertMillis;
+        boolean v4 = instance.addresses.stream().allMatch(a -> a.address().v4());
+        if (instance.version == 2 && v4) {
+            advert = Math.max(1000, Math.round(advert / 1000.0) * 1000);
+        }
+        int priority = Math.min(VrrpInstance.PRIORITY, instance.effectivePriority());
+        long dead = advert * instance.downAdverts + advert * (PRIORITIES - priority) / PRIORITIES;
+        long rounded = (dead + ROUNDED_MILLIS - 1) / ROUNDED_MILLIS * ROUNDED_MILLIS;
+        return new TimingDirectives(advert, Math.max(1, advert / 2), rounded);
+    }
+
+    /** Whether addresses can be given back by the kernel before another node takes them. */
+    boolean roomForLease() {
+        Duration dead = Duration.ofMillis(deadMillis);
+        Duration keepalive = Duration.ofMillis(keepaliveMillis);
+        Timing timing = new Timing(keepalive, dead, dead, dead, keepalive);
+        return new AddressLease.Auto().seconds(timing).isPresent();
+    }
+}

@@ -1,0 +1,224 @@
+package heartbeat4j.migrate.keepalived;
+
+import heartbeat4j.migrate.keepalived.ServerPool.Setting;
+import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.migrate.syntax.Statement;
+import heartbeat4j.migrate.syntax.StatementValues;
+import heartbeat4j.migrate.syntax.Word;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Reads how keepalived looks at one real server. */
+final class CheckReader {
+    private static final double SECONDS_MAX = 1_000_000;
+
+    /** keepalived's checks and ldirectord's words for them; what says most about a server first. */
+    private static final List<Kind> KINDS =
+            List.of(
+                    new Kind("MISC_CHECK", "external", "", 0),
+                    new Kind("HTTP_GET", "negotiate", "http", 1),
+                    new Kind("SSL_GET", "negotiate", "https", 1),
+                    new Kind("SMTP_CHECK", "negotiate", "smtp", 1),
+                    new Kind("DNS_CHECK", "negotiate", "dns", 3),
+                    new Kind("TCP_CHECK", "connect", "", 1),
+                    new Kind("UDP_CHECK", "connect", "", 1),
+                    new Kind("PING_CHECK", "ping", "", 1));
+
+    private final ServerPool.Server server;
+    private final StatementValues values;
+    private final Remarks notes;
+
+    /** Where the check names a host for all its pages. */
+    private Optional<Statement> host = Optional.empty();
+
+    CheckReader(ServerPool.Server server, StatementValues values, Remarks notes) {
+        this.server = server;
+        this.values = values;
+        this.notes = notes;
+    }
+
+    /** A checker type, with its default for {@code retry} from keepalived.conf(5). */
+    private record Kind(String keyword, String checktype, String service, int retry) {}
+
+    private static Optional<Kind> kind(Statement block) {
+        return KINDS.stream().filter(k -> k.keyword().equals(block.keyword())).findFirst();
+    }
+
+    /** ldirectord makes one check for each server. */
+    void read(List<Statement> checks) {
+        checks.stream()
+                .filter(check -> kind(check).isEmpty())
+                .forEach(check -> notes.unused("real_server", check));
+        Optional<Statement> best =
+                checks.stream()
+                        .filter(check -> kind(check).isPresent())
+                        .min(Comparator.comparing(check -> KINDS.indexOf(kind(check).get())));
+        for (Statement check : checks) {
+            if (kind(check).isPresent() && check != best.get()) {
+                notes.leftOut(
+                        check,
+                        "%s: ldirectord makes one check for each server, and that is %s of line %d",
+                        check.keyword(),
+                        best.get().keyword(),
+                        best.get().place().line());
+            }
+        }
+        best.ifPresent(check -> read(check, kind(check).orElseThrow()));
+    }
+
+    private void read(Statement check, Kind kind) {
+        set("checktype", kind.checktype(), check);
+        if (!kind.service().isEmpty()) {
+            set("service", kind.service(), check);
+        }
+        if (kind.keyword().equals("MISC_CHECK")) {
+            misc(check);
+        }
+        check.inside().forEach(this::detail);
+        retries(check, kind);
+        if (kind.keyword().equals("DNS_CHECK")
+                && check.inside().stream().noneMatch(line -> line.keyword().equals("type"))) {
+            connectOnly(check, "keepalived asks for SOA, and ldirectord for an address (A) alone");
+        }
+        if (!kind.checktype().equals(server.settings.get("checktype").value())) {
+            check.named();
+        }
+    }
+
+    private void retries(Statement check, Kind kind) {
+        if (!server.settings.containsKey("failurecount")) {
+            set("failurecount", "" + (kind.retry() + 1), check);
+        }
+        // DNS_CHECK waits for delay_loop before a retry, as the load balancer does.
+        if (!server.settings.get("failurecount").value().equals("1")
+                && !kind.keyword().equals("DNS_CHECK")) {
+            server.quickRetry = Optional.of(check.place());
+        }
+    }
+
+    private void set(String word, String value, Statement line) {
+        set(server.settings, word, value, line);
+    }
+
+    private static void set(
+            Map<String, Setting> settings, String word, String value, Statement line) {
+        settings.put(word, new Setting(value, line.place(), line.title()));
+    }
+
+    /** What may be said for all servers, for one, and for one check. */
+    static boolean common(Statement line, Map<String, Setting> settings, StatementValues values) {
+        switch (line.keyword()) {
+            case "virtualhost" ->
+                    values.first(line, "a host name")
+                            .ifPresent(word -> set(settings, "virtualhost", word.text(), line));
+            case "delay_loop" -> time(line, settings, "checkinterval", values);
+            case "connect_timeout", "misc_timeout" -> time(line, settings, "checktimeout", values);
+            case "retry", "nb_get_retry" ->
+                    // keepalived counts what comes after the first try.
+                    values.number(line, 0, 1_000_000)
+                            .ifPresent(n -> set(settings, "failurecount", "" + (n + 1), line));
+            case "inhibit_on_failure" ->
+                    set(settings, "quiescent", values.truth(line) ? "yes" : "no", line);
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** ldirectord knows whole seconds only. */
+    private static void time(
+            Statement line, Map<String, Setting> settings, String word, StatementValues values) {
+        values.seconds(line, SECONDS_MAX)
+                .map(millis -> Math.max(1, (millis + 999) / 1000))
+                .ifPresent(seconds -> set(settings, word, "" + seconds, line));
+    }
+
+    private void misc(Statement check) {
+        boolean dynamic =
+                check.inside().stream().anyMatch(line -> line.keyword().equals("misc_dynamic"));
+        check.inside().stream()
+                .filter(line -> line.keyword().equals("misc_path"))
+                .findFirst()
+                .flatMap(line -> CommandConverter.inScript(line, notes))
+                .ifPresent(
+                        command ->
+                                server.check = Optional.of(new ServerPool.Check(command, dynamic)));
+    }
+
+    private void detail(Statement line) {
+        switch (line.keyword()) {
+            case "url" -> url(line);
+            case "host" -> line.inside().forEach(this::detail);
+            case "connect_port" ->
+                    values.number(line, 1, 65_535)
+                            .filter(port -> !server.port.equals(Optional.of("" + port)))
+                            .ifPresent(port -> set("checkport", "" + port, line));
+            case "misc_path" -> {}
+            case "alpha" -> line.used();
+            case "type" -> type(line);
+            case "misc_dynamic" ->
+                    notes.different(
+                            line.place(),
+                            "misc_dynamic: the server stays in with the exit codes 0 and from 2 on,"
+                                    + " and its weight stays as it is");
+            case "name" -> server.request = values.first(line, "a name").map(Word::text);
+            default -> {
+                host = line.keyword().equals("virtualhost") ? Optional.of(line) : host;
+                if (!common(line, server.settings, values)) {
+                    notes.unused("checker", line);
+                }
+            }
+        }
+    }
+
+    /** ldirectord asks for an address, and is content with any only when it is told so. */
+    private void type(Statement line) {
+        if (!values.first(line, "a type").map(Word::text).equals(Optional.of("A"))) {
+            connectOnly(line, "ldirectord asks name servers for an address (A) alone");
+        }
+    }
+
+    /** Else it would take good servers out. */
+    private void connectOnly(Statement line, String reason) {
+        notes.different(
+                line.place(), "%s: %s; so it only looks if the port answers", line.title(), reason);
+        set("checktype", "connect", line);
+        server.settings.remove("service");
+        server.request = Optional.empty();
+    }
+
+    private void url(Statement block) {
+        if (server.request.isPresent()) {
+            notes.leftOut(block, "url: ldirectord asks for one page; the first one counts");
+            return;
+        }
+        server.request = Optional.of("/");
+        for (Statement line : block.inside()) {
+            switch (line.keyword()) {
+                case "path" -> server.request = values.first(line, "a path").map(Word::text);
+                case "virtualhost" -> {
+                    host.ifPresent(
+                            other ->
+                                    notes.leftOut(
+                                            other.place(),
+                                            "%s: its url has its own",
+                                            other.title()));
+                    common(line, server.settings, values);
+                }
+                case "status_code" ->
+                        set(
+                                "status",
+                                line.values().stream()
+                                        .map(Word::text)
+                                        .collect(Collectors.joining(",")),
+                                line);
+                default -> notes.unused("url", line);
+            }
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package heartbeat4j.migrate.keepalived;
+
+import heartbeat4j.migrate.syntax.SourcePosition;
+import heartbeat4j.migrate.syntax.Statement;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Everything that the keepalived.conf of one host says; filled while it is read. */
+public final class KeepalivedConfig {
+    public final String node;
+    public final String file;
+    public final GlobalDefs globals = new GlobalDefs();
+    public final Map<String, TrackedItem> scripts = new LinkedHashMap<>();
+    public final Map<String, TrackedItem> processes = new LinkedHashMap<>();
+    public final Map<String, TrackedItem> files = new LinkedHashMap<>();
+
+    /** Blocks of which nothing can be taken over, as {@code track_script NAME}. */
+    public final Map<String, SourcePosition> unusable = new LinkedHashMap<>();
+
+    public final List<VrrpInstance> instances = new ArrayList<>();
+    public final List<VrrpInstance> syncGroups = new ArrayList<>();
+    public final List<Statement> virtualServers = new ArrayList<>();
+    public final Map<String, Statement> serverGroups = new LinkedHashMap<>();
+
+    /** All that stands in the file. */
+    public final List<Statement> statements;
+
+    KeepalivedConfig(String node, String file, List<Statement> statements) {
+        this.node = node;
+        this.file = file;
+        this.statements = List.copyOf(statements);
+    }
+
+    /** Without its folder: new files say the same wherever the old ones were. */
+    public String shortFile() {
+        return file.substring(file.lastIndexOf('/') + 1);
+    }
+}

@@ -1,0 +1,18 @@
+package heartbeat4j.migrate.keepalived;
+
+import heartbeat4j.migrate.syntax.SourcePosition;
+
+import java.util.Optional;
+
+/**
+ * A command that is run when an instance or group changes.
+ *
+ * @param word the keyword, from {@code notify} to {@code notify_stop}
+ */
+public record NotifyCommand(
+        SourcePosition place, String word, String command, Optional<String> user) {
+    /** Whatever the instance becomes. */
+    public boolean forAll() {
+        return word.equals("notify");
+    }
+}

@@ -1,0 +1,207 @@
+package heartbeat4j.migrate.keepalived;
+
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.migrate.keepalived.ServerPool.Setting;
+import heartbeat4j.migrate.syntax.IpAddress;
+import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.migrate.syntax.Statement;
+import heartbeat4j.migrate.syntax.StatementValues;
+import heartbeat4j.migrate.syntax.SyntaxProblems;
+import heartbeat4j.migrate.syntax.Word;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads the block of a virtual_server. */
+public final class ServerPoolReader {
+    private static final int PERSISTENT = 360;
+    private static final int PERSISTENT_MAX = 2_678_400;
+
+    private static final Map<String, String> FORWARDS =
+            Map.of("NAT", "masq", "DR", "gate", "TUN", "ipip");
+
+    private static final List<String> SCHEDULERS =
+            List.of("rr wrr lc wlc lblc lblcr sh mh dh fo ovf sed nq twos".split(" "));
+
+    private final ServerPool pool;
+    private final Statement block;
+    private final StatementValues values;
+    private final SyntaxProblems mistakes;
+    private final Remarks notes;
+
+    public ServerPoolReader(Statement block, SyntaxProblems mistakes, Remarks notes) {
+        this.pool = new ServerPool(block.place());
+        this.block = block;
+        this.values = new StatementValues(mistakes);
+        this.mistakes = mistakes;
+        this.notes = notes;
+    }
+
+    public ServerPool read() {
+        // Servers go back to what the whole says, wherever it stands.
+        List<Statement> lines = block.inside();
+        lines.stream().filter(l -> !l.keyword().equals("real_server")).forEach(this::setting);
+        lines.stream().filter(l -> l.keyword().equals("real_server")).forEach(this::server);
+        for (Setting setting : pool.settings.values()) {
+            boolean counts =
+                    pool.servers.isEmpty()
+                            || pool.servers.stream()
+                                    .anyMatch(s -> s.settings.containsValue(setting));
+            if (!counts) {
+                notes.leftOut(setting.place(), "%s: each server has its own", setting.said());
+            }
+        }
+        return pool;
+    }
+
+    private void setting(Statement line) {
+        switch (line.keyword()) {
+            case "lvs_sched", "lb_algo" ->
+                    values.first(line, "a scheduler").ifPresent(this::scheduler);
+            case "lvs_method", "lb_kind" -> forward(line).ifPresent(word -> pool.forward = word);
+            case "sorry_server_lvs_method" -> pool.fallbackForward = forward(line);
+            case "weight" -> values.number(line, 0, 65_535).ifPresent(n -> pool.weight = n);
+            case "protocol" -> protocol(line);
+            case "persistence_timeout" -> persistence(line);
+            case "persistence_granularity" -> netmask(line);
+            case "sorry_server" ->
+                    pool.fallback =
+                            address(line)
+                                    .map(ServerPool::host)
+                                    .map(h -> h + port(line).map(p -> ":" + p).orElse(""));
+            case "ops" -> pool.onePacket = true;
+            case "quorum" -> quorum(line, 1);
+            case "hysteresis" -> quorum(line, 0);
+            case "omega" -> pool.quorum.put("omega", "yes");
+            // No server gets anything before it has answered well.
+            case "alpha" -> line.used();
+            case "quorum_up", "quorum_down" ->
+                    CommandConverter.whole(line, notes)
+                            .ifPresent(command -> pool.quorum.put(line.keyword(), command));
+            case "sh-port", "sh-fallback", "mh-port", "mh-fallback", "flag-1", "flag-2", "flag-3" ->
+                    pool.flags.add(line.keyword());
+            default -> {
+                if (!CheckReader.common(line, pool.settings, values)) {
+                    notes.unused("virtual_server", line);
+                }
+            }
+        }
+    }
+
+    private void scheduler(Word name) {
+        if (SCHEDULERS.contains(name.text())) {
+            pool.scheduler = name.text();
+        } else {
+            notes.leftOut(
+                    name.place(),
+                    "unknown scheduler %s is ignored, as in keepalived, whose default is wlc%s",
+                    ConfigText.quoted(name.text()),
+                    ConfigText.didYouMean(name.text(), SCHEDULERS));
+        }
+    }
+
+    private void quorum(Statement line, int least) {
+        values.number(line, least, 1_000_000)
+                .ifPresent(n -> pool.quorum.put(line.keyword(), "" + n));
+    }
+
+    private void protocol(Statement line) {
+        String protocol =
+                values.first(line, "TCP or UDP")
+                        .map(word -> word.text().toLowerCase(Locale.ROOT))
+                        .orElse("");
+        pool.protocol = Optional.of(protocol).filter(word -> word.matches("tcp|udp|"));
+        if (pool.protocol.isEmpty()) {
+            notes.leftOut(
+                    line.place(),
+                    "%s: ldirectord balances TCP and UDP only; this virtual_server is left out",
+                    line.title());
+            block.named();
+        }
+    }
+
+    private void persistence(Statement line) {
+        if (line.size() == 0) {
+            pool.persistent = Optional.of(PERSISTENT);
+        } else if (line.value(0).orElseThrow().text().matches("0+")) {
+            notes.leftOut(line.place(), "persistence_timeout 0: there is none, as in keepalived");
+        } else {
+            pool.persistent = values.number(line, 1, PERSISTENT_MAX);
+        }
+    }
+
+    private void netmask(Statement line) {
+        pool.netmask =
+                values.first(line, "a netmask")
+                        .map(Word::text)
+                        .filter(mask -> mask.matches("\\d+(\\.\\d+){3}|\\d{1,3}"));
+        if (pool.netmask.isEmpty()) {
+            notes.leftOut(line.place(), "%s: that is no netmask", line.title());
+        }
+    }
+
+    private Optional<String> forward(Statement line) {
+        Optional<Word> word = values.first(line, "NAT, DR or TUN");
+        Optional<String> forward = word.map(w -> FORWARDS.get(w.text()));
+        if (word.isPresent() && forward.isEmpty()) {
+            mistakes.at(
+                    word.get().place(),
+                    "expected NAT, DR or TUN, found %s",
+                    ConfigText.quoted(word.get().text()));
+        }
+        if (line.size() > 1 && !line.title().endsWith("TUN type ipip")) {
+            notes.leftOut(line, "%s: ldirectord tunnels by ipip alone", line.title());
+        } else {
+            line.used();
+        }
+        return forward;
+    }
+
+    private Optional<IpAddress> address(Statement line) {
+        return values.first(line, "an address").flatMap(values::address);
+    }
+
+    private static Optional<String> port(Statement line) {
+        return line.value(1).map(Word::text);
+    }
+
+    private void server(Statement line) {
+        Optional<IpAddress> address = address(line);
+        if (address.isEmpty()) {
+            return;
+        }
+        ServerPool.Server server =
+                new ServerPool.Server(line.place(), address.get(), port(line), pool);
+        // Its checks go back to what the server says.
+        line.inside().stream().filter(l -> !isCheck(l)).forEach(l -> detail(server, l));
+        new CheckReader(server, values, notes)
+                .read(line.inside().stream().filter(ServerPoolReader::isCheck).toList());
+        pool.servers.add(server);
+    }
+
+    private static boolean isCheck(Statement line) {
+        return line.keyword().endsWith("_GET") || line.keyword().endsWith("_CHECK");
+    }
+
+    private void detail(ServerPool.Server server, Statement line) {
+        switch (line.keyword()) {
+            case "weight" -> values.number(line, 0, 65_535).ifPresent(n -> server.weight = n);
+            case "lvs_method", "lb_kind" -> forward(line).ifPresent(word -> server.forward = word);
+            case "alpha" -> line.used();
+            case "lthreshold" ->
+                    limit(line).ifPresent(n -> server.limits = " l:" + n + server.limits);
+            case "uthreshold" -> limit(line).ifPresent(n -> server.limits += " u:" + n);
+            default -> {
+                if (!CheckReader.common(line, server.settings, values)) {
+                    notes.unused("real_server", line);
+                }
+            }
+        }
+    }
+
+    private Optional<Integer> limit(Statement line) {
+        return values.number(line, 0, 999_999_999);
+    }
+}

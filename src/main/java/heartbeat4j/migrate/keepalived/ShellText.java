@@ -1,0 +1,102 @@
+package heartbeat4j.migrate.keepalived;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A command that keepalived splits at its blanks and starts without a shell, as a shell gets it.
+ *
+ * @param line one program with its arguments, for {@code exec}
+ * @param signs some of it was meant for a shell, and works only now
+ */
+public record ShellText(String line, boolean signs) {
+    private static final String QUOTED = "'[^']*'|\"(?:\\\\.|[^\"\\\\])*\"";
+    private static final Pattern PIECE =
+            Pattern.compile("(?s)(?:" + QUOTED + "|\\\\.|\\$\\([^()]*\\)|`[^`]*`|[^\\s'\"\\\\])+");
+    private static final Pattern KEPT = Pattern.compile("(?s)" + QUOTED + "|\\\\.|\\$\\([^()]*\\)");
+
+    /** {@code 2>&1}, {@code >FILE}, {@code &>FILE}, also with a blank in front of the file. */
+    private static final Pattern REDIRECTION =
+            Pattern.compile("(?s)(\\d?|&)(>>?|<)(&\\d|&-|[^<>|;&]*)");
+
+    private static final Pattern FOR_SHELL = Pattern.compile("[;|()]|&&|^&$|[<>]");
+
+    /** A name as one word that needs no quotation marks. */
+    public static String word(String name) {
+        return name.replaceAll("[^\\w.:+-]", "-");
+    }
+
+    /** Absent when a quotation mark is not closed. */
+    static Optional<ShellText> of(String command) {
+        List<String> pieces = new ArrayList<>();
+        Matcher piece = PIECE.matcher(command);
+        int end = 0;
+        while (piece.find()) {
+            if (!command.substring(end, piece.start()).isBlank()) {
+                return Optional.empty();
+            }
+            pieces.add(piece.group());
+            end = piece.end();
+        }
+        return command.substring(end).isBlank()
+                ? Optional.of(of(pieces, command))
+                : Optional.empty();
+    }
+
+    private static ShellText of(List<String> pieces, String command) {
+        // In the background it would be good for ever.
+        boolean background = pieces.size() > 1 && pieces.getLast().equals("&");
+        List<String> kept = background ? pieces.subList(0, pieces.size() - 1) : pieces;
+        List<String> words = new ArrayList<>();
+        boolean several = false;
+        boolean signs = background;
+        for (String text : kept) {
+            String bare = KEPT.matcher(text).replaceAll("");
+            Matcher redirection = REDIRECTION.matcher(text);
+            if (redirection.matches()) {
+                signs = true;
+                words.addAll(redirected(redirection));
+            } else if (text.contains("://") || !FOR_SHELL.matcher(bare).find()) {
+                words.add(literal(text, bare));
+            } else {
+                signs = true;
+                several = true;
+                words.add(text);
+            }
+        }
+        String line = ordered(words);
+        boolean bash = command.contains("/dev/tcp/") || command.contains("/dev/udp/");
+        boolean wrapped = several || line.startsWith("<") || (bash && signs);
+        // What begins so is the one thing that keepalived gives to a shell.
+        signs &= !command.startsWith("<");
+        return new ShellText(
+                wrapped
+                        ? (bash ? "bash" : "sh") + " -c '" + line.replace("'", "'\\''") + "'"
+                        : line,
+                signs);
+    }
+
+    /** sh takes {@code &>} for the end of a command that goes on in the background. */
+    private static List<String> redirected(Matcher redirection) {
+        if (!redirection.group(1).equals("&")) {
+            return List.of(redirection.group());
+        }
+        String to = redirection.group(2) + redirection.group(3);
+        return redirection.group(3).isEmpty() ? List.of("2>&1", to) : List.of(to, "2>&1");
+    }
+
+    /** {@code &> FILE}: the file comes first, and then what goes there too. */
+    private static String ordered(List<String> words) {
+        return String.join(" ", words).replaceAll("2>&1 (>>?) (\\S+)", "$1$2 2>&1");
+    }
+
+    /** As it is, where a shell sees nothing in it; and else in quotation marks. */
+    private static String literal(String text, String bare) {
+        return bare.matches("(?s).*[&;|()<>*?#].*") && !text.contains("'")
+                ? "'" + text + "'"
+                : text;
+    }
+}

@@ -1,0 +1,20 @@
+package heartbeat4j.migrate.keepalived;
+
+/** Times as ha.cf writes them. */
+public final class TimeFormat {
+    private TimeFormat() {}
+
+    public static String shown(long millis) {
+        return millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
+    }
+
+    /** For the directives that Heartbeat 3 has too: seconds have no unit there. */
+    public static String plain(long millis) {
+        return millis % 1000 == 0 ? "" + millis / 1000 : millis + "ms";
+    }
+
+    /** As keepalived writes them. */
+    public static String seconds(long millis) {
+        return "%d.%03d".formatted(millis / 1000, millis % 1000).replaceFirst("\\.?0+$", "");
+    }
+}

@@ -1,0 +1,124 @@
+package heartbeat4j.migrate.keepalived;
+
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.migrate.syntax.SourcePosition;
+import heartbeat4j.migrate.syntax.Statement;
+import heartbeat4j.migrate.syntax.StatementValues;
+import heartbeat4j.migrate.syntax.SyntaxProblems;
+import heartbeat4j.migrate.syntax.Word;
+
+import java.util.Optional;
+
+/** Reads a vrrp_script, a vrrp_track_process or a track_file. */
+final class TrackedItemReader {
+    private static final int WEIGHT_MAX = 254;
+    private static final String TARGET = "(?s)(script|process|file) .*";
+    private static final double TIME_MAX = 1_000_000;
+
+    private final StatementValues values;
+    private final SyntaxProblems mistakes;
+    private final Remarks notes;
+
+    private Optional<String> target = Optional.empty();
+    private Optional<String> user;
+    private long intervalMillis = 1000;
+    private String others = "";
+    private int fall = 1;
+    private int weight;
+    private Optional<SourcePosition> weightPlace = Optional.empty();
+    private boolean reverse;
+
+    TrackedItemReader(
+            GlobalDefs globals, StatementValues values, SyntaxProblems mistakes, Remarks notes) {
+        this.values = values;
+        this.mistakes = mistakes;
+        this.notes = notes;
+        this.user = globals.user;
+    }
+
+    Optional<TrackedItem> read(Statement block, String name, TrackedItem.Kind kind) {
+        // Only a file counts with its number unless told otherwise.
+        weight = kind == TrackedItem.Kind.FILE ? 1 : 0;
+        String table =
+                switch (kind) {
+                    case SCRIPT -> "vrrp_script";
+                    case PROCESS -> "vrrp_track_process";
+                    case FILE -> "track_file";
+                    case INTERFACE -> throw new IllegalStateException("interfaces have no block");
+                };
+        block.inside().forEach(line -> line(table, line));
+        if (target.isEmpty()) {
+            if (block.inside().stream().noneMatch(line -> line.title().matches(TARGET))) {
+                notes.leftOut(block.place(), "%s: it names nothing to look at", block.title());
+            }
+            return Optional.empty();
+        }
+        String settings =
+                kind == TrackedItem.Kind.SCRIPT
+                        ? " interval=" + TimeFormat.shown(intervalMillis) + " fall=" + fall + others
+                        : others;
+        String account =
+                kind == TrackedItem.Kind.SCRIPT ? user.map(u -> " user=" + u).orElse("") : "";
+        return Optional.of(
+                new TrackedItem(
+                        block.place(),
+                        Optional.of(block),
+                        kind,
+                        name,
+                        target.get(),
+                        settings + account,
+                        weight,
+                        weightPlace,
+                        reverse));
+    }
+
+    private void line(String table, Statement line) {
+        switch (line.keyword()) {
+            case "script" -> target = CommandConverter.whole(line, notes);
+            case "process", "file" ->
+                    target = values.first(line, "what to look at").map(Word::text);
+            case "interval" ->
+                    values.seconds(line, TIME_MAX)
+                            .ifPresent(time -> intervalMillis = interval(line, time));
+            case "timeout" ->
+                    values.seconds(line, TIME_MAX)
+                            .filter(time -> time > 0)
+                            .ifPresent(time -> others += " timeout=" + TimeFormat.shown(time));
+            case "rise" -> values.number(line, 1, 1000).ifPresent(n -> others += " rise=" + n);
+            case "fall" -> values.number(line, 1, 1000).ifPresent(n -> fall = n);
+            case "quorum" ->
+                    values.number(line, 1, 10_000).ifPresent(n -> others += " quorum=" + n);
+            case "user" -> {
+                values.first(line, "the name of a user");
+                user = values.user(line, 0, notes);
+            }
+            case "weight" -> weight(line);
+            default -> notes.unused(table, line);
+        }
+    }
+
+    private long interval(Statement line, long millis) {
+        if (millis < 100) {
+            mistakes.at(
+                    line.place(), "expected an interval of 0.1 or more, found %s", line.title());
+        }
+        return millis;
+    }
+
+    private void weight(Statement line) {
+        values.number(line, -WEIGHT_MAX, WEIGHT_MAX).ifPresent(n -> weight = n);
+        weightPlace = Optional.of(line.place());
+        line.value(1)
+                .ifPresent(
+                        word -> {
+                            reverse = word.text().equals("reverse");
+                            if (!reverse) {
+                                notes.leftOut(
+                                        word.place(),
+                                        "%s behind a weight says nothing",
+                                        ConfigText.quoted(word.text()));
+                            }
+                        });
+    }
+}

@@ -1,0 +1,141 @@
+package heartbeat4j.migrate.keepalived;
+
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.migrate.syntax.IpAddress;
+import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.migrate.syntax.SourcePosition;
+import heartbeat4j.migrate.syntax.Statement;
+import heartbeat4j.migrate.syntax.SyntaxProblems;
+import heartbeat4j.migrate.syntax.Word;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An address that moves between the hosts.
+ *
+ * @param place where the file says it
+ * @param device where it is put
+ * @param named that interface stands beside the address
+ * @param label name of the alias, as {@code eth0:1}; may be absent
+ * @param broadcast may be absent
+ */
+public record VirtualAddress(
+        SourcePosition place,
+        IpAddress address,
+        int prefix,
+        String device,
+        boolean named,
+        Optional<String> label,
+        Optional<String> broadcast) {
+    /** Options that take a value, and change nothing that a client sees. */
+    private static final List<String> WITH_VALUE = List.of("scope", "peer", "preferred_lft");
+
+    private static final List<String> ALONE =
+            List.of("home", "-nodad", "mngtmpaddr", "noprefixroute", "autojoin", "no_track");
+
+    /**
+     * Reads a line of virtual_ipaddress.
+     *
+     * @param usual the interface of the instance
+     */
+    static Optional<VirtualAddress> read(
+            Statement line, String usual, SyntaxProblems mistakes, Remarks notes) {
+        Word first = line.used().getFirst();
+        String[] parts = first.text().split("/", 2);
+        Optional<IpAddress> address = IpAddress.parse(parts[0]);
+        int most = address.isPresent() && address.get().v4() ? 32 : 128;
+        int prefix = parts.length == 1 ? most : prefix(parts[1], most);
+        if (address.isEmpty() || prefix < 0) {
+            mistakes.at(
+                    first.place(),
+                    "expected an address such as 192.0.2.10/24, found %s",
+                    ConfigText.quoted(first.text()));
+            return Optional.empty();
+        }
+        Optional<String> device = Optional.empty();
+        Optional<String> label = Optional.empty();
+        Optional<String> broadcast = Optional.empty();
+        Iterator<Word> rest = line.values().iterator();
+        while (rest.hasNext()) {
+            Word option = rest.next();
+            String name = option.text();
+            boolean alone = ALONE.contains(name) || name.equals("use_vmac");
+            if (!alone && !rest.hasNext()) {
+                mistakes.at(
+                        option.place(),
+                        "expected dev, label, brd or scope with a value, found %s",
+                        ConfigText.quoted(name));
+                break;
+            }
+            switch (name) {
+                case "dev" -> device = Optional.of(rest.next().text());
+                case "label" -> label = Optional.of(rest.next().text());
+                case "brd", "broadcast" ->
+                        broadcast = IpAddress.parse(rest.next().text()).map(IpAddress::text);
+                default -> other(option, alone, rest, mistakes, notes);
+            }
+        }
+        return Optional.of(
+                new VirtualAddress(
+                        line.place(),
+                        address.get(),
+                        prefix,
+                        device.orElse(usual),
+                        device.isPresent(),
+                        label,
+                        broadcast));
+    }
+
+    private static int prefix(String text, int most) {
+        if (!text.matches("\\d{1,3}")) {
+            return -1;
+        }
+        int prefix = Integer.parseInt(text);
+        return prefix <= most ? prefix : -1;
+    }
+
+    private static void other(
+            Word option,
+            boolean alone,
+            Iterator<Word> rest,
+            SyntaxProblems mistakes,
+            Remarks notes) {
+        if (!alone && !WITH_VALUE.contains(option.text())) {
+            mistakes.at(
+                    option.place(),
+                    "expected dev, label, brd or scope, found %s%s",
+                    ConfigText.quoted(option.text()),
+                    ConfigText.didYouMean(option.text(), List.of("dev", "label", "brd", "scope")));
+            rest.forEachRemaining(_ -> {});
+            return;
+        }
+        String value = alone ? "" : rest.next().text();
+        if (!value.equals("global")) {
+            notes.leftOut(
+                    option.place(),
+                    "%s of an address: the address script has no such setting",
+                    option.text());
+        }
+    }
+
+    /** Whether it is put up in the same way; interfaces of two hosts may differ in their names. */
+    public boolean sameForm(VirtualAddress other) {
+        boolean place = device.equals(other.device) || (!named && !other.named);
+        return place
+                && prefix == other.prefix
+                && label.equals(other.label)
+                && broadcast.equals(other.broadcast);
+    }
+
+    /** As haresources names it. */
+    public String resource() {
+        if (!address.v4()) {
+            return "IPv6addr::" + address.text() + "/" + prefix + "/" + device;
+        }
+        String place = label.filter(l -> l.startsWith(device + ":")).orElse(device);
+        String end = broadcast.map(b -> "/" + b).orElse("");
+        return address.text() + "/" + prefix + "/" + place + end;
+    }
+}

@@ -1,0 +1,103 @@
+package heartbeat4j.migrate.keepalived;
+
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.migrate.syntax.IpAddress;
+import heartbeat4j.migrate.syntax.Remarks;
+import heartbeat4j.migrate.syntax.SourcePosition;
+import heartbeat4j.migrate.syntax.Statement;
+import heartbeat4j.migrate.syntax.StatementValues;
+import heartbeat4j.migrate.syntax.SyntaxProblems;
+import heartbeat4j.migrate.syntax.Word;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What a virtual_server answers on: an address and a port, or a firewall mark.
+ *
+ * @param title as ldirectord writes it
+ * @param forScript as ldirectord tells it to a command
+ */
+public record VirtualServer(SourcePosition place, String title, String forScript, boolean mark) {
+    /** A range becomes so many services at most. */
+    private static final int RANGE_MAX = 256;
+
+    /** Those of a block: one, or those of its group. */
+    public static List<VirtualServer> of(
+            Statement block, KeepalivedConfig host, SyntaxProblems mistakes, Remarks notes) {
+        if (!block.value(0).map(Word::text).equals(Optional.of("group"))) {
+            return read(block.values(), block, mistakes, notes).toList();
+        }
+        String name = block.value(1).map(Word::text).orElse("");
+        Optional<Statement> group = Optional.ofNullable(host.serverGroups.get(name));
+        if (group.isEmpty()) {
+            mistakes.at(
+                    block.place(),
+                    "expected the name of a virtual_server_group, found %s%s",
+                    ConfigText.quoted(name),
+                    ConfigText.didYouMean(name, host.serverGroups.keySet()));
+        }
+        return group.map(Statement::inside).orElse(List.of()).stream()
+                .flatMap(line -> read(line.used(), line, mistakes, notes))
+                .toList();
+    }
+
+    private static Stream<VirtualServer> read(
+            List<Word> words, Statement line, SyntaxProblems mistakes, Remarks notes) {
+        if (words.size() > 1 && words.getFirst().text().equals("fwmark")) {
+            String mark = words.get(1).text();
+            return Stream.of(new VirtualServer(line.place(), mark, mark + ":0", true));
+        }
+        if (words.isEmpty()) {
+            mistakes.at(line.place(), "expected an address after %s, found nothing", line.title());
+            return Stream.empty();
+        }
+        String port = words.size() > 1 ? words.get(1).text() : "0";
+        String first = words.getFirst().text();
+        List<IpAddress> range = range(first);
+        if (range.isEmpty() && first.matches(".*[-/].*")) {
+            notes.leftOut(
+                    line.place(),
+                    "%s: ldirectord has no such range of services; write one virtual for each"
+                            + " address, or mark the packets (fwmark)",
+                    first);
+            return Stream.empty();
+        }
+        List<IpAddress> addresses =
+                range.isEmpty()
+                        ? new StatementValues(mistakes).address(words.getFirst()).stream().toList()
+                        : range;
+        return addresses.stream().map(address -> of(line.place(), address, port));
+    }
+
+    private static VirtualServer of(SourcePosition place, IpAddress address, String port) {
+        String compressed = address.v4() ? address.text() : "[" + address.compressed() + "]";
+        return new VirtualServer(
+                place, ServerPool.host(address) + ":" + port, compressed + ":" + port, false);
+    }
+
+    /** {@code 192.0.2.10-20} and {@code 2001:db8::a-f}; nothing when it is none, or too long. */
+    private static List<IpAddress> range(String text) {
+        String[] ends = text.split("-", 2);
+        Optional<IpAddress> first = IpAddress.parse(ends[0]);
+        if (ends.length < 2 || first.isEmpty() || !ends[1].matches("[0-9A-Fa-f.:]+")) {
+            return List.of();
+        }
+        String stem = ends[0].replaceFirst("[0-9A-Fa-f]*$", "");
+        Optional<IpAddress> last =
+                IpAddress.parse(ends[1].matches(".*[.:].*") ? ends[1] : stem + ends[1]);
+        if (last.isEmpty() || last.get().v4() != first.get().v4()) {
+            return List.of();
+        }
+        List<IpAddress> all = new ArrayList<>(List.of(first.get()));
+        while (!all.getLast().equals(last.get())) {
+            if (all.size() == RANGE_MAX) {
+                return List.of();
+            }
+            all.add(all.getLast().next());
+        }
+        return all;
+    }
+}

@@ -1,0 +1,76 @@
+package heartbeat4j.migrate.keepalived;
+
+import heartbeat4j.migrate.syntax.IpAddress;
+import heartbeat4j.migrate.syntax.SourcePosition;
+import heartbeat4j.migrate.syntax.Statement;
+import heartbeat4j.migrate.syntax.Word;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** What a vrrp_instance or a vrrp_sync_group of one host says; filled while it is read. */
+public final class VrrpInstance {
+    /** keepalived's own default, also where the other host's file is not at hand. */
+    public static final int PRIORITY = 100;
+
+    /** Of the owner of the address: nothing lowers it. */
+    public static final int PRIORITY_OWNER = 255;
+
+    public final SourcePosition place;
+    public final String name;
+
+    /** Instances of a sync group, by name; empty for an instance. */
+    public final List<Word> members = new ArrayList<>();
+
+    public final List<VirtualAddress> addresses = new ArrayList<>();
+    public final List<TrackReference> tracks = new ArrayList<>();
+    public final List<NotifyCommand> told = new ArrayList<>();
+    public final List<IpAddress> peers = new ArrayList<>();
+    public final List<Statement> routes = new ArrayList<>();
+    public final List<Statement> rules = new ArrayList<>();
+
+    /** The same for what two hosts mean by one and the same; see {@code InstanceMatcher}. */
+    public int identity;
+
+    public String device;
+    public int router;
+    public boolean master;
+    boolean backup;
+    Optional<Integer> priority = Optional.empty();
+    public long advertMillis = 1000;
+    public Optional<SourcePosition> advertPlace = Optional.empty();
+    public int version;
+    public int downAdverts;
+    public Optional<IpAddress> source = Optional.empty();
+    public boolean unicast;
+    public Optional<SourcePosition> nopreempt = Optional.empty();
+    public Optional<Long> preemptDelayMillis = Optional.empty();
+    public Optional<SourcePosition> delayPlace = Optional.empty();
+    public boolean tracksOwnInterface = true;
+    public boolean weighted;
+    public Optional<Boolean> mail = Optional.empty();
+
+    VrrpInstance(SourcePosition place, String name, GlobalDefs globals) {
+        this.place = place;
+        this.name = name;
+        this.device = globals.device;
+        this.version = globals.version;
+        this.downAdverts = globals.downAdverts;
+    }
+
+    public int effectivePriority() {
+        return priority.orElse(master ? PRIORITY_OWNER : PRIORITY);
+    }
+
+    /** Whether this host, as far as its file alone tells, is the one that steps in. */
+    public boolean second() {
+        int own = effectivePriority();
+        return !master && (own < PRIORITY || (backup && own == PRIORITY));
+    }
+
+    /** So many other hosts are told of it; some write their own address among them. */
+    public int others() {
+        return (int) peers.stream().filter(peer -> !source.equals(Optional.of(peer))).count();
+    }
+}

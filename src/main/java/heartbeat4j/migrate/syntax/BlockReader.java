@@ -1,0 +1,96 @@
+package heartbeat4j.migrate.syntax;
+
+import heartbeat4j.config.model.ConfigText;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Makes a tree of statements and blocks from the lines of a keepalived.conf. */
+public final class BlockReader {
+    /** keepalived's own blocks are five deep. */
+    private static final int DEPTH_MAX = 20;
+
+    private final List<Token> tokens;
+    private final SyntaxProblems mistakes;
+    private int next;
+
+    private BlockReader(List<Token> tokens, SyntaxProblems mistakes) {
+        this.tokens = tokens;
+        this.mistakes = mistakes;
+    }
+
+    public static List<Statement> read(List<SourceLine> lines, SyntaxProblems mistakes) {
+        List<Token> tokens = new ArrayList<>();
+        lines.forEach(line -> new Lexer(line, mistakes).addTo(tokens));
+        return new BlockReader(tokens, mistakes).all();
+    }
+
+    private List<Statement> all() {
+        List<Statement> statements = new ArrayList<>();
+        while (next < tokens.size()) {
+            statements.addAll(statements(0));
+            if (next < tokens.size()) {
+                mistakes.at(
+                        tokens.get(next).place(),
+                        "expected a keyword, found \"}\" although no block is open");
+                next++;
+            }
+        }
+        return statements;
+    }
+
+    /** Up to the brace that ends their block, which stays, or to the end. */
+    private List<Statement> statements(int depth) {
+        List<Statement> statements = new ArrayList<>();
+        while (next < tokens.size() && !(tokens.get(next) instanceof Token.Close)) {
+            switch (tokens.get(next)) {
+                case Token.Text _ -> statements.add(statement(depth));
+                case Token.Open(SourcePosition place) -> {
+                    mistakes.at(place, "expected a keyword, found \"{\" of a block without name");
+                    block("{", place, depth);
+                }
+                case Token.End _, Token.Close _ -> next++;
+            }
+        }
+        return statements;
+    }
+
+    private Statement statement(int depth) {
+        List<Word> words = new ArrayList<>();
+        while (next < tokens.size() && tokens.get(next) instanceof Token.Text(Word word)) {
+            words.add(word);
+            next++;
+        }
+        int after = next;
+        while (after < tokens.size() && tokens.get(after) instanceof Token.End) {
+            after++;
+        }
+        Statement plain = new Statement(words, Optional.empty());
+        if (after < tokens.size()
+                && tokens.get(after) instanceof Token.Open(SourcePosition place)) {
+            next = after;
+            return new Statement(words, Optional.of(block(plain.title(), place, depth)));
+        }
+        return plain;
+    }
+
+    private List<Statement> block(String title, SourcePosition place, int depth) {
+        next++;
+        if (depth == DEPTH_MAX) {
+            mistakes.at(place, "more than %d blocks inside each other", DEPTH_MAX);
+            next = tokens.size();
+            return List.of();
+        }
+        List<Statement> statements = statements(depth + 1);
+        if (next < tokens.size()) {
+            next++;
+        } else {
+            mistakes.at(
+                    place,
+                    "expected \"}\" for the block %s that begins here, found the end of the file",
+                    ConfigText.quoted(title));
+        }
+        return statements;
+    }
+}

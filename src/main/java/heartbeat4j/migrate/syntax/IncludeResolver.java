@@ -1,0 +1,28 @@
+package heartbeat4j.migrate.syntax;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Where the text of included files comes from. */
+public interface IncludeResolver {
+    /** Nothing is included. */
+    IncludeResolver NONE = (_, _) -> List.of();
+
+    /**
+     * A file and what stands in it.
+     *
+     * @param problem why it cannot be read
+     */
+    record Source(String file, String text, Optional<String> problem) {
+        public Source(String file, String text) {
+            this(file, text, Optional.empty());
+        }
+    }
+
+    /**
+     * The files that match a pattern, sorted by name.
+     *
+     * @param from the file that includes them; a relative pattern counts from its folder
+     */
+    List<Source> matching(String pattern, String from);
+}

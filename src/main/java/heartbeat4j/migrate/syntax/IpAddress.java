@@ -1,0 +1,66 @@
+package heartbeat4j.migrate.syntax;
+
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An IP address.
+ *
+ * @param text in full, without the "::" that would cut a line of haresources apart
+ */
+public record IpAddress(String text, boolean v4) {
+    private static final Pattern ZEROS = Pattern.compile("\\b0(?::0\\b)+");
+
+    public static Optional<IpAddress> parse(String text) {
+        boolean v4 = text.matches("\\d{1,3}(\\.\\d{1,3}){3}");
+        if (!v4 && (!text.contains(":") || text.startsWith("["))) {
+            return Optional.empty();
+        }
+        try {
+            String plain = text.replaceFirst("%.*", "");
+            InetAddress address = InetAddress.ofLiteral(plain);
+            return Optional.of(
+                    new IpAddress(address.getHostAddress(), address instanceof Inet4Address));
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
+    }
+
+    /** The one behind it. */
+    public IpAddress next() {
+        byte[] bytes = bytes();
+        for (int i = bytes.length - 1; i >= 0 && ++bytes[i] == 0; i--) {
+            // The one in front of it grows too.
+        }
+        List<String> parts = new ArrayList<>();
+        for (int i = 0; i < bytes.length; i += v4 ? 1 : 2) {
+            int part = v4 ? bytes[i] & 0xff : ((bytes[i] & 0xff) << 8) | (bytes[i + 1] & 0xff);
+            parts.add(v4 ? "" + part : Integer.toHexString(part));
+        }
+        return new IpAddress(String.join(v4 ? "." : ":", parts), v4);
+    }
+
+    /** With the longest row of zeros as "::", as programs print it. */
+    public String compressed() {
+        if (v4) {
+            return text;
+        }
+        String best = "";
+        Matcher zeros = ZEROS.matcher(text);
+        while (zeros.find()) {
+            best = zeros.group().length() > best.length() ? zeros.group() : best;
+        }
+        return best.isEmpty()
+                ? text
+                : text.replaceFirst("(^|:)" + best + "(:|$)", "::").replaceFirst("^:::", "::");
+    }
+
+    byte[] bytes() {
+        return InetAddress.ofLiteral(text).getAddress();
+    }
+}

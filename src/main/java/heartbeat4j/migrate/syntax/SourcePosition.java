@@ -1,0 +1,28 @@
+package heartbeat4j.migrate.syntax;
+
+import static heartbeat4j.core.Invariants.check;
+
+import java.util.Comparator;
+
+/** A spot in a file that is imported; lines and columns count from 1. */
+public record SourcePosition(String file, int line, int column)
+        implements Comparable<SourcePosition> {
+    private static final Comparator<SourcePosition> ORDER =
+            Comparator.comparing(SourcePosition::file)
+                    .thenComparing(SourcePosition::line)
+                    .thenComparing(SourcePosition::column);
+
+    public SourcePosition {
+        check(line >= 1 && column >= 1, "%s:%d:%d", file, line, column);
+    }
+
+    @Override
+    public int compareTo(SourcePosition other) {
+        return ORDER.compare(this, other);
+    }
+
+    @Override
+    public String toString() {
+        return file + ":" + line + ":" + column;
+    }
+}

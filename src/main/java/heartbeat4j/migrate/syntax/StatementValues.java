@@ -1,0 +1,118 @@
+package heartbeat4j.migrate.syntax;
+
+import heartbeat4j.config.model.ConfigText;
+
+import java.util.Optional;
+
+/** Reads the values of statements; what cannot be one is a mistake. */
+public final class StatementValues {
+    private final SyntaxProblems mistakes;
+
+    public StatementValues(SyntaxProblems mistakes) {
+        this.mistakes = mistakes;
+    }
+
+    /** The first value, or a mistake that says what is missing. */
+    public Optional<Word> first(Statement statement, String expected) {
+        Optional<Word> word = statement.value(0);
+        if (word.isEmpty()) {
+            mistakes.at(
+                    statement.place(),
+                    "expected %s after %s, found nothing",
+                    expected,
+                    ConfigText.quoted(statement.keyword()));
+        }
+        return word;
+    }
+
+    public Optional<Integer> number(Statement statement, int least, int most) {
+        return first(statement, "a number").flatMap(word -> number(word, least, most));
+    }
+
+    public Optional<Integer> number(Word word, int least, int most) {
+        if (word.text().matches("[+-]?\\d{1,9}")) {
+            int number = Integer.parseInt(word.text());
+            if (least <= number && number <= most) {
+                return Optional.of(number);
+            }
+        }
+        mistakes.at(
+                word.place(),
+                "expected a number from %d to %d, found %s",
+                least,
+                most,
+                ConfigText.quoted(word.text()));
+        return Optional.empty();
+    }
+
+    /** Seconds, possibly with a fraction, as milliseconds. */
+    public Optional<Long> seconds(Statement statement, double most) {
+        return seconds(statement, 0, most);
+    }
+
+    public Optional<Long> seconds(Statement statement, double least, double most) {
+        return first(statement, "a time in seconds").flatMap(word -> seconds(word, least, most));
+    }
+
+    private Optional<Long> seconds(Word word, double least, double most) {
+        if (word.text().matches("\\d{1,9}(\\.\\d*)?|\\.\\d+")) {
+            double seconds = Double.parseDouble(word.text());
+            if (least <= seconds && seconds <= most) {
+                return Optional.of(Math.round(seconds * 1000));
+            }
+        }
+        mistakes.at(
+                word.place(),
+                "expected seconds from %s to %d, found %s",
+                least == 0 ? "0" : "" + least,
+                (long) most,
+                ConfigText.quoted(word.text()));
+        return Optional.empty();
+    }
+
+    /** An address without a prefix. */
+    public Optional<IpAddress> address(Word word) {
+        Optional<IpAddress> address = IpAddress.parse(word.text());
+        if (address.isEmpty()) {
+            mistakes.at(
+                    word.place(),
+                    "expected an IP address, found %s",
+                    ConfigText.quoted(word.text()));
+        }
+        return address;
+    }
+
+    /** A prefix behind the address says nothing. */
+    public Optional<IpAddress> withoutPrefix(Word word) {
+        String text = ConfigText.untilFirst("/", word.text());
+        return address(new Word(text, word.quoted(), word.place()));
+    }
+
+    /** The name of an account, and a group behind it, which is that of the account here. */
+    public Optional<String> user(Statement line, int index, Remarks notes) {
+        Optional<String> user = line.value(index).map(Word::text);
+        line.value(index + 1)
+                .filter(group -> !user.equals(Optional.of(group.text())))
+                .ifPresent(
+                        group ->
+                                notes.leftOut(
+                                        group.place(),
+                                        "group %s: a command runs with the groups of its user",
+                                        group.text()));
+        return user;
+    }
+
+    /** Truth of a word that may stand alone. */
+    public boolean truth(Statement statement) {
+        Optional<Word> word = statement.value(0);
+        String text = word.map(Word::text).orElse("on");
+        boolean yes = text.matches("on|true|yes");
+        if (!yes && !text.matches("off|false|no")) {
+            mistakes.at(
+                    word.orElseThrow().place(),
+                    "expected on, off, true, false, yes or no, found %s",
+                    ConfigText.quoted(text));
+        }
+        return yes;
+    }
+}

@@ -1,0 +1,21 @@
+package heartbeat4j.migrate.syntax;
+
+import java.util.Comparator;
+
+/** Something in a file that cannot be read: what was expected there, and what was found. */
+public record SyntaxProblem(SourcePosition place, String text)
+        implements Comparable<SyntaxProblem> {
+    private static final Comparator<SyntaxProblem> ORDER =
+            Comparator.comparing(SyntaxProblem::place).thenComparing(SyntaxProblem::text);
+
+    @Override
+    public int compareTo(SyntaxProblem other) {
+        return ORDER.compare(this, other);
+    }
+
+    /** As compilers print it. */
+    @Override
+    public String toString() {
+        return place + ": " + text;
+    }
+}

@@ -1,0 +1,2 @@
+/** The preprocessor, lexer and block parser for keepalived.conf. */
+package heartbeat4j.migrate.syntax;

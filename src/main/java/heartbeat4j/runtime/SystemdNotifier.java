@@ -1,0 +1,163 @@
+package heartbeat4j.runtime;
+
+import heartbeat4j.core.Durations;
+import heartbeat4j.core.Moment;
+import heartbeat4j.host.Outcome;
+import heartbeat4j.host.SdNotify;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Tells systemd how the daemon is, where systemd has started it: that it serves, that it begins to
+ * stop, why it does not start, and that its loop still turns. One that hangs is started again.
+ */
+public final class SystemdNotifier {
+    /** Two words may be late before a third one is missed. */
+    private static final int WORDS_IN_LIMIT = 3;
+
+    /** A machine that is busy starting things holds up a healthy daemon for less than this. */
+    private static final Duration LIMIT_MIN = Duration.ofSeconds(2);
+
+    /** For the rest of a shutdown: status calls, the hand-over, notify commands. */
+    private static final Duration STOP_MARGIN = Duration.ofMinutes(5);
+
+    /** Takes one word for systemd. */
+    @FunctionalInterface
+    interface Ear {
+        Outcome tell(String word);
+    }
+
+    private final boolean present;
+    private final Ear systemd;
+
+    /** How long the loop may stand still, by the unit; empty when nobody looks at that. */
+    private final Optional<Duration> longest;
+
+    private Duration limit;
+    private Duration deadtime = LIMIT_MIN;
+    private Duration deviceTimeout = Duration.ZERO;
+    private Moment next = new Moment(Long.MIN_VALUE);
+    private boolean deaf;
+
+    private SystemdNotifier(boolean present, Ear systemd, Optional<Duration> longest) {
+        this.present = present;
+        this.systemd = systemd;
+        this.longest = longest;
+        this.limit = longest.orElse(Duration.ZERO);
+    }
+
+    /** What systemd has said in the environment of this process. */
+    public static SystemdNotifier ofThisProcess() {
+        String socket = System.getenv().getOrDefault("NOTIFY_SOCKET", "");
+        long pid = ProcessHandle.current().pid();
+        return of(System.getenv(), pid, new SdNotify(socket)::tell);
+    }
+
+    /**
+     * As the environment says it.
+     *
+     * @param pid this process; a limit that is meant for another one does not concern it
+     */
+    static SystemdNotifier of(Map<String, String> environment, long pid, Ear systemd) {
+        String meant = environment.getOrDefault("WATCHDOG_PID", "");
+        boolean ours = meant.isEmpty() || meant.equals(Long.toString(pid));
+        return new SystemdNotifier(
+                !environment.getOrDefault("NOTIFY_SOCKET", "").isEmpty(),
+                systemd,
+                Optional.of(environment.getOrDefault("WATCHDOG_USEC", ""))
+                        .filter(micros -> ours && micros.matches("[1-9]\\d{0,14}"))
+                        .map(micros -> Duration.ofNanos(Long.parseLong(micros) * 1000)));
+    }
+
+    /** Whether systemd has started this process and waits for its word. */
+    public boolean present() {
+        return present;
+    }
+
+    public Outcome ready() {
+        return systemd.tell("READY=1");
+    }
+
+    /** From now on systemd waits for the end, and for no signs of life. */
+    public void stopping() {
+        systemd.tell("STOPPING=1");
+    }
+
+    /**
+     * Asks systemd to wait for the scripts of a shutdown even beyond the unit's TimeoutStopSec,
+     * which this never shortens. Only after {@link #stopping}: it would delay the watchdog too.
+     *
+     * @param scripts how long they may take; zero leaves the unit's timeout as it is
+     */
+    public void extendStop(Duration scripts) {
+        if (scripts.isPositive()) {
+            systemd.tell("EXTEND_TIMEOUT_USEC=" + scripts.plus(STOP_MARGIN).toMillis() * 1000);
+        }
+    }
+
+    /** Shown by {@code systemctl status}. */
+    public void refused(String why) {
+        systemd.tell("STATUS=" + why.replace('\n', ' '));
+    }
+
+    /**
+     * A daemon that hangs for deadtime has lost its groups to the others: it is started again by
+     * then, so that what runs here still is ended.
+     */
+    public void limit(Duration changedDeadtime) {
+        deadtime = changedDeadtime;
+        applyLimit();
+    }
+
+    /**
+     * An armed watchdog device must expire first, whatever the unit says: killing the daemon closes
+     * the device, which restarts its timer.
+     *
+     * @param timeout of the device; zero when none is armed
+     */
+    public void outlast(Duration timeout) {
+        if (!timeout.equals(deviceTimeout)) {
+            deviceTimeout = timeout;
+            applyLimit();
+        }
+    }
+
+    private void applyLimit() {
+        if (longest.isEmpty()) {
+            return;
+        }
+        Duration wanted = deadtime.compareTo(LIMIT_MIN) < 0 ? LIMIT_MIN : deadtime;
+        Duration allowed = wanted.compareTo(longest.get()) < 0 ? wanted : longest.get();
+        // The last notification may be a third of the limit old, which leaves two timeouts.
+        allowed = Durations.longer(allowed, deviceTimeout.multipliedBy(WORDS_IN_LIMIT));
+        if (!allowed.equals(limit)) {
+            limit = allowed;
+            next = new Moment(Long.MIN_VALUE);
+            systemd.tell("WATCHDOG_USEC=" + limit.toNanos() / 1000);
+        }
+    }
+
+    /**
+     * The event loop has come round; called by nobody else, since this is what proves it.
+     *
+     * @param complain takes why systemd does not hear it, once
+     */
+    public void turned(Moment now, Consumer<String> complain) {
+        if (longest.isEmpty() || !now.reached(next)) {
+            return;
+        }
+        if (systemd.tell("WATCHDOG=1") instanceof Outcome.Failed(String why)) {
+            // Tried again in the next turn.
+            if (!deaf) {
+                complain.accept(why);
+            }
+            deaf = true;
+        } else {
+            deaf = false;
+            next = now.plus(limit.dividedBy(WORDS_IN_LIMIT));
+        }
+    }
+}

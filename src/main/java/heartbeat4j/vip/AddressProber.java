@@ -1,0 +1,146 @@
+package heartbeat4j.vip;
+
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.address.AddressAction;
+import heartbeat4j.core.address.AddressEvent;
+import heartbeat4j.core.address.ProbeResult;
+import heartbeat4j.host.address.AddressProbe;
+import heartbeat4j.host.address.AddressResource;
+import heartbeat4j.host.address.ConflictSearch;
+import heartbeat4j.host.address.DuplicateDetection;
+import heartbeat4j.host.netlink.MacAddress;
+import heartbeat4j.runtime.DaemonContext;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Runs conflict probes and waits for duplicate address detection, off the event loop's thread. */
+final class AddressProber implements AutoCloseable {
+    /** Further work waits for a thread. */
+    private static final int THREADS_MAX = 32;
+
+    private final DaemonContext context;
+    private final ThreadPoolExecutor threads =
+            new ThreadPoolExecutor(
+                    THREADS_MAX,
+                    THREADS_MAX,
+                    1,
+                    TimeUnit.SECONDS,
+                    new LinkedBlockingQueue<>(),
+                    Thread.ofPlatform().daemon().name("address probe").factory());
+
+    AddressProber(DaemonContext context) {
+        this.context = context;
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    /** For other work that may wait for the kernel. */
+    Executor threads() {
+        return threads;
+    }
+
+    void probe(AddressAction.Probe probe, List<AddressResource> addresses) {
+        threads.execute(
+                () -> {
+                    List<ProbeResult> results = results(probe, addresses);
+                    AddressEvent event = new AddressEvent.Probed(probe, context.now(), results);
+                    context.loop().post(engine -> engine.addressEvent(context.now(), event));
+                });
+    }
+
+    /** Never throws, because starts wait for the results. */
+    private static List<ProbeResult> results(
+            AddressAction.Probe probe, List<AddressResource> addresses) {
+        try {
+            List<InetAddress> hosts = VipManager.parse(probe.sources());
+            var findings = ConflictSearch.find(addresses, probe.time(), hosts);
+            return addresses.stream().map(it -> result(findings.get(it))).toList();
+        } catch (RuntimeException e) {
+            return Collections.nCopies(addresses.size(), new ProbeResult.Failed(e.toString()));
+        }
+    }
+
+    private static ProbeResult result(ConflictSearch.Finding found) {
+        return switch (found.answer()) {
+            case AddressProbe.Answer.Free _ -> new ProbeResult.Free();
+            case AddressProbe.Answer.Failed(String why) ->
+                    found.placed() ? new ProbeResult.Failed(why) : new ProbeResult.NoInterface(why);
+            case AddressProbe.Answer.Contested(var mac) ->
+                    conflict(ProbeResult.Evidence.PROBE, mac, found);
+            case AddressProbe.Answer.Taken(var mac) ->
+                    switch (found.origin()) {
+                        case HOST -> conflict(ProbeResult.Evidence.REPLY, mac, found);
+                        case PROXY_FOR_LIVE_HOST -> conflict(ProbeResult.Evidence.PING, mac, found);
+                        case PROXY -> new ProbeResult.Proxied(mac.toString(), found.on());
+                    };
+        };
+    }
+
+    private static ProbeResult conflict(
+            ProbeResult.Evidence evidence, MacAddress mac, ConflictSearch.Finding found) {
+        return new ProbeResult.Conflict(
+                evidence,
+                mac.toString(),
+                found.on(),
+                found.host().map(InetAddress::getHostAddress));
+    }
+
+    /**
+     * Waits until the kernel uses an IPv6 address that a script has added.
+     *
+     * @param force use it even if the kernel has found a duplicate
+     * @param then gets, on the loop's thread, why the start has failed, or nothing
+     */
+    void awaitUsable(AddressResource address, boolean force, Consumer<Optional<String>> then) {
+        threads.execute(
+                () -> {
+                    Optional<String> refusal = refusal(address, force);
+                    context.loop().post(_ -> then.accept(refusal));
+                });
+    }
+
+    private Optional<String> refusal(AddressResource address, boolean force) {
+        try {
+            return switch (DuplicateDetection.await(address)) {
+                case DuplicateDetection.Verdict.Used _ -> Optional.empty();
+                case DuplicateDetection.Verdict.Open(String on) -> {
+                    String what =
+                            "address %s is not in use yet: the kernel still asks for it on %s";
+                    context.say(Notice.Level.WARN, what.formatted(address, on));
+                    yield Optional.empty();
+                }
+                case DuplicateDetection.Verdict.Duplicate(var place, String on) -> {
+                    String found =
+                            "another host uses %s, as the kernel found out on %s"
+                                    .formatted(address, on);
+                    if (!force) {
+                        yield Optional.of(found + "; it is not taken");
+                    }
+                    context.say(
+                            Notice.Level.WARN,
+                            found + "; it is taken (ha.cf: address_conflict take)");
+                    yield DuplicateDetection.overrule(place);
+                }
+            };
+        } catch (IOException | RuntimeException e) {
+            context.say(Notice.Level.WARN, "whether %s is in use: %s".formatted(address, e));
+            return Optional.empty();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,85 @@
+package heartbeat4j.vip;
+
+import heartbeat4j.host.address.AddressActions;
+import heartbeat4j.host.netlink.Netlink;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
+
+/**
+ * Adds, finds and removes addresses by itself, on a thread of its own and in batches: fifty are
+ * there as soon as one.
+ */
+public final class AddressWorker implements AutoCloseable {
+    /**
+     * One batch.
+     *
+     * @param then gets the answers, in the order of the tasks, on the desk's thread
+     */
+    public record Order(
+            List<AddressActions.Task> tasks, Consumer<List<AddressActions.Answer>> then) {}
+
+    /** As many as there are addresses at most: of each one thing at a time is wanted. */
+    private final BlockingQueue<Order> orders = new LinkedBlockingQueue<>();
+
+    private final LeaseRenewer.Kernel kernel;
+    private final Runnable begins;
+    private Optional<Netlink> socket = Optional.empty();
+    private Optional<Thread> thread = Optional.empty();
+
+    /**
+     * @param begins is called on the desk's thread, first of all
+     */
+    public AddressWorker(LeaseRenewer.Kernel kernel, Runnable begins) {
+        this.kernel = kernel;
+        this.begins = begins;
+    }
+
+    /** Never waits. */
+    public void order(Order order) {
+        orders.add(order);
+        if (thread.isEmpty()) {
+            Thread started = Thread.ofPlatform().name("addresses").daemon().unstarted(this::run);
+            thread = Optional.of(started);
+            started.start();
+        }
+    }
+
+    private void run() {
+        begins.run();
+        try {
+            while (true) {
+                Order order = orders.take();
+                order.then().accept(answers(order.tasks()));
+            }
+        } catch (InterruptedException _) {
+            socket.ifPresent(Netlink::close);
+        }
+    }
+
+    /** Whatever goes wrong, the scripts can find out what was done. */
+    private List<AddressActions.Answer> answers(List<AddressActions.Task> all) {
+        try {
+            if (socket.isEmpty()) {
+                socket = Optional.of(kernel.open());
+            }
+            return AddressActions.carryOut(socket.get(), all);
+        } catch (IOException | RuntimeException | AssertionError e) {
+            socket.ifPresent(Netlink::close);
+            socket = Optional.empty();
+            String why = e.getMessage() == null ? e.toString() : e.getMessage();
+            return all.stream()
+                    .<AddressActions.Answer>map(_ -> new AddressActions.Answer.ForScript(why))
+                    .toList();
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.ifPresent(Thread::interrupt);
+    }
+}

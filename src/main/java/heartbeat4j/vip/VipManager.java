@@ -1,0 +1,385 @@
+package heartbeat4j.vip;
+
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.MediumConfig;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.address.AddressAction;
+import heartbeat4j.core.address.AddressStatus;
+import heartbeat4j.core.address.Vip;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.PeerEndpoints;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.resource.BuiltInAddresses;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.engine.Engine;
+import heartbeat4j.host.Outcome;
+import heartbeat4j.host.address.AddressResource;
+import heartbeat4j.host.address.AddressScripts;
+import heartbeat4j.host.address.Announcer;
+import heartbeat4j.host.address.ConflictSearch;
+import heartbeat4j.host.address.ScriptLocator;
+import heartbeat4j.host.netlink.NetworkEvent;
+import heartbeat4j.runtime.DaemonContext;
+
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * The network side of virtual IPs: sends the probes and announcements that the address state
+ * machine asks for. Called on the event loop's thread.
+ */
+public final class VipManager implements AutoCloseable {
+    /** This process may not open the sockets for it. */
+    private static final AnnouncementState.View BY_SCRIPT =
+            new AnnouncementState.View("", "here", "its script tells the neighbours", false);
+
+    /** Between two looks whether the scripts of addresses are still ours. */
+    private static final Duration LOOK = Duration.ofSeconds(1);
+
+    /** A takeover adds hundreds of addresses in less: what they change is looked at once. */
+    public static final Duration ADDED = Duration.ofMillis(200);
+
+    private final DaemonContext context;
+    private final AddressProber prober;
+    private final AnnouncementScheduler announcements;
+    private final boolean announces;
+    private final AtomicBoolean looksForMacs = new AtomicBoolean();
+    private final Map<String, Optional<AddressResource>> read = new ConcurrentHashMap<>();
+    private final Set<InetAddress> added = new HashSet<>();
+    private Moment nextLook = Moment.LONG_AGO;
+    private BuiltInAddresses builtIn = BuiltInAddresses.NONE;
+    private volatile Moment lastBeat = Moment.NEVER;
+    private volatile List<Message.Text> macs = List.of();
+    private volatile List<String> livePeers = List.of();
+    private volatile List<AddressResource> configured = List.of();
+    private volatile Configuration configuration;
+
+    public VipManager(DaemonContext context) {
+        this.context = context;
+        this.configuration = context.configuration();
+        this.prober = new AddressProber(context);
+        this.announcements =
+                new AnnouncementScheduler(
+                        new AnnouncementScheduler.Surroundings(
+                                context::now,
+                                this::believedAlive,
+                                () -> configuration.addressRules().announceRefresh(),
+                                this::known,
+                                context::floats,
+                                context::say));
+        this.announces = Announcer.allowed() instanceof Outcome.Done;
+    }
+
+    /** This process may tell the neighbours itself. */
+    public boolean announces() {
+        return announces;
+    }
+
+    /** The configuration is another one, or the first one. */
+    public void changed() {
+        configuration = context.configuration();
+        read.clear();
+        configured =
+                context.options().manageResources()
+                        ? configuration.groups().stream().flatMap(g -> of(g).stream()).toList()
+                        : List.of();
+        nextLook = Moment.LONG_AGO;
+        lookForMacs();
+    }
+
+    private void lookForMacs() {
+        lookForMacs(Duration.ZERO);
+    }
+
+    /** Looks once for all that happens until it begins. */
+    private void lookForMacs(Duration pause) {
+        if (!configured.isEmpty() && looksForMacs.compareAndSet(false, true)) {
+            CompletableFuture.delayedExecutor(
+                            pause.toNanos(), TimeUnit.NANOSECONDS, prober.threads())
+                    .execute(
+                            () -> {
+                                looksForMacs.set(false);
+                                macs = PeerEndpoints.advertise(ConflictSearch.macs(configured));
+                            });
+        }
+    }
+
+    /** What {@code NetworkEventDispatcher} has seen. */
+    public void happened(NetworkEvent event) {
+        switch (event) {
+            case NetworkEvent.LookAgain _,
+                    NetworkEvent.MacChanged _,
+                    NetworkEvent.InterfaceUp _,
+                    NetworkEvent.InterfaceRenamed _ -> {
+                lookForMacs();
+                announcements.beginAnew(_ -> true);
+            }
+            case NetworkEvent.AddressAdded(var one) -> {
+                if (added.isEmpty()) {
+                    context.loop().later(_ -> lookAtAdded());
+                }
+                added.add(one.address());
+            }
+            case NetworkEvent.AddressChanged(var before, var after) -> {
+                if (before.usable() != after.usable()) {
+                    announcements.beginAnew(a -> a.address().equals(after.address()));
+                }
+            }
+            case NetworkEvent.AddressRemoved _,
+                    NetworkEvent.InterfaceAdded _,
+                    NetworkEvent.InterfaceDown _,
+                    NetworkEvent.InterfaceRemoved _ -> {}
+        }
+    }
+
+    /** A takeover brings hundreds in a moment. */
+    private void lookAtAdded() {
+        Set<InetAddress> all = Set.copyOf(added);
+        added.clear();
+        lookForMacs(ADDED);
+        announcements.beginAnew(a -> all.contains(a.address()));
+        if (all.stream().anyMatch(it -> it instanceof Inet4Address && !context.floats(it))) {
+            announcements.putBehindOwn();
+        }
+    }
+
+    /** The addresses among the resources of a group. */
+    List<AddressResource> of(Group group) {
+        return group.resources().stream().flatMap(r -> of(r).stream()).toList();
+    }
+
+    /** Asked for all resources whenever one has started: each text is read once. */
+    public Optional<AddressResource> of(Resource resource) {
+        return read.computeIfAbsent(resource.text(), _ -> AddressResource.of(resource));
+    }
+
+    public AddressResource of(Vip vip) {
+        return of(vip.resource()).orElseThrow();
+    }
+
+    List<AddressResource> of(List<Vip> vips) {
+        return vips.stream().map(this::of).toList();
+    }
+
+    public static Vip vip(AddressResource address) {
+        return Vip.of(address.resource(), address.toString());
+    }
+
+    /** The resources of haresources that name this IP address. */
+    List<AddressResource> configured(InetAddress address) {
+        return configured.stream().filter(it -> it.address().equals(address)).toList();
+    }
+
+    /** Reads source addresses of heartbeats; skips one whose scope has ceased to exist. */
+    public static List<InetAddress> parse(List<String> sources) {
+        List<InetAddress> parsed = new ArrayList<>();
+        for (String source : sources) {
+            try {
+                parsed.add(InetAddress.ofLiteral(source));
+            } catch (IllegalArgumentException _) {
+                // Nothing can be sent there any more.
+            }
+        }
+        return parsed;
+    }
+
+    public void probe(AddressAction.Probe probe) {
+        prober.probe(probe, of(probe.vips()));
+    }
+
+    /** What the script of an address is told beside what all scripts are told. */
+    public Map<String, String> environment(
+            Optional<AddressResource> address, Map<String, String> usual) {
+        if (!announces || address.isEmpty()) {
+            return usual;
+        }
+        Map<String, String> more = new TreeMap<>(usual);
+        more.put(AddressResource.VARIABLES + "ANNOUNCE", "no");
+        return more;
+    }
+
+    /**
+     * A script has added the address.
+     *
+     * @param then gets why the kernel does not use it, or nothing
+     */
+    public void addedByScript(
+            AddressResource address, boolean force, Consumer<Optional<String>> then) {
+        Consumer<Optional<String>> announce =
+                refusal -> {
+                    if (refusal.isEmpty()) {
+                        added(List.of(address));
+                    }
+                    then.accept(refusal);
+                };
+        if (address.address() instanceof Inet4Address) {
+            announce.accept(Optional.empty());
+        } else {
+            prober.awaitUsable(address, force, announce);
+        }
+    }
+
+    /** The neighbours are told at once. On any thread. */
+    public void added(List<AddressResource> some) {
+        if (announces && !some.isEmpty()) {
+            announcements.begin(some);
+        }
+    }
+
+    /** Before the stop of these. */
+    public void stopping(List<Resource> resources, Runnable then) {
+        List<AddressResource> addresses = resources.stream().flatMap(r -> of(r).stream()).toList();
+        announcements.end(addresses, () -> context.loop().post(_ -> then.run()));
+    }
+
+    public void announce(AddressAction.Announce command) {
+        if (announces) {
+            List<AddressResource> all = new ArrayList<>(of(command.active()));
+            added(List.copyOf(all));
+            all.addAll(of(command.unchanged()));
+            announcements.keep(all);
+        }
+    }
+
+    // --- what others know ---------------------------------------------------------------------
+
+    /** A heartbeat has gone out. */
+    public void beat() {
+        lastBeat = context.now();
+        if (lastBeat.reached(nextLook)) {
+            // Built-in addresses of one group start together; with one each, polling is pointless.
+            boolean several = configuration.groups().stream().anyMatch(it -> of(it).size() > 1);
+            nextLook = several ? lastBeat.plus(LOOK) : Moment.NEVER;
+            tellBuiltIn();
+        }
+    }
+
+    /** Live peers are among the neighbours that confirm an announcement. */
+    public void observePeers(List<Peer> peers) {
+        List<String> sources = new ArrayList<>();
+        for (Peer peer : peers) {
+            if (peer.alive() && !peer.departed()) {
+                sources.addAll(peer.endpoints().sources());
+            }
+        }
+        livePeers = sources;
+    }
+
+    /** What an operator has written or changed runs in the order of haresources. */
+    private void tellBuiltIn() {
+        BuiltInAddresses now = new BuiltInAddresses(shipped(false), shipped(true));
+        if (!now.equals(builtIn)) {
+            builtIn = now;
+            context.loop().later(engine -> engine.addressesBuiltIn(context.now(), now));
+        }
+    }
+
+    private List<String> shipped(boolean v6) {
+        return AddressScripts.names().stream()
+                .filter(_ -> announces)
+                .filter(
+                        name ->
+                                context.scripts().locate(name)
+                                                instanceof ScriptLocator.Located.Found(var script)
+                                        && AddressScripts.asShipped(script, v6))
+                .toList();
+    }
+
+    /**
+     * No other node can have taken us for dead. After a pause of this process it may be otherwise,
+     * and what the kernel still has here is another's.
+     */
+    private boolean believedAlive() {
+        Moment last = lastBeat;
+        Duration half = configuration.timing().deadtime().dividedBy(2);
+        return !last.equals(Moment.NEVER) && !context.now().reached(last.plus(half));
+    }
+
+    /** On any thread. */
+    private Collection<InetAddress> known() {
+        Configuration now = configuration;
+        Set<InetAddress> all = new LinkedHashSet<>();
+        for (MediumConfig medium : now.media()) {
+            switch (medium) {
+                case MediumConfig.Ping ping -> all.add(ping.address());
+                case MediumConfig.Ping6 ping -> all.add(ping.address());
+                case MediumConfig.Bcast _,
+                        MediumConfig.Ucast _,
+                        MediumConfig.Mcast _,
+                        MediumConfig.Ucast6 _,
+                        MediumConfig.Mcast6 _,
+                        MediumConfig.Serial _,
+                        MediumConfig.PingGroup _ -> {}
+            }
+        }
+        all.addAll(parse(livePeers));
+        return all;
+    }
+
+    /** What our heartbeats say of us. */
+    public List<Message.Text> introduction() {
+        return macs;
+    }
+
+    // --- what operators see -------------------------------------------------------------------
+
+    /** What this host has or is about to add, in the order of haresources. */
+    public List<StatusDocument.Address> view(Engine engine) {
+        List<StatusDocument.Address> rows = new ArrayList<>();
+        for (Group group : configuration.groups()) {
+            for (AddressResource address : of(group)) {
+                Optional<AddressStatus> status = engine.addressStatus(vip(address));
+                Optional<AnnouncementState.View> told =
+                        status.flatMap(AddressStatus::skipped)
+                                .map(VipManager::skipped)
+                                .or(() -> announcements.view(address));
+                Optional<StatusDocument.Lease> lease =
+                        status.filter(AddressStatus::managed).map(this::lease);
+                if (told.isPresent() || lease.isPresent()) {
+                    AnnouncementState.View words =
+                            told.orElse(announces ? AnnouncementState.SOON : BY_SCRIPT);
+                    Optional<String> refused = status.flatMap(AddressStatus::renewalError);
+                    rows.add(
+                            refused.map(words::unkept)
+                                    .orElse(words)
+                                    .row(address, group.name(), lease));
+                }
+            }
+        }
+        return rows;
+    }
+
+    private static AnnouncementState.View skipped(String why) {
+        return new AnnouncementState.View("", "missing", "its group runs without: " + why, true);
+    }
+
+    private StatusDocument.Lease lease(AddressStatus status) {
+        return new StatusDocument.Lease(
+                status.leaseSeconds(),
+                status.renewedAt().map(at -> context.now().since(at).toMillis()),
+                status.losses());
+    }
+
+    @Override
+    public void close() {
+        announcements.close();
+        prober.close();
+    }
+}

@@ -1,0 +1,2 @@
+/** Executes virtual IP actions: adding, probing, announcing and renewing leases. */
+package heartbeat4j.vip;

@@ -1,0 +1,113 @@
+package heartbeat4j.wire;
+
+import heartbeat4j.core.Holdings;
+import heartbeat4j.core.message.HealthPenalty;
+import heartbeat4j.core.message.HealthReport;
+import heartbeat4j.core.resource.GroupName;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+
+/**
+ * The fields of a heartbeat in which a node of ours tells how well it is; what is well is not said.
+ *
+ * <pre>
+ * h4j_health  1..4                      its own health, 4 is worst
+ * h4j_unfit   local, foreign or all     of these a group did not start there lately
+ * h4j_stops   milliseconds, hexadecimal isolated for so long, it has stopped all
+ * h4j_points  OTHERS GROUP POINTS ...   how much worse it is for groups: a number, or "unfit"
+ * h4j_undecided  1                      that may be more in a moment
+ * </pre>
+ */
+final class HealthFields {
+    /** Whoever asks for more, a third of a year, has made a mistake. */
+    private static final long MILLIS_MAX = 10_000_000_000L;
+
+    private static final String UNFIT = "unfit";
+
+    private HealthFields() {}
+
+    static void write(HealthReport fitness, List<Field> fields) {
+        if (fitness.health() > 0) {
+            fields.add(Field.text("h4j_health", "" + fitness.health()));
+        }
+        if (fitness.unfit() != Holdings.NONE) {
+            fields.add(Field.text("h4j_unfit", fitness.unfit().word()));
+        }
+        fitness.patience()
+                .ifPresent(
+                        it -> fields.add(Field.text("h4j_stops", Long.toHexString(it.toMillis()))));
+        if (fitness.undecided()) {
+            fields.add(Field.text("h4j_undecided", "1"));
+        }
+        if (!fitness.points().equals(HealthPenalty.NONE)) {
+            fields.add(Field.text("h4j_points", text(fitness.points())));
+        }
+    }
+
+    private static String text(HealthPenalty points) {
+        StringBuilder text = new StringBuilder(word(points.others()));
+        points.named()
+                .forEach(
+                        (group, worse) ->
+                                text.append(' ').append(group).append(' ').append(word(worse)));
+        return text.toString();
+    }
+
+    private static String word(int points) {
+        return points == HealthPenalty.UNFIT ? UNFIT : "" + points;
+    }
+
+    static HealthReport read(FieldMap map) {
+        long health = map.has("h4j_health") ? map.requiredDecimal("h4j_health") : 0;
+        Holdings unfit = map.has("h4j_unfit") ? map.holdings("h4j_unfit") : Holdings.NONE;
+        boolean stops = map.has("h4j_stops");
+        long millis = stops ? map.requiredHex("h4j_stops") : 1;
+        boolean known = 0 <= health && health <= HealthReport.HEALTH_MAX;
+        if (!known || millis < 1 || millis > MILLIS_MAX) {
+            map.fail("h4j_health or h4j_stops cannot be understood");
+            return HealthReport.WELL;
+        }
+        Optional<Duration> patience =
+                stops ? Optional.of(Duration.ofMillis(millis)) : Optional.empty();
+        return new HealthReport(
+                (int) health,
+                unfit,
+                patience,
+                points(map),
+                map.flag("h4j_undecided").orElse(false));
+    }
+
+    private static HealthPenalty points(FieldMap map) {
+        if (!map.has("h4j_points")) {
+            return HealthPenalty.NONE;
+        }
+        String[] words = map.required("h4j_points").split(" ", -1);
+        OptionalInt others = number(words[0]);
+        TreeMap<GroupName, Integer> named = new TreeMap<>();
+        for (int i = 1; i + 1 < words.length; i += 2) {
+            OptionalInt worse = number(words[i + 1]);
+            if (!words[i].isEmpty() && worse.isPresent()) {
+                named.put(new GroupName(words[i]), worse.getAsInt());
+            }
+        }
+        boolean whole =
+                1 + 2 * named.size() == words.length && named.size() <= HealthPenalty.NAMED_MAX;
+        if (others.isEmpty() || !whole) {
+            map.fail("h4j_points cannot be understood");
+            return HealthPenalty.NONE;
+        }
+        return new HealthPenalty(others.getAsInt(), named);
+    }
+
+    private static OptionalInt number(String word) {
+        if (word.equals(UNFIT)) {
+            return OptionalInt.of(HealthPenalty.UNFIT);
+        }
+        boolean valid = word.matches("[0-9]{1,7}") && Integer.parseInt(word) < HealthPenalty.UNFIT;
+        return valid ? OptionalInt.of(Integer.parseInt(word)) : OptionalInt.empty();
+    }
+}

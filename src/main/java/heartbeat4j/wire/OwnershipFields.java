@@ -1,0 +1,216 @@
+package heartbeat4j.wire;
+
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.resource.GroupName;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/**
+ * The fields of a heartbeat in which a node of ours tells how it stands to the groups. The lists
+ * hold words with a blank between them:
+ *
+ * <pre>
+ * h4j_echo    NODE GENERATION BEAT ...                  numbers in hexadecimal
+ * h4j_groups  GROUP STANCE VOTE TO MOVED-MILLISECONDS   "-" for none; MOVED only after "m"
+ * h4j_list    SUM                                       these two in place of h4j_groups:
+ * h4j_short   COUNT STANCE VOTE TO MOVED-MILLISECONDS   the same for so many groups of that list
+ * </pre>
+ */
+final class OwnershipFields {
+    private static final String NONE = "-";
+    private static final int ECHO_WORDS = 3;
+    private static final int GROUP_WORDS = 5;
+    private static final int NODES_MAX = 1000;
+    private static final Pattern HEX = Pattern.compile("[0-9a-f]{1,13}");
+
+    private OwnershipFields() {}
+
+    static void write(OwnershipReport voice, List<Field> fields) {
+        add(fields, "h4j_ready", voice.ready() ? "1" : "0");
+        add(fields, "h4j_quorate", voice.quorate() ? "1" : "0");
+        add(fields, "h4j_patience", Long.toHexString(voice.patience().toMillis()));
+        StringBuilder echoes = new StringBuilder();
+        for (OwnershipReport.Echo echo : voice.heard()) {
+            append(echoes, echo.node().text());
+            append(echoes, Long.toHexString(echo.generation().number()));
+            append(echoes, Long.toHexString(echo.beat()));
+        }
+        add(fields, "h4j_echo", echoes.toString());
+        StringBuilder groups = new StringBuilder();
+        for (OwnershipReport.Word word : voice.words()) {
+            row(groups, word.group().text(), word.stance(), word.vote(), word.handing());
+        }
+        for (OwnershipReport.Run run :
+                voice.runs().map(OwnershipReport.Runs::all).orElse(List.of())) {
+            row(groups, Integer.toHexString(run.groups()), run.stance(), run.vote(), run.handing());
+        }
+        voice.runs().ifPresent(runs -> add(fields, "h4j_list", runs.list()));
+        // Under another name: a release that does not know runs must not take them for groups.
+        add(fields, voice.runs().isPresent() ? "h4j_short" : "h4j_groups", groups.toString());
+        voice.connectivity().ifPresent(it -> ConnectivityFields.write(it, fields));
+    }
+
+    private static void row(
+            StringBuilder text,
+            String which,
+            Stance stance,
+            Optional<NodeName> vote,
+            Optional<OwnershipReport.Handing> handing) {
+        append(text, which);
+        append(text, word(stance));
+        append(text, vote.map(NodeName::text).orElse(NONE));
+        append(text, handing.map(it -> it.to().text()).orElse(NONE));
+        append(text, handing.map(OwnershipFields::moved).orElse(NONE));
+    }
+
+    private static void add(List<Field> fields, String name, String value) {
+        fields.add(Field.text(name, value));
+    }
+
+    static void append(StringBuilder text, String word) {
+        text.append(word).append(' ');
+    }
+
+    private static String moved(OwnershipReport.Handing handing) {
+        return handing.moved() ? "m" + Long.toHexString(handing.left().toMillis()) : NONE;
+    }
+
+    /** Empty when the message has no such fields. */
+    static Optional<OwnershipReport> read(FieldMap map) {
+        boolean inShort = map.has("h4j_short");
+        if (!inShort && !map.has("h4j_groups")) {
+            return Optional.empty();
+        }
+        map.required("h4j_ready");
+        map.required("h4j_quorate");
+        boolean ready = map.flag("h4j_ready").orElse(false);
+        boolean quorate = map.flag("h4j_quorate").orElse(false);
+        long patience = map.requiredHex("h4j_patience");
+        List<Optional<OwnershipReport.Echo>> echoes =
+                rows(map.required("h4j_echo"), ECHO_WORDS, OwnershipFields::echo);
+        List<Optional<OwnershipReport.Word>> words =
+                inShort
+                        ? List.of()
+                        : rows(map.required("h4j_groups"), GROUP_WORDS, OwnershipFields::word);
+        boolean bounded = echoes.size() <= NODES_MAX && words.size() <= OwnershipReport.WORDS_MAX;
+        if (patience <= 0 || !bounded || !whole(echoes) || !whole(words)) {
+            map.fail("h4j_patience, h4j_echo or h4j_groups cannot be understood");
+            return Optional.empty();
+        }
+        return Optional.of(
+                new OwnershipReport(
+                        ready,
+                        quorate,
+                        Duration.ofMillis(patience),
+                        echoes.stream().flatMap(Optional::stream).toList(),
+                        words.stream().flatMap(Optional::stream).toList(),
+                        inShort ? runs(map) : Optional.empty(),
+                        ConnectivityFields.read(map)));
+    }
+
+    private static Optional<OwnershipReport.Runs> runs(FieldMap map) {
+        List<Optional<OwnershipReport.Run>> runs =
+                rows(map.required("h4j_short"), GROUP_WORDS, OwnershipFields::run);
+        if (runs.size() > OwnershipReport.WORDS_MAX || !whole(runs)) {
+            map.fail("h4j_short cannot be understood");
+            return Optional.empty();
+        }
+        return Optional.of(
+                new OwnershipReport.Runs(
+                        map.required("h4j_list"),
+                        runs.stream().flatMap(Optional::stream).toList()));
+    }
+
+    private static Optional<OwnershipReport.Run> run(List<String> words) {
+        long count = isHex(words.getFirst()) ? hex(words.getFirst()) : 0;
+        return word(words)
+                .filter(_ -> 0 < count && count <= OwnershipReport.WORDS_MAX)
+                .map(
+                        it ->
+                                new OwnershipReport.Run(
+                                        (int) count, it.stance(), it.vote(), it.handing()));
+    }
+
+    private static boolean whole(List<? extends Optional<?>> rows) {
+        return rows.stream().allMatch(Optional::isPresent);
+    }
+
+    /** A row that cannot be understood, or the rest of one, is empty. */
+    private static <T> List<Optional<T>> rows(
+            String text, int width, Function<List<String>, Optional<T>> reader) {
+        List<String> words = Arrays.stream(text.split(" ")).filter(w -> !w.isEmpty()).toList();
+        List<Optional<T>> rows = new ArrayList<>();
+        for (int i = 0; i < words.size(); i += width) {
+            boolean rest = i + width > words.size();
+            rows.add(rest ? Optional.empty() : reader.apply(words.subList(i, i + width)));
+        }
+        return rows;
+    }
+
+    private static Optional<OwnershipReport.Echo> echo(List<String> words) {
+        boolean valid =
+                NodeName.isValid(words.get(0)) && isHex(words.get(1)) && isHex(words.get(2));
+        return valid
+                ? Optional.of(
+                        new OwnershipReport.Echo(
+                                NodeName.of(words.get(0)),
+                                new Generation(hex(words.get(1))),
+                                hex(words.get(2))))
+                : Optional.empty();
+    }
+
+    private static Optional<OwnershipReport.Word> word(List<String> words) {
+        String vote = words.get(2);
+        String to = words.get(3);
+        String moved = words.get(4);
+        boolean stays = moved.startsWith("m") && isHex(moved.substring(1));
+        boolean valid =
+                NodeName.isValid(vote) && NodeName.isValid(to) && (stays || moved.equals(NONE));
+        if (!valid) {
+            return Optional.empty();
+        }
+        Duration left = stays ? Duration.ofMillis(hex(moved.substring(1))) : Duration.ZERO;
+        return stance(words.get(1))
+                .map(
+                        stance ->
+                                new OwnershipReport.Word(
+                                        new GroupName(words.get(0)),
+                                        stance,
+                                        node(vote),
+                                        node(to).map(
+                                                        n ->
+                                                                new OwnershipReport.Handing(
+                                                                        n, stays, left))));
+    }
+
+    static Optional<Stance> stance(String word) {
+        return Arrays.stream(Stance.values()).filter(s -> word(s).equals(word)).findFirst();
+    }
+
+    static String word(Stance stance) {
+        return stance.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static Optional<NodeName> node(String word) {
+        return word.equals(NONE) ? Optional.empty() : Optional.of(NodeName.of(word));
+    }
+
+    /** Short enough for a number without sign, and for its thousandfold. */
+    static boolean isHex(String word) {
+        return HEX.matcher(word).matches();
+    }
+
+    static long hex(String word) {
+        return Long.parseLong(word, 16);
+    }
+}

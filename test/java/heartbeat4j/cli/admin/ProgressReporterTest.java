@@ -1,0 +1,133 @@
+package heartbeat4j.cli.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.status.StatusView;
+import heartbeat4j.control.ControlResult;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusFixture;
+import heartbeat4j.control.status.StatusJson;
+import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.AdminStatus;
+import heartbeat4j.core.status.Status.GroupState;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** {@code ha disable 192.0.2.11 --wait}, against a daemon whose answers are prepared. */
+class ProgressReporterTest {
+    private static final GroupName GROUP = new GroupName("192.0.2.11");
+    private static final NodeName PEER = NodeName.of("secondary");
+
+    private final List<String> steps = new ArrayList<>();
+    private final List<String> errors = new ArrayList<>();
+    private long nanos;
+
+    private static StatusDocument disabled(List<NodeName> unconfirmed, GroupState... onPeer) {
+        var setting =
+                new AdminStatus.Setting(
+                        AdminSetting.Kind.DISABLED,
+                        GROUP.text(),
+                        "carol",
+                        PEER,
+                        1_800_000_000L,
+                        Optional.of(Duration.ofMinutes(150)));
+        return StatusFixture.with(
+                new AdminStatus(
+                        List.of(setting),
+                        unconfirmed,
+                        List.of(),
+                        List.of(),
+                        List.of(GROUP),
+                        false,
+                        Stream.of(onPeer)
+                                .map(it -> new AdminStatus.Transition(GROUP, PEER, it))
+                                .toList(),
+                        true));
+    }
+
+    /** The last status is repeated, and each poll takes a second. */
+    private ExitCode disable(StatusDocument... after) {
+        Deque<StatusDocument> answers = new ArrayDeque<>(List.of(after));
+        answers.addFirst(StatusFixture.healthy());
+        ProgressReporter progress =
+                new ProgressReporter(
+                        _ ->
+                                new ControlResult.Answered(
+                                        List.of(
+                                                StatusJson.write(
+                                                        answers.size() > 1
+                                                                ? answers.remove()
+                                                                : answers.element()))),
+                        steps::add,
+                        errors::add,
+                        () -> nanos += Duration.ofSeconds(1).toNanos());
+        ExitCode code =
+                progress.run(
+                        () -> ExitCode.OK,
+                        it -> WaitGoals.stopped(WaitGoals.named(it, GROUP.text())),
+                        Duration.ofMinutes(1));
+        steps.removeIf(it -> it.contains("not taken yet"));
+        return code;
+    }
+
+    @Test
+    void eachStepIsShownOnceAndTheResultIsSuccess() {
+        StatusDocument stopping = disabled(List.of(), GroupState.STOPPING);
+
+        assertEquals(
+                ExitCode.OK,
+                disable(disabled(List.of(PEER)), stopping, stopping, disabled(List.of())));
+
+        assertEquals(
+                List.of(
+                        "  2.0 s  192.0.2.11: stopping on secondary",
+                        "  4.0 s  192.0.2.11: stopped"),
+                steps);
+    }
+
+    @Test
+    void aFailedStopIsTheResult() {
+        assertEquals(ExitCode.FAILURE, disable(disabled(List.of(), GroupState.BLOCKED)));
+
+        assertEquals(
+                List.of(
+                        "failed: group 192.0.2.11 is blocked on secondary;"
+                                + " see: ha explain 192.0.2.11"),
+                errors);
+    }
+
+    @Test
+    void aScriptThatRunsOnEndsTheWaitAtTheTimeout() {
+        assertEquals(ExitCode.FAILURE, disable(disabled(List.of(), GroupState.STOPPING)));
+
+        assertEquals(
+                List.of("not finished after 60 s; the cluster goes on, see: ha status"), errors);
+    }
+
+    @Test
+    void theStatusShowsWhoDisabledAGroupAndDoesNotCallItAProblem() {
+        StatusView view = new StatusView(disabled(List.of()), false);
+
+        String line =
+                view.text()
+                        .lines()
+                        .filter(it -> it.startsWith("Group 192"))
+                        .findFirst()
+                        .orElseThrow();
+        assertTrue(line.contains("is disabled: set by carol on secondary at 2027-01-1"), line);
+        assertTrue(line.endsWith(", ends in 2 h 30 min"), line);
+        assertEquals(List.of(), view.problems());
+    }
+}

@@ -1,0 +1,279 @@
+package heartbeat4j.cli.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import picocli.CommandLine;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Imports whole configurations, as the public introductions to keepalived build them; {@code
+ * -Drewrite} writes the results down, to be read before they are committed.
+ */
+class ImportCommandTest {
+    private static final Path CASES = Path.of("test/config/keepalived");
+
+    @TempDir private Path folder;
+
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+
+    private int run(Object... arguments) {
+        String[] words = Stream.of(arguments).map(Object::toString).toArray(String[]::new);
+        return new CommandLine(new ImportCommand())
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute(words);
+    }
+
+    static List<String> cases() throws IOException {
+        try (Stream<Path> folders = Files.list(CASES)) {
+            return folders.map(path -> path.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("cases")
+    void configurationBecomesTheFilesBesideIt(String name) throws IOException {
+        Path from = CASES.resolve(name);
+        Path expected = from.resolve("expected");
+        List<Object> arguments = new ArrayList<>(List.of("-o", folder, from.resolve("alice.conf")));
+        boolean both = Files.exists(from.resolve("bob.conf"));
+        arguments.addAll(both ? List.of(from.resolve("bob.conf")) : List.of("--node", "alice"));
+
+        int exit = run(arguments.toArray());
+
+        assertEquals(0, exit, out + " " + err);
+        String said = out.toString().replace(from + "/", "").replace(folder.toString(), "DIR");
+        Files.writeString(folder.resolve("output.txt"), said);
+        Files.deleteIfExists(folder.resolve("authkeys"));
+        for (String file : names(folder)) {
+            String text = Files.readString(folder.resolve(file));
+            if (System.getProperty("rewrite") != null) {
+                Files.createDirectories(expected);
+                Files.writeString(expected.resolve(file), text);
+            }
+            assertEquals(Files.readString(expected.resolve(file)), text, file);
+        }
+        assertEquals(names(expected), names(folder));
+    }
+
+    private static List<String> names(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(path -> path.getFileName().toString()).sorted().toList();
+        }
+    }
+
+    @Test
+    void keyIsFreshAndForRootAlone() throws IOException {
+        Path web = CASES.resolve("web/alice.conf");
+
+        run(web, "--node", "alice", "--peer", "bob", "-o", folder.resolve("one"));
+        run(web, "--node", "alice", "--peer", "bob", "-o", folder.resolve("two"));
+
+        Path keys = folder.resolve("one/authkeys");
+        String text = Files.readString(keys);
+        assertTrue(text.matches("(?s).*\nauth 1\n1 sha256 [0-9a-f]{64}\n"), text);
+        assertFalse(text.contains("swordfish"), text);
+        assertNotEquals(text, Files.readString(folder.resolve("two/authkeys")));
+        assertEquals(
+                "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(keys)));
+        assertFalse(out.toString().contains("sha256"), out.toString());
+    }
+
+    @Test
+    void secondImportKeepsTheKeyAndReplacesNothingUnasked() throws IOException {
+        Path web = CASES.resolve("web/alice.conf");
+        run(web, "--node", "alice", "--peer", "bob", "-o", folder);
+        String key = Files.readString(folder.resolve("authkeys"));
+
+        int same = run(web, "--node", "alice", "--peer", "bob", "-o", folder);
+        int other = run(web, "--node", "alice", "--peer", "carol", "-o", folder);
+        int forced = run(web, "--node", "alice", "--peer", "carol", "-o", folder, "--force");
+
+        assertEquals(List.of(0, 1, 0), List.of(same, other, forced), out.toString());
+        assertEquals(key, Files.readString(folder.resolve("authkeys")));
+        assertTrue(Files.readString(folder.resolve("ha.cf")).contains("node alice carol"));
+    }
+
+    @Test
+    void mistakesAreToldWithTheirPlaceAndNothingIsWritten() throws IOException {
+        Path bad = Files.writeString(folder.resolve("bad.conf"), "vrrp_instance V1 {\n");
+
+        int exit = run(bad, "--peer", "bob", "-o", folder.resolve("new"));
+
+        assertEquals(5, exit);
+        assertTrue(out.toString().startsWith(bad + ":1:18: expected \"}\""), out.toString());
+        assertFalse(Files.exists(folder.resolve("new")));
+    }
+
+    @Test
+    void includedFilesAreFoundAsAShellFindsThem() throws IOException {
+        Path parts = Files.createDirectories(folder.resolve("conf.d"));
+        Files.writeString(
+                parts.resolve("web.conf"),
+                "vrrp_instance V {\nvirtual_ipaddress {\n192.0.2.9/24\n}\nvirtual_router_id 9\n}");
+        Files.writeString(parts.resolve("web.conf~"), "}");
+        Path all = Files.writeString(folder.resolve("all.conf"), "include conf.d/*.conf\n");
+
+        int exit = run(all, "--node", "alice", "--peer", "bob", "-o", folder.resolve("new"));
+
+        assertEquals(0, exit, out.toString());
+        assertTrue(Files.readString(folder.resolve("new/haresources")).contains("192.0.2.9/24"));
+    }
+
+    @Test
+    void includedFileThatIsNotThereIsToldAndToBeBrought() throws IOException {
+        Path web = Files.copy(CASES.resolve("web/alice.conf"), folder.resolve("a.conf"));
+        Files.writeString(web, "include conf.d/*.conf\n", StandardOpenOption.APPEND);
+        Files.createDirectories(folder.resolve("conf.d/folder.conf"));
+
+        int exit = run(web, "--node", "alice", "--peer", "bob", "-o", folder.resolve("new"));
+
+        assertEquals(0, exit, out.toString());
+        assertTrue(
+                out.toString().contains("include conf.d/*.conf: there is no such file"), "" + out);
+        assertTrue(out.toString().contains("  1. bring along the files"), out.toString());
+    }
+
+    @Test
+    void nodeMayHaveTheNameThatKeepalivedWasStartedWith() throws IOException {
+        Path one =
+                Files.writeString(
+                        folder.resolve("one.conf"),
+                        """
+                        vrrp_instance V {
+                          interface eth0
+                          virtual_router_id 9
+                          virtual_ipaddress {
+                            192.0.2.9/24
+                          }
+                        @high priority 50
+                        @low priority 150
+                        }
+                        """);
+
+        int exit = run(one, "--node", "alice=high", "--peer", "bob=low", "-o", folder);
+
+        assertEquals(0, exit, out.toString());
+        assertTrue(Files.readString(folder.resolve("haresources")).contains("\nbob 192.0.2.9"));
+        assertFalse(out.toString().contains("@high"), out.toString());
+    }
+
+    @Test
+    void commandsThatLookAtServersGetTheirArguments() throws Exception {
+        Path file =
+                Files.writeString(
+                        folder.resolve("a.conf"),
+                        """
+                        virtual_server 192.0.2.10 80 {
+                          real_server 198.51.100.21 80 {
+                            MISC_CHECK {
+                              misc_path "/usr/bin/test 'a  b' = 'a  b'"
+                            }
+                          }
+                          real_server 198.51.100.22 80 {
+                            MISC_CHECK {
+                              misc_path "/bin/sh -c 'exit 7'"
+                              misc_dynamic
+                            }
+                          }
+                          real_server 198.51.100.23 80 {
+                            MISC_CHECK {
+                              misc_path "/bin/sh -c 'exit 7'"
+                            }
+                          }
+                        }
+                        virtual_server 2001:db8::10 80 {
+                          real_server 2001:db8::1 80 {
+                            MISC_CHECK {
+                              misc_path "/bin/sh -c 'exit 6'"
+                            }
+                          }
+                        }
+                        """);
+
+        assertEquals(0, run(file, "--node", "alice", "-o", folder), out.toString());
+
+        assertEquals(0, checked("192.0.2.10", "198.51.100.21"));
+        assertEquals(0, checked("192.0.2.10", "198.51.100.22"));
+        assertEquals(7, checked("192.0.2.10", "198.51.100.23"));
+        assertEquals(6, checked("[2001:db8::10]", "[2001:db8::1]"));
+        assertEquals(0, checked("192.0.2.10", "198.51.100.24"));
+    }
+
+    /** As ldirectord calls it. */
+    private int checked(String service, String server) throws Exception {
+        String script = folder.resolve("ldirectord-checks").toString();
+        return new ProcessBuilder(script, service, "80", server, "80").start().waitFor();
+    }
+
+    @Test
+    void ldirectordFileIsPrintedInOneForm() throws IOException {
+        Path file =
+                Files.writeString(
+                        folder.resolve("ldirectord.cf"),
+                        "virtual=192.0.2.9:80\n\treal=192.0.2.1:80 gate\n\tcomment=\u00c5rhus\n");
+
+        int exit = run(file);
+
+        assertEquals(0, exit, err.toString());
+        assertEquals(
+                """
+                # IPVS where available, for direct routing.
+                dataplane = auto
+
+                virtual = 192.0.2.9:80
+                    real = 192.0.2.1:80 gate
+                    comment = \u00c5rhus
+                """,
+                out.toString());
+    }
+
+    @Test
+    void reasonsForARefusalByHaCheckGoToStandardErrorWhenTheFileIsPrinted() throws IOException {
+        String text =
+                "virtual = 192.0.2.9:80\n    real = 192.0.2.1:80 masq\n    scheduler = best\n";
+
+        int exit = run(Files.writeString(folder.resolve("ldirectord.cf"), text));
+
+        assertEquals(0, exit, err.toString());
+        assertEquals(text, out.toString());
+        assertTrue(err.toString().contains("\"ha check\" refuses: scheduler best"), err.toString());
+    }
+
+    @Test
+    void filesOfUnknownHostsAreAUsageError() {
+        Path web = CASES.resolve("web/alice.conf");
+
+        int exit = run(web, web, "-o", folder);
+
+        assertEquals(2, exit);
+        assertTrue(err.toString().contains("--node NAME --node NAME"), err.toString());
+    }
+
+    @Test
+    void missingFileIsToldInOneLine() {
+        int exit = run(folder.resolve("none.conf"), "-o", folder);
+
+        assertEquals(1, exit);
+        assertEquals(folder.resolve("none.conf") + ": there is no such file\n", err.toString());
+    }
+}

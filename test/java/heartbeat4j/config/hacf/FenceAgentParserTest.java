@@ -1,0 +1,125 @@
+package heartbeat4j.config.hacf;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.config.ConfigResult;
+import heartbeat4j.config.FakeSurroundings;
+import heartbeat4j.config.Judged;
+import heartbeat4j.config.explain.Explanation;
+import heartbeat4j.config.model.AgentInterface;
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.FenceMethod;
+import heartbeat4j.config.model.Guarantee;
+import heartbeat4j.core.NodeName;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+class FenceAgentParserTest {
+    private static final String AGENT = "/usr/sbin/fence_ipmilan";
+    private static final String PRIMARY = "fence_agent primary fence_ipmilan ip=192.0.2.60\n";
+
+    private final FakeSurroundings host = new FakeSurroundings();
+
+    private ConfigResult withSecondLine(String rest) {
+        return Judged.all(Judged.HA_CF + PRIMARY + "fence_agent " + rest + "\n", host);
+    }
+
+    @Test
+    void eachNodeHasItsOwnOptionsAndTheLongestTimeoutApplies() {
+        Configuration configuration =
+                Judged.accepted(
+                        withSecondLine("timeout=90s Secondary " + AGENT + " password=s3=cret"));
+
+        var agents = (FenceMethod.Agents) configuration.fencing().means().orElseThrow();
+        assertEquals(
+                Map.of(
+                        new NodeName("primary"),
+                        new FenceMethod.AgentCall(AGENT, Map.of("ip", "192.0.2.60")),
+                        new NodeName("secondary"),
+                        new FenceMethod.AgentCall(AGENT, Map.of("password", "s3=cret"))),
+                agents.byNode());
+        assertEquals(Duration.ofSeconds(90), agents.limit());
+        assertEquals(Duration.ofSeconds(5), configuration.fencing().delay());
+        String shown = configuration + " " + Explanation.of(configuration);
+        assertTrue(shown.contains(Guarantee.FENCING.explanation()), shown);
+        assertFalse(shown.contains("cret"), shown);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    secondary                                  | needs "[timeout=60s] NODE AGENT
+                    primary fence_ipmilan ip=192.0.2.61        | there is a line for primary already
+                    third fence_ipmilan ip=192.0.2.61          | third is not a node of ha.cf
+                    third fence_ipmilan ip=192.0.2.61          | secondary could not be fenced
+                    secondary fence_ipmi ip=192.0.2.61         | install the package fence-agents
+                    secondary /tmp/fence ip=192.0.2.61         | chmod o-w /tmp/fence
+                    secondary fence_ipmilan password=my s3cret | option 2 is not NAME=VALUE
+                    secondary fence_ipmilan version=1          | the agent fences nothing
+                    secondary password=s3cret ip=192.0.2.61    | needs "[timeout=60s] NODE AGENT
+                    secondary fence_ipmilan action=status      | action must be reboot or off
+                    secondary fence_ipmilan ip=192.0.2.60      | the wrong node would be fenced
+                    timeout=2h secondary fence_ipmilan         | write a time of at most an hour
+                    """)
+    void aLineThatCouldNotFenceItsNodeIsAnError(String rest, String expected) {
+        String errors = Judged.errors(withSecondLine(rest)).toString();
+
+        assertTrue(errors.contains(expected), errors);
+        assertFalse(errors.contains("s3cret"), errors);
+    }
+
+    @Test
+    void aWrappedLineDoesNotShowItsPassword() {
+        ConfigResult checked = withSecondLine("secondary fence_ipmilan\n  password=s3cret");
+
+        assertEquals(
+                List.of("ha.cf:9: unknown directive \"password=...\""), Judged.errors(checked));
+    }
+
+    @Test
+    void anotherKindOfDeviceIsRefused() {
+        ConfigResult checked = withSecondLine("secondary fence_ipmilan\nfence_command /bin/true");
+
+        assertEquals(1, Judged.errors(checked).size());
+        assertTrue(Judged.errors(checked).getFirst().contains("exclude each other"));
+    }
+
+    @Test
+    void aWitnessNeedsNoLine() {
+        ConfigResult checked = withSecondLine("secondary fence_ipmilan\nwitness third");
+
+        assertEquals(List.of(), Judged.errors(checked));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "method=cycle, may succeed before the node is off",
+        "action=off, has no action off",
+        "password=s3cret, chmod 600 ha.cf",
+        "pasword_script=/bin/true, did you mean \"password_script\""
+    })
+    void aRiskyOptionIsWarnedOf(String option, String expected) {
+        List<AgentInterface.Parameter> parameters =
+                Stream.of("action", "ip", "method", "password", "password_script")
+                        .map(name -> new AgentInterface.Parameter(name, false))
+                        .toList();
+        host.metadata.put(AGENT, new AgentInterface(parameters, List.of("reboot", "monitor")));
+
+        List<String> warnings =
+                Judged.warnings(withSecondLine("secondary fence_ipmilan " + option));
+
+        assertEquals(1, warnings.size(), warnings.toString());
+        assertTrue(warnings.getFirst().contains(expected), warnings.toString());
+    }
+}

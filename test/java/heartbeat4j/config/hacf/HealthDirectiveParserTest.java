@@ -1,0 +1,146 @@
+package heartbeat4j.config.hacf;
+
+import static heartbeat4j.config.Judged.accepted;
+import static heartbeat4j.config.Judged.haCfWith;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.config.model.HealthConfig;
+import heartbeat4j.config.model.Probe;
+import heartbeat4j.core.CheckName;
+import heartbeat4j.core.policy.Check;
+import heartbeat4j.core.policy.Monitor;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.step.Role;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.time.LocalTime;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** The lines about health that are good, on a host with the group "198.51.100.50 httpd". */
+class HealthDirectiveParserTest {
+    private static final GroupName WEB = new GroupName("198.51.100.50");
+
+    private static HealthConfig orders(String lines) {
+        return accepted(haCfWith(lines)).health();
+    }
+
+    private static Duration seconds(int seconds) {
+        return Duration.ofSeconds(seconds);
+    }
+
+    @Test
+    void withoutALineNothingIsWatched() {
+        assertEquals(HealthConfig.NONE, orders(""));
+    }
+
+    @Test
+    void aGroupOrAResourceIsMonitored() {
+        Monitor group = new Monitor(WEB, Optional.empty(), seconds(5), seconds(3), 2, 1, 1);
+        Monitor resource =
+                new Monitor(
+                        WEB,
+                        Optional.of(Resource.parse("httpd")),
+                        seconds(10),
+                        Duration.ofMillis(500),
+                        3,
+                        2,
+                        0);
+
+        assertEquals(
+                List.of(group, resource),
+                orders(
+                                "monitor 198.51.100.50\nmonitor httpd interval=10 timeout=500ms"
+                                        + " fall=3 rise=2 restart=0\n")
+                        .monitors());
+    }
+
+    @Test
+    void aCheckIsAnyCommand() {
+        HealthConfig.Watch watch =
+                orders("track_script chk_web interval=1 weight=-20 groups=httpd /bin/true a b\n")
+                        .watches()
+                        .getFirst();
+
+        assertEquals(
+                new Probe.Script("/bin/true a b", "root", seconds(1), seconds(1)), watch.probe());
+        assertEquals(
+                new Check(new CheckName("chk_web"), 2, 1, OptionalInt.of(20), List.of(WEB)),
+                watch.check());
+    }
+
+    @Test
+    void interfacesProcessesAndFilesAreTracked() {
+        String lines =
+                """
+                track_interface eth0, eth1 weight=-10
+                track_process nginx quorum=2
+                track_file /run/unfit interval=500ms
+                """;
+
+        assertEquals(
+                List.of(
+                        new Probe.Interface("eth0"),
+                        new Probe.Interface("eth1"),
+                        new Probe.Program("nginx", 2, seconds(1)),
+                        new Probe.File("/run/unfit", Duration.ofMillis(500))),
+                orders(lines).watches().stream().map(HealthConfig.Watch::probe).toList());
+    }
+
+    @Test
+    void theInterfacesOfAddressesAreWatchedUntilALineEndsThat() {
+        assertTrue(orders("track_interface eth0\n").addressInterfaces());
+
+        HealthConfig off = orders("track_interface eth0\ntrack_interface off\n");
+
+        assertFalse(off.addressInterfaces());
+        assertEquals(1, off.watches().size());
+    }
+
+    @Test
+    void commandsAreToldOfChanges() {
+        String lines =
+                """
+                notify /bin/true
+                notify_master group=httpd user=nobody timeout=5s /bin/true web
+                """;
+
+        assertEquals(
+                List.of(
+                        new HealthConfig.Notify(
+                                Optional.empty(),
+                                Optional.empty(),
+                                "/bin/true",
+                                "root",
+                                seconds(60)),
+                        new HealthConfig.Notify(
+                                Optional.of(Role.MASTER),
+                                Optional.of(WEB),
+                                "/bin/true web",
+                                "nobody",
+                                seconds(5))),
+                orders(lines).notifies());
+    }
+
+    @Test
+    void groupsGoHomeAfterADelayOrAtNight() {
+        HealthConfig.Window night =
+                new HealthConfig.Window(LocalTime.of(22, 30), LocalTime.of(4, 0));
+
+        HealthConfig both = orders("auto_failback after 60s window 22:30-04:00\n");
+
+        assertEquals(seconds(60), both.preemptDelay());
+        assertEquals(Optional.of(night), both.failbackWindow());
+        assertEquals(seconds(300), orders("preempt_delay 5m\n").preemptDelay());
+        assertEquals(
+                "on",
+                accepted(haCfWith("auto_failback after 60s\n")).parameters().get("auto_failback"));
+    }
+}

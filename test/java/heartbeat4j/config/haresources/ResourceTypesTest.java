@@ -1,0 +1,151 @@
+package heartbeat4j.config.haresources;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.config.FakeSurroundings;
+import heartbeat4j.config.Judged;
+import heartbeat4j.config.model.AgentAdapter;
+import heartbeat4j.config.model.AgentInterface;
+import heartbeat4j.config.model.AgentInterface.Parameter;
+import heartbeat4j.config.model.HostFacts.FileKind;
+import heartbeat4j.core.resource.Resource;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.List;
+
+/** What {@code ha check} says about OCF agents and systemd units. */
+class ResourceTypesTest {
+    private static final String AGENTS = "/usr/lib/ocf/resource.d/heartbeat/";
+    private static final String UNITS = "/lib/systemd/system/";
+    private static final String PARAMETERS = "/etc/ha.d/conf/OCF/pgsql/main";
+
+    private final FakeSurroundings host = new FakeSurroundings();
+
+    @BeforeEach
+    void install() {
+        host.scripts.add("OCF");
+        host.files.put(AGENTS + "portblock", FileKind.EXECUTABLE);
+        host.files.put(AGENTS + "pgsql", FileKind.EXECUTABLE);
+        host.files.put("/run/systemd/system", FileKind.DIRECTORY);
+        host.files.put(UNITS + "nfs-server.service", FileKind.PLAIN);
+        host.files.put(UNITS + "postgresql@.service", FileKind.PLAIN);
+        host.entries.put(
+                UNITS + "nfs-kernel-server.service",
+                FakeSurroundings.link("root", "nfs-server.service"));
+        host.entries.put(
+                "/etc/systemd/system/old.service", FakeSurroundings.link("root", "/dev/null"));
+        host.metadata.put(
+                AGENTS + "pgsql",
+                new AgentInterface(
+                        List.of(new Parameter("pgdata", true), new Parameter("pgport", false)),
+                        List.of()));
+    }
+
+    private List<String> warnings(String resource) {
+        return Judged.warnings(Judged.all(Judged.HA_CF, host, "primary " + resource + "\n"));
+    }
+
+    private void assertWarning(String resource, String expected) {
+        List<String> warnings = warnings(resource);
+
+        assertEquals(1, warnings.size(), warnings.toString());
+        assertTrue(warnings.getFirst().contains(expected), warnings.toString());
+    }
+
+    private void parameters(String text) {
+        host.files.put(PARAMETERS, FileKind.PLAIN);
+        host.texts.put(PARAMETERS, text);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "portblock::tcp::3260::block",
+                "nfs-server",
+                "nfs-kernel-server",
+                "postgresql@15-main",
+                "postgresql@15-main.service"
+            })
+    void anInstalledAgentOrUnitNeedsNoScript(String resource) {
+        assertEquals(List.of(), warnings(resource));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "apache, install the package resource-agents",
+        "portblock::tcp, write portblock::protocol::portno::action",
+        "OCF::pgsql, write OCF::[PROVIDER::]TYPE::INSTANCE",
+        "OCF::psql::main, there is no such agent",
+        "OCF::linbit::pgsql::main, there is no such agent",
+        "OCF::pgsql::main, create /etc/ha.d/conf/OCF/pgsql/main",
+        "nginx.service, there is no systemd unit",
+        "nginx, there is no executable script",
+        "nfs-server::v4, there is no executable script",
+        "old, systemctl unmask old.service"
+    })
+    void aResourceThatCannotStartIsWarnedOf(String resource, String expected) {
+        assertWarning(resource, expected);
+    }
+
+    @Test
+    void aUnitNeedsSystemd() {
+        host.files.remove("/run/systemd/system");
+
+        assertWarning("nfs-server", "this host does not run systemd");
+    }
+
+    @Test
+    void aUnitThatIsEnabledUnderAnotherNameIsFound() {
+        host.texts.put("/etc/systemd/system/multi-user.target.wants/nfs-server.service", "");
+        assertWarning("nfs-kernel-server", "starts at boot too");
+
+        host.scripts.add("nfs-kernel-server");
+        assertWarning("nfs-kernel-server", "starts at boot too");
+    }
+
+    @Test
+    void aMountUnitIsStorage() {
+        host.files.put("/run/systemd/generator/srv.mount", FileKind.PLAIN);
+
+        assertWarning("srv.mount", "self_fence");
+    }
+
+    @Test
+    void parametersAreComparedWithTheMetadata() {
+        parameters("export OCF_RESKEY_pgdata=/srv\n# x=1\nLANG=C\nCRM_meta_timeout=1\n");
+        assertEquals(List.of(), warnings("OCF::pgsql::main"));
+
+        parameters("pgdata=/srv\n  pgprot=5433\n");
+        assertWarning("OCF::pgsql::main", "no parameter \"pgprot\"");
+
+        parameters("pgport=5433\n");
+        assertWarning("OCF::heartbeat::pgsql::main", "requires the parameter \"pgdata\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Filesystem::/dev/sdb1::/srv, Filesystem_/dev/sdb1|device=/dev/sdb1|directory=/srv",
+        "portblock::tcp::80::block, portblock_tcp_80_block|protocol=tcp|portno=80|action=block",
+        "AudibleAlarm::alice::bob, AudibleAlarm|nodelist=alice bob",
+        "WAS::9080, WAS|port=9080",
+        "WAS::/etc/was.xml, WAS|config=/etc/was.xml",
+        "apache, apache_"
+    })
+    void positionalArgumentsBecomeNamedParameters(String text, String expected) {
+        Resource resource = Resource.parse(text);
+
+        List<String> arguments =
+                AgentAdapter.named(resource.script())
+                        .flatMap(it -> it.translate(resource.arguments()))
+                        .orElseThrow();
+
+        assertEquals(
+                "--parameters|" + resource.script() + "|" + expected, String.join("|", arguments));
+    }
+}

@@ -1,0 +1,100 @@
+package heartbeat4j.config.model;
+
+import static heartbeat4j.config.Judged.accepted;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.config.ConfigResult;
+import heartbeat4j.config.Judged;
+import heartbeat4j.config.explain.Explanation;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.List;
+
+/** The guarantee that {@code ha check} prints, and its warnings about storage and sharing. */
+class GuaranteeTest {
+    private static final String FENCED = "stonith_host * null x";
+    private static final String SHARED = "primary 192.0.2.1 httpd;primary 192.0.2.2 httpd";
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', plain pair, 1",
+        "node third;quorum off, plain pair, 1",
+        "stonith_host primary null x, plain pair, 1",
+        "stonith_host secondary null x, plain pair, 1",
+        "tiebreaker ping 192.0.2.254, quorum or tie-breaker only, 1",
+        "witness third, quorum or tie-breaker only, 1",
+        "witness third;watchdog /dev/watchdog, quorum or tie-breaker only, 1",
+        "witness w;watchdog /dev/watchdog;self_fence watchdog, quorum with self_fence watchdog, 0",
+        "stonith_host * null x, fencing device, 0",
+        "stonith_host primary null x;stonith_host Secondary null x, fencing device, 0",
+        "node third;quorum off;stonith_host * null x, fencing device, 0",
+    })
+    void storageNeedsOneOfTheFirstTwoRows(String haCf, String row, int warnings) {
+        ConfigResult checked = check(haCf, "primary Filesystem::/dev/sdb1::/srv");
+
+        String text = String.join("\n", Explanation.of(accepted(checked)));
+        assertTrue(text.contains("guarantee: " + row + ":"), text);
+        assertEquals(warnings, warnings(checked, "storage resource").size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "drbddisk",
+                "LVM::vg",
+                "Raid1::conf::md0",
+                "OCF::Filesystem::data",
+                "OCF::heartbeat::LVM::vg"
+            })
+    void everyKindOfStorageIsRecognized(String resource) {
+        assertEquals(1, warnings(check("", "primary httpd " + resource), "storage").size());
+    }
+
+    @Test
+    void nodeWithoutADeviceIsNamed() {
+        ConfigResult checked = check("stonith_host primary null x", "primary drbddisk");
+
+        assertEquals(1, warnings(checked, "(stonith_host) for secondary").size());
+    }
+
+    @Test
+    void linesOfTwoNodesMayShareAServiceButNotADevice() {
+        String lines =
+                "primary Filesystem::/dev/sdb1::/a httpd;secondary Filesystem::/dev/sdb1::/b httpd";
+
+        List<String> warnings = warnings(check(FENCED, lines), "line 1");
+
+        assertEquals(1, warnings.size());
+        assertTrue(warnings.getFirst().contains("active on both nodes"), warnings::toString);
+    }
+
+    @Test
+    void sharedResourceIsReportedWhereGroupsShouldMoveAlone() {
+        assertEquals(1, warnings(check("groups_move alone", SHARED), "shared with line 1").size());
+        assertEquals(List.of(), warnings(check("", SHARED), "shared"));
+    }
+
+    @Test
+    void sharedResourceIsReportedWhereLinesListDifferentNodes() {
+        ConfigResult checked = check("node third", SHARED.replaceFirst(" ", ",third "));
+
+        assertEquals(1, warnings(checked, "lists other nodes").size());
+    }
+
+    private static ConfigResult check(String haCf, String lines) {
+        return Judged.all(
+                Judged.HA_CF + haCf.replace(';', '\n') + "\n",
+                Judged.AUTHKEYS,
+                lines.replace(';', '\n') + "\n");
+    }
+
+    private static List<String> warnings(ConfigResult checked, String part) {
+        return Judged.warnings(checked).stream().filter(it -> it.contains(part)).toList();
+    }
+}

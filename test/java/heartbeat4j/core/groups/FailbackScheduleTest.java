@@ -1,0 +1,52 @@
+package heartbeat4j.core.groups;
+
+import static heartbeat4j.core.Fixture.ALICE;
+import static heartbeat4j.core.Fixture.START;
+import static heartbeat4j.core.Fixture.after;
+import static heartbeat4j.core.Fixture.seconds;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.core.policy.HealthRules;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Optional;
+
+class FailbackScheduleTest {
+    private static final HealthRules AT_NIGHT =
+            new HealthRules(List.of(), List.of(), seconds(0), Optional.of("02:00 and 04:00"));
+    private static final HealthRules AFTER_A_MINUTE =
+            new HealthRules(List.of(), List.of(), seconds(60), Optional.empty());
+
+    @Test
+    void withoutADelayGroupsGoHomeAtOnce() {
+        FailbackSchedule homecoming = new FailbackSchedule(HealthRules.NONE);
+
+        assertEquals(Optional.empty(), homecoming.held(START, ALICE, START));
+    }
+
+    @Test
+    void aNodeMustHaveBeenWellForTheWholeDelay() {
+        FailbackSchedule homecoming = new FailbackSchedule(AFTER_A_MINUTE);
+
+        assertEquals(
+                Optional.of("held 18 s more: groups go home when alice has been well for 1 min"),
+                homecoming.held(after(seconds(42)), ALICE, START));
+        assertEquals(after(seconds(60)), homecoming.wakeAt(after(seconds(42)), START));
+        assertEquals(Optional.empty(), homecoming.held(after(seconds(60)), ALICE, START));
+    }
+
+    @Test
+    void theHoursAreClosedUntilSomebodySaysOtherwise() {
+        FailbackSchedule homecoming = new FailbackSchedule(AT_NIGHT);
+        assertEquals(
+                Optional.of("held: groups go home between 02:00 and 04:00"),
+                homecoming.held(START, ALICE, START));
+
+        homecoming.window(true);
+
+        assertEquals(Optional.empty(), homecoming.held(START, ALICE, START));
+    }
+}

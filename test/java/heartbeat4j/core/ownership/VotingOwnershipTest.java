@@ -1,0 +1,82 @@
+package heartbeat4j.core.ownership;
+
+import static heartbeat4j.core.Fixture.ETH0;
+import static heartbeat4j.core.Fixture.OURS;
+import static heartbeat4j.core.Fixture.OUR_UUID;
+import static heartbeat4j.core.Fixture.START;
+import static heartbeat4j.core.Fixture.THEIRS;
+import static heartbeat4j.core.Fixture.fromBob;
+import static heartbeat4j.core.Fixture.lines;
+import static heartbeat4j.core.Fixture.millis;
+import static heartbeat4j.core.Fixture.runs;
+import static heartbeat4j.core.Fixture.status;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.core.Fixture;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.membership.FormerLife;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.node.Node;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+class VotingOwnershipTest {
+    private final List<Action> actions = new ArrayList<>();
+    private final Node node =
+            new Node(
+                    START,
+                    Fixture.three(Fixture.GROUPS),
+                    OUR_UUID,
+                    OURS,
+                    List.of(),
+                    FormerLife.NONE);
+    private Moment now = START;
+
+    private void step(Event event) {
+        for (Action action : node.step(now, event)) {
+            actions.add(action);
+            if (action instanceof Action.RunScript job) {
+                step(Fixture.ended(job));
+            }
+        }
+    }
+
+    @Test
+    void aNodeThatSpeaksAsHeartbeatIsNamedOnceAndNothingIsStarted() {
+        step(new Event.TimePassed());
+        for (int second = 0; second < 30; second++) {
+            now = now.plus(millis(1000));
+            step(new Event.MessageArrived(fromBob(THEIRS, second + 1L, status(Peer.ACTIVE)), ETH0));
+            step(new Event.TimePassed());
+        }
+
+        assertTrue(node.status(now).state().equals(Peer.ACTIVE), "joined");
+        assertEquals(
+                1, lines(actions).stream().filter(l -> l.contains("bob runs Heartbeat 3")).count());
+        assertEquals(
+                List.of(),
+                runs(actions).stream().filter(job -> job.verb() != Verb.STATUS).toList());
+        assertEquals(Optional.of(false), node.status(now).quorum().map(Status.Quorate::present));
+    }
+
+    /** Each node hears what all others acknowledge: among many that would be most of it. */
+    @Test
+    void withEachFurtherNodeLessIsAcknowledged() {
+        for (long beat = 1; beat <= 60; beat++) {
+            step(new Event.MessageArrived(fromBob(THEIRS, beat, status(Peer.UP)), ETH0));
+        }
+
+        assertEquals(3, Fixture.sent(actions).stream().filter(Body.Ack.class::isInstance).count());
+    }
+}

@@ -1,0 +1,24 @@
+package heartbeat4j.core.resource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.core.Fixture;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.Collections;
+import java.util.List;
+
+class ResourceIdentityTest {
+    @ParameterizedTest
+    @CsvSource({"nginx, true", "drbddisk::r0, true", "MailTo::root, false", "Delay::5, false"})
+    void onlyAResourceWithStateTiesTwoLinesOfANode(String shared, boolean tied) {
+        List<String> web =
+                ResourceIdentity.exclusiveKeys(Fixture.group(Fixture.ALICE, "web", shared));
+        List<String> mail =
+                ResourceIdentity.exclusiveKeys(Fixture.group(Fixture.ALICE, "mail", shared));
+
+        assertEquals(tied, !Collections.disjoint(web, mail));
+    }
+}

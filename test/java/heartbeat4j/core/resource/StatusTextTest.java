@@ -1,0 +1,87 @@
+package heartbeat4j.core.resource;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class StatusTextTest {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "running",
+                "Running",
+                "OK",
+                "service OK now",
+                "notrunning",
+                "nothing\nrunning",
+                "BROKEN",
+                "web is running (pid 12)"
+            })
+    void countsAsRunning(String output) {
+        assertTrue(StatusText.running(new ScriptResult(0, false, output, "")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "RUNNING",
+                "ok",
+                "stopped",
+                "not running",
+                "is NOT Running",
+                "not currently running",
+                "running, but not running",
+                "not\n running, not \nrunning"
+            })
+    void countsAsStopped(String output) {
+        assertFalse(StatusText.running(new ScriptResult(0, false, output, "")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 7})
+    void exitCodeThatSaysStoppedIsBelievedWhateverTheTextQuotes(int exitCode) {
+        String output = "Active: inactive (dead)\nDec 01 host shop[17]: Starting shop: [  OK  ]";
+
+        assertFalse(StatusText.running(new ScriptResult(exitCode, false, output, "")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 4, 5, 127})
+    void otherExitCodesLeaveItToTheText(int exitCode) {
+        assertTrue(StatusText.running(new ScriptResult(exitCode, false, "running", "")));
+        assertFalse(StatusText.running(new ScriptResult(exitCode, false, "stopped", "")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, ''",
+        "0, web is running (pid 12)",
+        "0, 'Active: active (running)\nold log line: not yet running'",
+        "0, 3 workers and 2 idle"
+    })
+    void aStartedServiceIsAlive(int exitCode, String output) {
+        assertTrue(StatusText.alive(new ScriptResult(exitCode, false, output, "")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, web is stopped",
+        "0, web is not running",
+        "3, ''",
+        "3, 'Active: inactive (dead)\nold log line: running'",
+        "1, web is dead but its pid file exists"
+    })
+    void aStartedServiceIsDead(int exitCode, String output) {
+        assertFalse(StatusText.alive(new ScriptResult(exitCode, false, output, "")));
+    }
+
+    @Test
+    void aStatusThatHadToBeKilledIsNoSignOfLife() {
+        assertFalse(StatusText.alive(new ScriptResult(0, true, "running", "")));
+    }
+}

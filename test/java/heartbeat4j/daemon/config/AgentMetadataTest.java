@@ -1,0 +1,69 @@
+package heartbeat4j.daemon.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import heartbeat4j.config.model.AgentAdapter;
+import heartbeat4j.config.model.AgentInterface;
+import heartbeat4j.config.model.AgentInterface.Parameter;
+
+import org.junit.jupiter.api.Test;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+class AgentMetadataTest {
+    private static final Path AGENTS = Path.of("/usr/lib/ocf/resource.d/heartbeat");
+
+    private static Optional<AgentInterface> printed(String xml) {
+        return AgentMetadata.read("/bin/sh", List.of("-c", "printf %s \"$0\"", xml));
+    }
+
+    @Test
+    void aParameterIsRequiredUnlessItHasADefaultOrIsDeprecated() {
+        String xml =
+                """
+                <?xml version="1.0"?>
+                <!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">
+                <resource-agent name="thing"><parameters>
+                <parameter name="a" required="1"><content type="string" default=""/></parameter>
+                <parameter name="b" required="1"><content type="string" default="x"/></parameter>
+                <parameter name="c" required="1"><deprecated/></parameter>
+                <parameter name="d"/>
+                </parameters><actions><action name="start"/></actions></resource-agent>
+                """;
+
+        assertEquals(
+                List.of(
+                        new Parameter("a", true),
+                        new Parameter("b", false),
+                        new Parameter("c", false),
+                        new Parameter("d", false)),
+                printed(xml).orElseThrow().parameters());
+        assertEquals(List.of("start"), printed(xml).orElseThrow().actions());
+    }
+
+    @Test
+    void brokenMetadataDeclaresNothing() {
+        assertEquals(Optional.empty(), printed("<parameters><parameter name=\"a\">"));
+        assertEquals(Optional.empty(), AgentMetadata.read("/nonexistent", List.of()));
+    }
+
+    @Test
+    void theInstalledAgentsDeclareEveryParameterOfTheAdapter() {
+        boolean gate = "true".equals(System.getenv("CI"));
+        assumeTrue(gate || Files.isDirectory(AGENTS), "resource-agents is not installed");
+
+        for (AgentAdapter adapter : AgentAdapter.all()) {
+            List<String> declared =
+                    AgentMetadata.read(AGENTS + "/" + adapter.type(), List.of("meta-data"))
+                            .orElseThrow()
+                            .names();
+
+            assertTrue(declared.containsAll(adapter.parameters()), adapter + ": " + declared);
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package heartbeat4j.daemon.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.config.model.HostAddress;
+import heartbeat4j.host.netlink.InterfaceAddress;
+import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.host.netlink.Lifetime;
+
+import org.junit.jupiter.api.Test;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
+
+/** Which address of an interface was there before the others, by the order of the kernel's list. */
+class LocalAddressesTest {
+    private static final int LINK = 253;
+
+    private static InterfaceState state(int index, String name) {
+        return new InterfaceState(index, name, Optional.empty(), true, true, name.equals("lo"), "");
+    }
+
+    private static InterfaceAddress on(int index, String address, int prefix, int scope) {
+        return new InterfaceAddress(
+                index,
+                InetAddress.ofLiteral(address),
+                prefix,
+                Optional.empty(),
+                "",
+                scope,
+                0,
+                Lifetime.FOREVER);
+    }
+
+    @Test
+    void firstIsTheFirstOfIpv4AndTheLastOfGlobalIpv6() {
+        List<HostAddress> all =
+                LocalAddresses.of(
+                        List.of(state(1, "lo"), state(2, "eth0"), state(3, "eth1")),
+                        List.of(
+                                on(1, "127.0.0.1", 8, 254),
+                                on(2, "198.51.100.5", 24, 0),
+                                on(2, "198.51.100.100", 24, 0),
+                                on(3, "192.0.2.5", 24, 0),
+                                on(2, "fd00::100", 64, 0),
+                                on(2, "fd00::5", 64, 0),
+                                on(2, "fe80::5", 64, LINK)));
+
+        assertEquals(
+                List.of("127.0.0.1", "198.51.100.5", "192.0.2.5", "fd00:0:0:0:0:0:0:5"),
+                all.stream()
+                        .filter(HostAddress::first)
+                        .map(address -> address.address().getHostAddress())
+                        .toList());
+    }
+}

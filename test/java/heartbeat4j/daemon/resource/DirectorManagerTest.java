@@ -1,0 +1,19 @@
+package heartbeat4j.daemon.resource;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DirectorManagerTest {
+    /**
+     * Of what the launcher gives, Java counts a little less: it leaves out one of its two corners.
+     */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1000, 10_000, 40_000})
+    void launcherGivesMemoryForAllServers(int servers) {
+        long megabytes = 48L + servers / 250;
+
+        assertTrue(DirectorManager.serversMax(megabytes * 960_000) >= servers);
+    }
+}

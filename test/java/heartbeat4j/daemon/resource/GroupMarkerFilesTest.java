@@ -1,0 +1,45 @@
+package heartbeat4j.daemon.resource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+class GroupMarkerFilesTest {
+    @TempDir private Path folder;
+
+    private static Group group(String line) {
+        return Group.parse(new GroupName(line.split(" ")[1]), line).orElseThrow();
+    }
+
+    @Test
+    void theNextDaemonLearnsWhatWasRunningWhateverItsFileSays() {
+        Group web = group("alice 192.0.2.10/24/eth0 Filesystem::/dev/sda1::/data nginx");
+        assertEquals(Optional.empty(), new GroupMarkerFiles(folder).set(web));
+
+        assertEquals(List.of(web), new GroupMarkerFiles(folder).all(List.of(group("alice mail"))));
+
+        new GroupMarkerFiles(folder).remove(web.name());
+        assertEquals(List.of(), new GroupMarkerFiles(folder).all(List.of()));
+    }
+
+    /** Older daemons have left files without content. */
+    @Test
+    void aNameAloneStandsForItsLineOrForTheResourceItself() throws IOException {
+        Files.createFile(folder.resolve("192%2E0%2E2%2E10"));
+        Group web = group("alice 192.0.2.10 nginx");
+
+        assertEquals(List.of(web), new GroupMarkerFiles(folder).all(List.of(web)));
+        assertEquals(
+                "nobody 192.0.2.10", new GroupMarkerFiles(folder).all(List.of()).getFirst().line());
+    }
+}

@@ -1,0 +1,190 @@
+package heartbeat4j.director;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.director.health.ServerHealthTracker;
+import heartbeat4j.director.health.ServerHealthTrackerTest;
+import heartbeat4j.director.model.AlertSettings;
+import heartbeat4j.director.model.AlertSettings.State;
+import heartbeat4j.director.model.CheckResult;
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.ServerCheck;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.subethamail.smtp.helper.SimpleMessageListener;
+import org.subethamail.smtp.helper.SimpleMessageListenerAdapter;
+import org.subethamail.smtp.server.SMTPServer;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/** Mails reach a mail server that the test starts. */
+class EmailAlertsTest {
+    private static final Moment START = new Moment(0);
+    private static final CheckResult GOOD = new CheckResult(true, "HTTP 200", Duration.ofMillis(3));
+    private static final CheckResult BAD =
+            new CheckResult(false, "HTTP 500", Duration.ofMillis(12));
+
+    private static final String SERVICES =
+            """
+            emailalert = "ops@example.org, Admin <admin@example.org>"
+            emailalertfreq = 60
+            emailalertfrom = "Balancer" <lb@example.org>
+            emailalertstatus = running
+            smtp = localhost
+            virtual = 192.0.2.100:80
+                real = 198.51.100.11:80 masq
+                real = 198.51.100.12:80 masq
+            """;
+
+    /** As it has arrived. */
+    private record Mail(String from, String to, String text) {}
+
+    private final BlockingQueue<Mail> mails = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> log = new LinkedBlockingQueue<>();
+    private final SMTPServer server =
+            SMTPServer.port(0)
+                    .bindAddress(InetAddress.getLoopbackAddress())
+                    .messageHandlerFactory(new SimpleMessageListenerAdapter(new Box()))
+                    .build();
+
+    private final class Box implements SimpleMessageListener {
+        @Override
+        public boolean accept(String from, String recipient) {
+            return !recipient.startsWith("nobody");
+        }
+
+        @Override
+        public void deliver(String from, String recipient, InputStream data) throws IOException {
+            String text = new String(data.readAllBytes(), StandardCharsets.UTF_8);
+            mails.add(new Mail(from, recipient, text));
+        }
+    }
+
+    @BeforeEach
+    void start() {
+        server.start();
+    }
+
+    @AfterEach
+    void stop() {
+        server.stop();
+    }
+
+    private Mail next() throws InterruptedException {
+        Mail mail = mails.poll(60, TimeUnit.SECONDS);
+        assertTrue(mail != null, log::toString);
+        return mail;
+    }
+
+    @Test
+    void serversThatGoAndComeAreToldAndRepeatedWhileTheyAreOut() throws InterruptedException {
+        DirectorFile file = ServerHealthTrackerTest.file(SERVICES);
+        ServerHealthTracker verdicts = new ServerHealthTracker(file);
+        EmailAlerts sender =
+                new EmailAlerts(
+                        new Mailer(server.getPortAllocated(), AlertSettings.SENDMAIL),
+                        _ -> true,
+                        (_, l) -> log.add(l));
+        ServerCheck first = file.services().getFirst().servers().getFirst().look();
+        sender.news(State.STARTING, verdicts.answered(START, first, GOOD));
+        sender.round(START, verdicts);
+
+        sender.news(State.RUNNING, verdicts.answered(START, first, BAD));
+        sender.round(START, verdicts);
+
+        Mail one = next();
+        Mail other = next();
+        assertEquals("lb@example.org", one.from());
+        assertEquals(List.of("admin@example.org", "ops@example.org"), sorted(one, other));
+        String line = "198.51.100.11:80 is out of 192.0.2.100:80 tcp: HTTP 500 after 12 ms";
+        assertTrue(one.text().contains("Subject: " + line + "\r\n"), one.text());
+        assertTrue(one.text().contains("From: \"Balancer\" <lb@example.org>\r\n"), one.text());
+        assertTrue(one.text().contains("\r\n\r\n" + line + "\r\n"), one.text());
+
+        sender.round(START.plus(Duration.ofSeconds(59)), verdicts);
+        sender.round(START.plus(Duration.ofSeconds(60)), verdicts);
+
+        assertTrue(next().text().contains("198.51.100.11:80 is still out of"));
+        next();
+        assertEquals(List.of(), List.copyOf(mails));
+        assertEquals(List.of(), List.copyOf(log));
+    }
+
+    @Test
+    void endOnThisNodeIsToldBeforeTheProgramEnds() throws InterruptedException {
+        DirectorFile file =
+                ServerHealthTrackerTest.file(
+                        SERVICES.replace("= running", "= stopping")
+                                .replace("ops@example.org, ", ""));
+        Mailer mailer = new Mailer(server.getPortAllocated(), AlertSettings.SENDMAIL);
+        try (EmailAlerts sender = new EmailAlerts(mailer, _ -> true, (_, l) -> log.add(l))) {
+            sender.stopped("alice", file.services());
+        }
+
+        assertTrue(next().text().contains("Subject: alice no longer balances 192.0.2.100:80 tcp"));
+    }
+
+    private static List<String> sorted(Mail... mails) {
+        return java.util.Arrays.stream(mails).map(Mail::to).sorted().toList();
+    }
+
+    private static AlertSettings alerts(String to, Optional<String> smtp) {
+        return new AlertSettings(List.of(to), 0, List.of(State.RUNNING), "lb@example.org", smtp);
+    }
+
+    @Test
+    void refusalIsSaid() {
+        Mailer mailer = new Mailer(server.getPortAllocated(), AlertSettings.SENDMAIL);
+
+        IOException refused =
+                assertThrows(
+                        IOException.class,
+                        () ->
+                                mailer.send(
+                                        alerts("nobody@example.org", Optional.of("localhost")),
+                                        "x",
+                                        "x"));
+
+        assertTrue(refused.getMessage().startsWith("the mail server says 5"), refused::toString);
+    }
+
+    @Test
+    void mailServerOfTheHostIsTheUsualOne(@TempDir Path folder) throws IOException {
+        Path program = folder.resolve("sendmail");
+        Files.writeString(program, "#!/bin/sh\n{ echo \"$@\"; cat; } >" + folder + "/mail\n");
+        Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        new Mailer(1, program).send(alerts("a@example.org", Optional.empty()), "Gone", "All\r\n");
+
+        String mail = Files.readString(folder.resolve("mail"));
+        assertTrue(mail.startsWith("-t -i\n"), mail);
+        assertTrue(mail.contains("\nTo: a@example.org\n"), mail);
+        assertTrue(mail.contains("\nSubject: Gone\n"), mail);
+        assertTrue(mail.endsWith("\n\nAll\n"), mail);
+        IOException missing =
+                assertThrows(
+                        IOException.class,
+                        () ->
+                                new Mailer(1, folder.resolve("none"))
+                                        .send(alerts("a@example.org", Optional.empty()), "x", "x"));
+        assertTrue(missing.getMessage().startsWith("there is no "), missing::toString);
+    }
+}

@@ -1,0 +1,43 @@
+package heartbeat4j.director.config;
+
+import heartbeat4j.config.model.ConfigText;
+
+import java.net.InetAddress;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** A host with few names, the same on every machine. */
+public record AnyHost() implements HostResolver {
+    private static final Map<String, Integer> PORTS =
+            Map.of("http", 80, "www", 80, "https", 443, "domain", 53);
+
+    @Override
+    public String name() {
+        return "alice";
+    }
+
+    @Override
+    public Optional<InetAddress> resolve(String host, boolean v6) {
+        return host.equals("localhost")
+                ? Optional.of(InetAddress.ofLiteral(v6 ? "::1" : "127.0.0.1"))
+                : Optional.empty();
+    }
+
+    @Override
+    public OptionalInt port(String service, String protocol) {
+        Integer port = PORTS.get(service);
+        return port == null ? OptionalInt.empty() : OptionalInt.of(port);
+    }
+
+    @Override
+    public boolean has(String file) {
+        return true;
+    }
+
+    @Override
+    public String didYouMean(String word, Collection<String> known) {
+        return ConfigText.didYouMean(word, known);
+    }
+}

@@ -1,0 +1,137 @@
+package heartbeat4j.director.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.director.model.DirectorFile;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Judges the files under test/resources/ldirectord. {@code verdicts.txt} has for each what
+ * ldirectord 4.12 says, and below it what is said here; {@code -Drewrite} writes the latter anew,
+ * to be read before it is committed.
+ */
+class DirectorFileTest {
+    private static final Path FOLDER = Path.of("test/resources/ldirectord");
+    private static final Path VERDICTS = FOLDER.resolve("verdicts.txt");
+
+    /** Whose verdict is another one than ldirectord's, and why. */
+    private static final Map<String, String> DIFFERENT =
+            new TreeMap<>(
+                    Map.of(
+                            "address-without-port",
+                            "it takes 192 for a firewall mark",
+                            "broken-expression",
+                            "it would fail in the middle of each check",
+                            "comment-behind-yes-in-a-service",
+                            "a blank in front of a comment is no part of a word",
+                            "firewall-mark-nought",
+                            "all packets without a mark have it",
+                            "invisible-blanks-in-an-empty-line",
+                            "nobody sees them",
+                            "port-nought",
+                            "no packet has it",
+                            "weight-too-large",
+                            "the kernel refuses it"));
+
+    @Test
+    void verdictsAreThoseOfLdirectordOrDifferForAReason() throws IOException {
+        List<String> different = new ArrayList<>();
+        for (String part : parts()) {
+            String[] lines = part.split("\n", 3);
+            boolean accepted = read(lines[0]) instanceof DirectorFile.Read.Accepted;
+            if (lines[1].startsWith("ldirectord: accept") != accepted) {
+                different.add(lines[0]);
+            }
+        }
+
+        assertEquals(List.copyOf(DIFFERENT.keySet()), different);
+    }
+
+    @Test
+    void filesAreJudgedAndSaidInWords() throws IOException {
+        StringBuilder actual = new StringBuilder();
+        for (String part : parts()) {
+            String[] lines = part.split("\n", 3);
+            actual.append("=== " + lines[0] + "\n" + lines[1] + "\n");
+            DirectorFile.Read read = read(lines[0]);
+            read.findings()
+                    .forEach(
+                            f ->
+                                    actual.append(
+                                            f.line() + ": " + f.weight() + " " + f.text() + "\n"));
+            if (read instanceof DirectorFile.Read.Accepted(DirectorFile file, _)) {
+                DirectorExplanation.of(file).forEach(line -> actual.append(line + "\n"));
+            }
+            actual.append("\n");
+        }
+
+        if (System.getProperty("rewrite") != null) {
+            Files.writeString(VERDICTS, actual);
+        }
+        assertEquals(Files.readString(VERDICTS), actual.toString());
+    }
+
+    @Test
+    void everyFileHasAVerdict() throws IOException {
+        List<String> names = parts().stream().map(part -> part.split("\n")[0]).toList();
+        try (var files = Files.list(FOLDER)) {
+            List<String> there =
+                    files.map(file -> file.getFileName().toString())
+                            .filter(name -> name.endsWith(".cf"))
+                            .map(name -> name.replace(".cf", ""))
+                            .sorted()
+                            .toList();
+
+            assertEquals(there, names);
+            assertTrue(there.size() >= 60);
+        }
+    }
+
+    private static List<String> parts() throws IOException {
+        String text = Files.readString(VERDICTS);
+        return List.of(text.substring("=== ".length()).split("\n=== "));
+    }
+
+    /** The manual has one whole file, and a line for a server that stands in its place. */
+    @Test
+    void samplesOfTheManualAreAccepted() throws IOException {
+        Path pages = Path.of("src/site/markdown");
+        String file =
+                Files.readAllLines(pages.resolve("director.md")).stream()
+                        .dropWhile(line -> !line.matches(" +checkinterval = .*"))
+                        .takeWhile(line -> !line.isBlank())
+                        .map(line -> line.substring("       ".length()) + "\n")
+                        .collect(Collectors.joining());
+        String server =
+                Files.readAllLines(pages.resolve("from-keepalived.md")).stream()
+                        .filter(line -> line.startsWith("    real = "))
+                        .findFirst()
+                        .orElseThrow();
+
+        assertTrue(file.contains("virtual = "), file);
+        for (String text : List.of(file, file.replaceFirst(" +real = .*", server))) {
+            assertInstanceOf(
+                    DirectorFile.Read.Accepted.class,
+                    DirectorFileParser.read(text, new AnyHost()),
+                    text);
+        }
+    }
+
+    private static DirectorFile.Read read(String name) throws IOException {
+        String text = Files.readString(FOLDER.resolve(name + ".cf"), StandardCharsets.ISO_8859_1);
+        return DirectorFileParser.read(text, new AnyHost());
+    }
+}

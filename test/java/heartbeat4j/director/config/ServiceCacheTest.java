@@ -1,0 +1,103 @@
+package heartbeat4j.director.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
+
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.VirtualService;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+class ServiceCacheTest {
+    private static final String FIRST =
+            """
+            virtual = 192.0.2.100:80
+                real = 198.51.100.11:80 masq 5
+            # a remark
+                real = 198.51.100.12:80 masq 5
+
+            """;
+    private static final String SECOND =
+            """
+            virtual = 192.0.2.101:80
+                real = 198.51.100.13:80 masq 5
+            """;
+
+    private final ServiceCache before = new ServiceCache();
+
+    private DirectorFile.Read read(String text) {
+        return DirectorFileParser.read(text, new AnyHost(), before);
+    }
+
+    private List<VirtualService> services(String text) {
+        return assertInstanceOf(DirectorFile.Read.Accepted.class, read(text)).file().services();
+    }
+
+    @Test
+    void onlyServicesWithOtherLinesAreMadeAnew() {
+        List<VirtualService> old = services(FIRST + SECOND);
+
+        List<VirtualService> now = services("\n" + FIRST + SECOND.replace("masq 5", "masq 6"));
+
+        assertSame(old.get(0), now.get(0));
+        assertEquals(6, now.get(1).servers().getFirst().weight());
+    }
+
+    @Test
+    void wordForAllServicesMakesAllAnew() {
+        List<VirtualService> old = services(FIRST + SECOND);
+
+        List<VirtualService> now = services(FIRST + SECOND + "failurecount = 3\n");
+
+        assertNotSame(old.getFirst(), now.getFirst());
+        assertEquals(3, now.getFirst().servers().getFirst().fall());
+    }
+
+    @Test
+    void serviceThatStandsTwiceIsRefusedAlthoughItIsKnown() {
+        services(FIRST + SECOND);
+
+        DirectorFile.Read twice = read(FIRST + SECOND + "\n" + FIRST);
+
+        assertEquals(
+                "192.0.2.100:80 tcp is the service of line 1 already",
+                assertInstanceOf(DirectorFile.Read.Refused.class, twice)
+                        .findings()
+                        .getFirst()
+                        .text());
+    }
+
+    /** Each file after each other one. */
+    @Test
+    void fileMeansTheSameWhateverWasReadBefore() throws IOException {
+        List<String> texts = new ArrayList<>();
+        try (var files = Files.list(Path.of("test/resources/ldirectord"))) {
+            for (Path file : files.filter(it -> it.toString().endsWith(".cf")).sorted().toList()) {
+                texts.add(Files.readString(file, StandardCharsets.ISO_8859_1));
+            }
+        }
+        for (String one : texts) {
+            for (String other : texts) {
+                read(one);
+
+                assertEquals(
+                        file(DirectorFileParser.read(other, new AnyHost())),
+                        file(read(other)),
+                        one);
+            }
+        }
+    }
+
+    private static Object file(DirectorFile.Read read) {
+        return read instanceof DirectorFile.Read.Accepted(DirectorFile file, _) ? file : "refused";
+    }
+}

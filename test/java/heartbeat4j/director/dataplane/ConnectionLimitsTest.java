@@ -1,0 +1,59 @@
+package heartbeat4j.director.dataplane;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+
+import heartbeat4j.director.health.ServerHealthTrackerTest;
+import heartbeat4j.director.model.TrafficDistribution;
+import heartbeat4j.director.model.TrafficDistribution.Member;
+import heartbeat4j.director.model.VirtualService;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Optional;
+
+class ConnectionLimitsTest {
+    private final VirtualService service =
+            ServerHealthTrackerTest.file(
+                            """
+                            virtual = 192.0.2.100:80
+                                real = 198.51.100.11:80 masq 5 l:50 u:100
+                                real = 198.51.100.12:80 masq 3 u:100
+                                real = 198.51.100.13:80 masq 1
+                            """)
+                    .services()
+                    .getFirst();
+
+    private final TrafficDistribution share =
+            new TrafficDistribution(
+                    service,
+                    service.servers().stream()
+                            .map(s -> new Member(s.endpoint(), s.forward(), s.weight()))
+                            .toList(),
+                    Optional.empty());
+
+    private final ConnectionLimits full = new ConnectionLimits();
+
+    private List<Integer> weights(int each) {
+        full.count(service, _ -> each);
+        return full.without(share).members().stream().map(Member::weight).toList();
+    }
+
+    @Test
+    void fullServerWaitsUntilEnoughOfItsConnectionsHaveEnded() {
+        assertEquals(List.of(5, 3, 1), weights(99));
+        assertEquals(List.of(0, 0, 1), weights(100));
+        assertEquals(List.of(0, 0, 1), weights(75));
+        assertEquals(List.of(0, 3, 1), weights(74));
+        assertEquals(List.of(0, 3, 1), weights(50));
+        assertEquals(List.of(5, 3, 1), weights(49));
+    }
+
+    @Test
+    void nothingChangesWhereNobodyIsFull() {
+        weights(10);
+
+        assertSame(share, full.without(share));
+    }
+}

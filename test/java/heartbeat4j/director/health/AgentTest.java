@@ -1,0 +1,90 @@
+package heartbeat4j.director.health;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.director.model.CheckResult;
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.RealServer;
+import heartbeat4j.director.model.TrafficDistribution;
+import heartbeat4j.director.model.VirtualService;
+import heartbeat4j.director.probe.ProbeRunner;
+import heartbeat4j.director.runtime.ProgramRunner;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** A program on a server says how much that wants to do. */
+class AgentTest {
+    private static final String SERVICE =
+            """
+            virtual = 192.0.2.100:80
+                real = 127.0.0.1:80 masq 40
+                checktype = on
+                agentport = %d
+            """;
+
+    /** What the server gets after each line that its agent says. */
+    private static List<String> after(String... lines) throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 5, InetAddress.ofLiteral("127.0.0.1"));
+                ProbeRunner probes =
+                        new ProbeRunner((_, _, _) -> new ProgramRunner.Ended(true, ""))) {
+            Thread.ofPlatform().daemon().start(() -> speak(server, lines));
+            DirectorFile file =
+                    ServerHealthTrackerTest.file(SERVICE.formatted(server.getLocalPort()));
+            VirtualService service = file.services().getFirst();
+            RealServer real = service.servers().getFirst();
+            ServerHealthTracker verdicts = new ServerHealthTracker(file);
+            List<String> seen = new java.util.ArrayList<>();
+            for (int i = 0; i < lines.length; i++) {
+                CompletableFuture<CheckResult> answer = new CompletableFuture<>();
+                probes.look(real.agent().orElseThrow(), answer::complete);
+                verdicts.answered(
+                        new Moment(0), real.agent().get(), answer.get(60, TimeUnit.SECONDS));
+                int weight =
+                        verdicts.shares().getFirst().members().stream()
+                                .mapToInt(TrafficDistribution.Member::weight)
+                                .sum();
+                seen.add(verdicts.state(service, real) + " " + weight);
+            }
+            return seen;
+        }
+    }
+
+    private static void speak(ServerSocket server, String... lines) {
+        for (String line : lines) {
+            try (Socket client = server.accept()) {
+                client.getOutputStream().write(line.getBytes(StandardCharsets.UTF_8));
+            } catch (IOException _) {
+                return;
+            }
+        }
+    }
+
+    @Test
+    void weightIsAShareOfThatInTheFile() throws Exception {
+        assertEquals(
+                List.of("in 20", "in 1", "in 0", "in 80"),
+                after("50%\n", "1%\n", "0%\n", "200%\n"));
+    }
+
+    @Test
+    void eachWordStaysUntilAnotherTakesItBack() throws Exception {
+        assertEquals(
+                List.of("drained 0", "drained 0", "in 20", "out 0", "out 0", "in 20"),
+                after("drain\n", "50%\n", "ready\n", "down # 9% left\n", "ready\n", "up, ready\n"));
+    }
+
+    @Test
+    void silentAgentChangesNothing() throws Exception {
+        assertEquals(List.of("in 10", "in 10", "in 10"), after("25%\n", "", "nonsense\n"));
+    }
+}

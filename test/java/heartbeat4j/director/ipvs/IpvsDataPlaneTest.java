@@ -1,0 +1,418 @@
+package heartbeat4j.director.ipvs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.director.DataPlaneFixture;
+import heartbeat4j.director.dataplane.DataPlane;
+import heartbeat4j.director.model.DirectorFile;
+import heartbeat4j.director.model.TrafficDistribution;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The IPVS data plane against a fake kernel, with a clock that is moved by hand. */
+class IpvsDataPlaneTest {
+    private static final String WEB =
+            """
+            virtual = 198.51.100.100:80
+                real = 192.0.2.7:80 masq 3
+                real = 192.0.2.8:80 masq 1 l:5 u:10
+                persistent = 600
+                checktype = on
+            """;
+
+    private static final String MAIL =
+            """
+            virtual = 198.51.100.100:25
+                real = 192.0.2.7:25 masq
+                checktype = on
+            """;
+
+    private static final String SELF =
+            """
+            virtual = 198.51.100.101:80
+                real = 198.51.100.5:80 gate 2
+                real = 198.51.100.6:80 gate 2
+                scheduler = sh
+                checktype = on
+            """;
+
+    private static final List<String> MAIL_SAVED =
+            List.of(
+                    "-A -t 198.51.100.100:25 -s wrr",
+                    "-a -t 198.51.100.100:25 -r 192.0.2.7:25 -m -w 1");
+
+    private static final String FORWARD = "net/ipv4/ip_forward";
+
+    private static final Map<String, String> SYSCTLS =
+            Map.of(
+                    FORWARD,
+                    "0",
+                    "net/ipv4/vs/expire_nodest_conn",
+                    "0",
+                    "net/ipv4/vs/expire_quiescent_template",
+                    "0",
+                    "net/ipv4/vs/conn_reuse_mode",
+                    "0",
+                    "net/ipv4/vs/sync_threshold",
+                    "3\t50",
+                    "net/ipv4/vs/sync_refresh_period",
+                    "0");
+
+    @TempDir private Path run;
+    @TempDir private Path sysctls;
+
+    private final FakeIpvs kernel = new FakeIpvs();
+    private final List<String> log = new ArrayList<>();
+    private Moment now = new Moment(0);
+    private IpvsDataPlane plane;
+
+    @BeforeEach
+    void boot() throws IOException {
+        Files.createDirectories(sysctls.resolve("net/ipv4/vs"));
+        for (var sysctl : SYSCTLS.entrySet()) {
+            Files.writeString(sysctls.resolve(sysctl.getKey()), sysctl.getValue() + "\n");
+        }
+        startDaemon();
+    }
+
+    private void startDaemon() {
+        plane = new IpvsDataPlane(DataPlaneFixture.host(run, () -> now, log), kernel, sysctls);
+    }
+
+    /** The files are named 0, 1 and so on. */
+    private List<TrafficDistribution> configure(String... texts) {
+        Map<String, DirectorFile> files = new TreeMap<>();
+        for (String text : texts) {
+            files.put("" + files.size(), DataPlaneFixture.file("dataplane = ipvs\n" + text));
+        }
+        plane.configure(files);
+        kernel.changes.clear();
+        return DataPlaneFixture.shares(files);
+    }
+
+    private void use(String... texts) {
+        plane.apply(configure(texts));
+    }
+
+    private void pass(int millis) {
+        for (int i = 0; i < millis; i += 100) {
+            now = now.plus(Duration.ofMillis(100));
+            plane.reconcile();
+        }
+    }
+
+    private Map<String, String> sysctls() throws IOException {
+        Map<String, String> values = new TreeMap<>();
+        for (String name : SYSCTLS.keySet()) {
+            values.put(name, Files.readString(sysctls.resolve(name)).strip());
+        }
+        return values;
+    }
+
+    @Test
+    void restartKeepsTheWeightOfAServerThatHasNoHealthCheckResultYet() {
+        use(WEB);
+        startDaemon();
+
+        use(WEB.replace("checktype = on", "checktype = connect"));
+
+        assertEquals(List.of(), kernel.changes);
+    }
+
+    @Test
+    void withoutFilesNoProgramRuns() {
+        use();
+        pass(10_000);
+        plane.remove();
+
+        assertEquals(0, kernel.processes);
+        assertEquals(DataPlane.Status.OK, plane.status());
+    }
+
+    @Test
+    void uncheckedServerIsAMemberWithWeightZero() {
+        use(MAIL.replace("= on", "= connect"));
+
+        assertEquals("-a -t 198.51.100.100:25 -r 192.0.2.7:25 -m -w 0", kernel.saved().getLast());
+    }
+
+    @Test
+    void valuesThatIpvsWouldRejectAreLeftOutOrCapped() {
+        use(WEB.replace("l:5", "l:11").replace("600", "9999999\n    schedflags = sh-port"));
+
+        assertEquals("-A -t 198.51.100.100:80 -s wrr -p 2678400", kernel.changes.getFirst());
+        assertTrue(kernel.changes.get(2).endsWith(" -x 10 -y 0"), kernel.changes::toString);
+    }
+
+    @Test
+    void fallbackIsAddedBeforeTheLastServerGoes() {
+        String text = MAIL + "    fallback = 127.0.0.1:2525\n";
+        use(text);
+
+        use(text.replace("= on", "= off"));
+
+        assertEquals(
+                List.of(
+                        "-a -t 198.51.100.100:25 -r 127.0.0.1:25 -g -w 1 -x 0 -y 0",
+                        "-d -t 198.51.100.100:25 -r 192.0.2.7:25"),
+                kernel.changes);
+    }
+
+    @Test
+    void restartedDaemonChangesNothingButWhatLeftTheFile() {
+        use(WEB + MAIL);
+        plane.close();
+
+        startDaemon();
+        List<TrafficDistribution> shares = configure(WEB);
+        plane.adopt("0");
+        pass(10_000);
+        assertEquals(List.of(), kernel.changes);
+        plane.apply(shares);
+
+        assertEquals(List.of("-D -t 198.51.100.100:25"), kernel.changes);
+    }
+
+    @Test
+    void daemonWithoutIpvsFilesRemovesWhatTheEarlierOneLeft() {
+        use(MAIL);
+
+        startDaemon();
+        use();
+
+        assertEquals(List.of(), kernel.saved());
+        assertEquals(Map.of(), kernel.daemons);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "-C",
+                "-E -t 198.51.100.100:80 -s rr",
+                "-d -t 198.51.100.100:80 -r 192.0.2.7:80",
+                "-a -t 198.51.100.100:80 -r 192.0.2.9:80 -m -w 1 -x 0 -y 0",
+                "-e -t 198.51.100.100:80 -r 192.0.2.8:80 -m -w 1 -x 99 -y 5"
+            })
+    void alteredServiceIsRestoredWithinASecond(String damage) {
+        use(WEB);
+        pass(1300);
+        Set<String> before = Set.copyOf(kernel.saved());
+        kernel.changes.clear();
+
+        assertTrue(kernel.execute(damage));
+        pass(1000);
+
+        assertFalse(kernel.changes.isEmpty());
+        assertEquals(before, Set.copyOf(kernel.saved()));
+        assertEquals(1, log.stream().filter(it -> it.contains("by another program")).count());
+    }
+
+    @Test
+    void unchangedKernelIsListedOnlyEveryFiveSeconds() {
+        use(MAIL);
+        kernel.processes = 0;
+
+        pass(21_000);
+
+        assertEquals(4, kernel.processes);
+    }
+
+    @Test
+    void anotherProgramsServiceAndSyncDaemonAreLeftAlone() {
+        kernel.execute("-A -t 198.51.100.100:443 -s rr");
+        kernel.execute("-a -t 198.51.100.100:443 -r 192.0.2.7:25 -m -w 1 -x 0 -y 0");
+        kernel.execute("--start-daemon master --mcast-interface eth9 --syncid 9");
+        List<String> foreign = kernel.saved();
+
+        use(MAIL);
+        assertEquals(
+                List.of("another program synchronises IPVS connections on eth9 with sync ID 9"),
+                plane.status().notes());
+        plane.remove();
+
+        assertEquals(foreign, kernel.saved());
+        assertEquals(Map.of("master", "mcast=eth9, syncid=9"), kernel.daemons);
+    }
+
+    @Test
+    void failureIsAnErrorWhenItLastsAndEndsWithTheNextSuccess() {
+        kernel.rejects = command -> command.startsWith("-a");
+        use(MAIL);
+        assertEquals(Optional.empty(), plane.status().error());
+
+        pass(3000);
+        assertEquals(
+                Optional.of(
+                        "IPVS services cannot be updated: \"ipvsadm -a -t 198.51.100.100:25 -r"
+                                + " 192.0.2.7:25 -m -w 1 -x 0 -y 0\" failed: ipvsadm: Memory"
+                                + " allocation problem"),
+                plane.status().error());
+        assertEquals(1, log.stream().filter(it -> it.contains("cannot be updated")).count());
+
+        kernel.rejects = _ -> false;
+        pass(1500);
+        assertEquals(Optional.empty(), plane.status().error());
+        assertEquals(MAIL_SAVED, kernel.saved());
+    }
+
+    @Test
+    void failureDuringATakeoverIsAnErrorAtOnce() {
+        kernel.rejects = _ -> true;
+        List<TrafficDistribution> shares = configure(MAIL);
+
+        plane.activate("0");
+        plane.apply(shares);
+
+        assertTrue(plane.status().error().isPresent());
+    }
+
+    @Test
+    void standbyThatIsARealServerSchedulesOnlyToItselfWhileAnotherFileIsActive() {
+        List<TrafficDistribution> shares = configure(MAIL, SELF);
+        plane.activate("0");
+        plane.apply(shares);
+        List<String> standby = kernel.saved();
+        assertEquals(MAIL_SAVED, standby.subList(0, 2));
+        assertEquals(
+                List.of(
+                        "-A -t 198.51.100.101:80 -s rr",
+                        "-a -t 198.51.100.101:80 -r 198.51.100.5:80 -g -w 1",
+                        "-a -t 198.51.100.101:80 -r 198.51.100.6:80 -g -w 0"),
+                standby.subList(2, 5));
+
+        plane.activate("1");
+        plane.apply(shares);
+        assertEquals(
+                List.of(
+                        "-A -t 198.51.100.101:80 -s sh",
+                        "-a -t 198.51.100.101:80 -r 198.51.100.5:80 -g -w 2",
+                        "-a -t 198.51.100.101:80 -r 198.51.100.6:80 -g -w 2"),
+                kernel.saved().subList(2, 5));
+
+        plane.deactivate("1");
+        assertEquals(standby, kernel.saved());
+    }
+
+    @Test
+    void standbyAcceptsPacketsEvenIfItsOwnCheckOfItselfFails() {
+        use(SELF.replace("= on", "= off"));
+
+        assertEquals(
+                "-a -t 198.51.100.101:80 -r 198.51.100.5:80 -g -w 1", kernel.saved().getLast());
+    }
+
+    @Test
+    void syncUsesTheServersNetworkUnlessTheFileSaysOtherwise() {
+        use(MAIL);
+        assertEquals(Set.of("backup", "master"), kernel.daemons.keySet());
+        assertTrue(kernel.daemons.get("master").startsWith("mcast=eth1,"));
+
+        use("ipvs_sync = eth0\nipvs_syncid = 7\n" + MAIL);
+        assertEquals(
+                Map.of("backup", "mcast=eth0, syncid=7", "master", "mcast=eth0, syncid=7"),
+                kernel.daemons);
+
+        use("ipvs_sync = no\n" + MAIL);
+        assertEquals(Map.of(), kernel.daemons);
+        assertEquals(List.of(), plane.status().warnings());
+    }
+
+    @Test
+    void syncOnAnInterfaceWithoutIpv4UsesAnIpv6Group() {
+        kernel.addresses.add(new IpvsKernel.Address("eth2", InetAddress.ofLiteral("fe80::5"), 64));
+
+        use("ipvs_sync = eth2\n" + MAIL);
+
+        assertTrue(kernel.changes.getLast().endsWith(" --mcast-group ff02::81"));
+    }
+
+    @Test
+    void missingSyncInterfaceAndConflictingFilesAreWarnings() {
+        use("ipvs_sync = eth7\n" + MAIL, "ipvs_sync = eth0\n" + WEB);
+
+        List<String> warnings = plane.status().warnings();
+        assertEquals(2, warnings.size(), warnings::toString);
+        assertTrue(warnings.getFirst().contains("different values [eth7, eth0]"));
+        assertTrue(warnings.getLast().contains("no interface eth7"));
+        assertEquals(Optional.empty(), plane.status().error());
+    }
+
+    @Test
+    void laterDaemonRestoresTheSysctlsAndLeavesNoFile() throws IOException {
+        use(MAIL);
+        assertTrue(sysctls().entrySet().stream().noneMatch(SYSCTLS.entrySet()::contains));
+
+        startDaemon();
+        var _ = configure(MAIL);
+        plane.remove();
+
+        assertEquals(SYSCTLS, sysctls());
+        assertEquals(List.of(), kernel.saved());
+        try (var files = Files.list(run)) {
+            assertEquals(List.of(), files.toList());
+        }
+    }
+
+    @Test
+    void directRoutingDoesNotEnableIpForwarding() throws IOException {
+        use(SELF);
+
+        assertEquals("0", sysctls().get(FORWARD));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void serviceWithoutCleanStopOutlivesTheDaemon(boolean restarted) throws IOException {
+        String text = WEB + MAIL + "    cleanstop = no\n";
+        use(text);
+        if (restarted) {
+            startDaemon();
+            var _ = configure(text);
+        }
+
+        plane.remove();
+
+        assertEquals(MAIL_SAVED, kernel.saved());
+        assertEquals("1", sysctls().get(FORWARD));
+    }
+
+    @Test
+    void ftpHelperIsLoadedForMasqServicesOnPort21() {
+        use(MAIL);
+        assertFalse(kernel.ftp);
+
+        use(MAIL.replace(":25", ":21"));
+        assertTrue(kernel.ftp);
+    }
+
+    @Test
+    void serverAtItsThresholdIsFull() {
+        use(WEB);
+        kernel.connections = 10;
+
+        pass(1000);
+
+        assertEquals(
+                List.of("192.0.2.8:80"),
+                plane.status().full().stream().map(it -> it.endpoint().toString()).toList());
+    }
+}

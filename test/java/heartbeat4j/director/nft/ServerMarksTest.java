@@ -1,0 +1,73 @@
+package heartbeat4j.director.nft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import heartbeat4j.director.health.ServerHealthTrackerTest;
+import heartbeat4j.director.model.VirtualService;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+class ServerMarksTest {
+    private static final String WEB = "virtual6 = [2001:db8::1]:80\n\treal6 = [2001:db8::2] masq\n";
+    private static final String DNS =
+            "virtual = 192.0.2.1:53\n\tprotocol = udp\n\tchecktype = on\n"
+                    + "\treal = 192.0.2.18 masq\n";
+
+    @TempDir private Path directory;
+
+    private static List<VirtualService> services(String text) {
+        return ServerHealthTrackerTest.file(text).services();
+    }
+
+    @Test
+    void assignmentsThatDependOnEarlierReloadsSurviveARestart() throws IOException {
+        // These two servers compete for the same mark.
+        List<VirtualService> now =
+                services(WEB + DNS.replace("\treal", "\treal = 192.0.2.2 masq\n\treal"));
+        ServerMarks reloaded = ServerMarks.NONE.next(services(DNS)).next(now);
+        Path file = directory.resolve("marks");
+        reloaded.write(file);
+
+        ServerMarks restarted = ServerMarks.read(file).next(now);
+
+        for (VirtualService service : now) {
+            assertEquals(reloaded.of(service.virtual()), restarted.of(service.virtual()));
+            assertEquals(reloaded.number(service.virtual()), restarted.number(service.virtual()));
+        }
+    }
+
+    @Test
+    void onlyRemovedUdpServersLoseTheirFlowsAlsoAfterARestart() throws IOException {
+        ServerMarks before = ServerMarks.NONE.next(services(WEB + DNS));
+        Path file = directory.resolve("marks");
+        before.write(file);
+
+        assertEquals(List.of(), ServerMarks.read(file).removedUdp(before));
+        assertEquals(
+                List.copyOf(before.of(services(DNS).getFirst().virtual()).values()),
+                ServerMarks.read(file).removedUdp(ServerMarks.NONE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "x",
+                "-> 1000000000 192.0.2.1 80",
+                "-> 1212153857 1.2 80",
+                "-> 1212153857 ::1 99999"
+            })
+    void malformedFileIsRefused(String line) throws IOException {
+        Path file = Files.writeString(directory.resolve("marks"), "1 mark 7\n" + line + "\n");
+
+        assertThrows(IOException.class, () -> ServerMarks.read(file));
+    }
+}

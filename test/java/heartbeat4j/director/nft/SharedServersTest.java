@@ -1,0 +1,53 @@
+package heartbeat4j.director.nft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.director.health.ServerHealthTrackerTest;
+import heartbeat4j.director.model.Endpoint;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Of which servers a stray packet can be brought to its client. */
+class SharedServersTest {
+    private static String service(String virtual, String real) {
+        return "virtual = %s\n    real = %s\n    checktype = on\n".formatted(virtual, real);
+    }
+
+    private static String services(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> service("198.51.100." + (100 + i) + ":80", "192.0.2.7:80 masq"))
+                .collect(Collectors.joining());
+    }
+
+    private static List<String> lost(String text) {
+        return new SharedServers(ServerHealthTrackerTest.file(text))
+                .lost().stream().map(Endpoint::toString).toList();
+    }
+
+    @Test
+    void clientIsAskedForSomeServicesButNotForAnyNumber() {
+        assertEquals(List.of(), lost(services(1)));
+        assertEquals(List.of(), lost(services(SharedServers.SERVICES_MAX)));
+        assertEquals(List.of("192.0.2.7:80"), lost(services(SharedServers.SERVICES_MAX + 1)));
+    }
+
+    @Test
+    void whatAMarkStandsForIsNotKnown() {
+        assertEquals(
+                List.of("192.0.2.7:80"), lost(services(1) + service("7", "192.0.2.7:80 masq")));
+    }
+
+    @Test
+    void answersThatDoNotPassTheDirectorAreNobodysConcern() {
+        assertEquals(
+                List.of(),
+                lost(services(1) + service("198.51.100.200:80", "192.0.2.7:80 gate") + UDP));
+    }
+
+    private static final String UDP =
+            service("198.51.100.100:80", "192.0.2.7:80 masq") + "    protocol = udp\n";
+}

@@ -1,0 +1,77 @@
+package heartbeat4j.director.nft;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.director.nft.Slots.Part;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+class SlotsTest {
+    private static final int COUNT = 840;
+
+    private static List<Part> parts(int... weights) {
+        List<Part> parts = new ArrayList<>();
+        for (int i = 0; i < weights.length; i++) {
+            parts.add(new Part("198.51.100." + i + ":80", i + 1, weights[i]));
+        }
+        return parts;
+    }
+
+    private static long share(int[] slots, int mark) {
+        return IntStream.of(slots).filter(slot -> slot == mark).count();
+    }
+
+    @Test
+    void serversTakeTurns() {
+        assertArrayEquals(new int[] {1, 2}, Slots.inTurn(parts(2, 2), 6));
+        assertArrayEquals(new int[] {1, 2, 1}, Slots.inTurn(parts(2, 1), 6));
+    }
+
+    @Test
+    void sharesAreThoseOfTheWeights() {
+        for (int[] slots :
+                List.of(Slots.inTurn(parts(5, 3, 2), COUNT), Slots.blocks(parts(5, 3, 2), COUNT))) {
+            assertEquals(10, slots.length);
+            assertEquals(5, share(slots, 1));
+            assertEquals(3, share(slots, 2));
+            assertEquals(2, share(slots, 3));
+        }
+    }
+
+    @Test
+    void everybodyGetsSomeWhereWeightsAreFarApart() {
+        for (int[] slots :
+                List.of(
+                        Slots.inTurn(parts(60_000, 20_001, 1), COUNT),
+                        Slots.blocks(parts(60_000, 20_001, 1), COUNT))) {
+            assertEquals(630, share(slots, 1));
+            assertEquals(210, share(slots, 2));
+            assertEquals(1, share(slots, 3));
+        }
+    }
+
+    @Test
+    void onlyTheNumbersOfAServerMoveWhenItGoes() {
+        int[] before = Slots.steady(parts(5, 3, 2), COUNT);
+
+        int[] after = Slots.steady(parts(5, 3, 2).subList(0, 2), COUNT);
+
+        for (int i = 0; i < COUNT; i++) {
+            assertTrue(before[i] == 3 || before[i] == after[i], "number " + i);
+        }
+        assertTrue(Math.abs(share(before, 1) - 420) < 60, "" + share(before, 1));
+    }
+
+    @Test
+    void nobodyHasAnyWhereNobodyIs() {
+        assertEquals(0, Slots.inTurn(List.of(), COUNT).length);
+        assertEquals(List.of("1 : 0x00000007"), Slots.elements(new int[] {0, 7, 0}, false));
+        assertEquals(List.of("1-2 : 0x00000007"), Slots.elements(new int[] {0, 7, 7}, true));
+    }
+}

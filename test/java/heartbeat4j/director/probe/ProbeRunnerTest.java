@@ -1,0 +1,482 @@
+package heartbeat4j.director.probe;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpServer;
+
+import heartbeat4j.director.health.ServerHealthTrackerTest;
+import heartbeat4j.director.model.CheckResult;
+import heartbeat4j.director.model.ServerCheck;
+import heartbeat4j.director.runtime.ProgramRunner;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+
+/** Looks at servers that the tests open on the loopback interface. */
+class ProbeRunnerTest {
+    private static final InetAddress LOCAL = InetAddress.ofLiteral("127.0.0.1");
+
+    private final ProbeRunner probes =
+            new ProbeRunner(
+                    (line, further, _) ->
+                            new ProgramRunner.Ended(
+                                    line.endsWith("good"), String.join(" ", further)));
+
+    private HttpServer web;
+
+    @BeforeEach
+    void start() throws IOException {
+        web = HttpServer.create(new InetSocketAddress(LOCAL, 0), 0);
+        page("/health", 200, "all is ok", "");
+        page("/broken", 500, "", "");
+        page("/moved", 302, "", "/health");
+        page("/named", 302, "", "http://www.example.org/health");
+        page("/circle", 302, "", "/circle");
+        web.start();
+    }
+
+    @AfterEach
+    void stop() {
+        web.stop(0);
+        probes.close();
+    }
+
+    private void page(String path, int code, String text, String to) {
+        web.createContext(
+                path,
+                exchange -> {
+                    String host = exchange.getRequestHeaders().getFirst("Host");
+                    byte[] bytes = (text + " " + host).getBytes(StandardCharsets.UTF_8);
+                    if (!to.isEmpty()) {
+                        exchange.getResponseHeaders().add("Location", to);
+                    }
+                    exchange.sendResponseHeaders(code, bytes.length);
+                    exchange.getResponseBody().write(bytes);
+                    exchange.close();
+                });
+    }
+
+    private CheckResult look(ServerCheck check) throws Exception {
+        CompletableFuture<CheckResult> answer = new CompletableFuture<>();
+        probes.look(check, answer::complete);
+        return answer.get(60, TimeUnit.SECONDS);
+    }
+
+    /** As the file says it. */
+    private ServerCheck check(int port, String lines) {
+        String text =
+                "virtual = 192.0.2.100:80\n    real = 127.0.0.1:%d masq\n".formatted(port)
+                        + lines.indent(4);
+        return ServerHealthTrackerTest.file(text).services().getFirst().servers().getFirst().look();
+    }
+
+    private CheckResult page(String lines) throws Exception {
+        return look(check(web.getAddress().getPort(), lines));
+    }
+
+    @Test
+    void pageIsGoodByItsCodeAndItsText() throws Exception {
+        assertEquals("HTTP 200", page("request = \"health\"").text());
+        assertTrue(page("request = \"health\"\nreceive = \"ok\"").good());
+
+        CheckResult other = page("request = \"health\"\nreceive = \"fine\"");
+        assertFalse(other.good());
+        assertEquals("HTTP 200, but the page does not match \"fine\"", other.text());
+
+        CheckResult broken = page("request = \"broken\"");
+        assertFalse(broken.good());
+        assertEquals("HTTP 500", broken.text());
+    }
+
+    @Test
+    void requestMayContainCharactersThatAUriMayNot() throws Exception {
+        CompletableFuture<String> query = new CompletableFuture<>();
+        web.createContext(
+                "/query",
+                exchange -> {
+                    query.complete(exchange.getRequestURI().getQuery());
+                    exchange.sendResponseHeaders(200, -1);
+                    exchange.close();
+                });
+
+        assertTrue(page("request = \"/query?SELECT 1|{a}%41 5%\"").good());
+        assertEquals("SELECT 1|{a}A 5%", query.get());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "begin(.|\\n)*end",
+                "begin(.|\\s)+?end",
+                "n(?:x|\\n)*end",
+                "(?<=begin)([^y]|y)*end "
+            })
+    void repeatedChoiceMatchesAcrossALongPage(String receive) throws Exception {
+        page("/long", 200, "begin" + "x\n".repeat(1_500_000) + "end", "");
+
+        CheckResult answer = page("request = \"long\"\nreceive = \"" + receive + '"');
+
+        assertTrue(answer.good(), answer.text());
+    }
+
+    @Test
+    void groupOfVaryingLengthRepeatsAsOftenAsInPerlAndThenGivesAResult() throws Exception {
+        page("/perl", 200, "begin" + "x\n".repeat(32_767) + "end", "");
+        page("/long", 200, "begin" + "x\n".repeat(3_000_000) + "end", "");
+        String receive = "\nreceive = \"begin(.|\\r?\\n)*end\"";
+
+        assertTrue(page("request = \"perl\"" + receive).good());
+        CheckResult answer = page("request = \"long\"" + receive);
+        assertFalse(answer.good());
+        assertTrue(answer.text().contains("write (?s).*"), answer.text());
+    }
+
+    @Test
+    void errorInACheckGivesAResult() throws Exception {
+        ProgramRunner failing =
+                (_, _, _) -> {
+                    throw new InternalError("unforeseen");
+                };
+        CompletableFuture<CheckResult> answer = new CompletableFuture<>();
+        try (ProbeRunner broken = new ProbeRunner(failing)) {
+            broken.look(check(80, "checktype = external\nchecktimeout = 600"), answer::complete);
+
+            assertEquals("unforeseen", answer.get(60, TimeUnit.SECONDS).text());
+        }
+    }
+
+    @Test
+    void checkcountIsTheNumberOfPings() {
+        ServerCheck ping = check(80, "checktype = ping\ncheckcount = 3\nchecktimeout = 2");
+
+        assertEquals(new ServerCheck.Ping(LOCAL, 3, Duration.ofSeconds(2)), ping);
+        assertEquals(Duration.ofSeconds(6), ping.limit());
+    }
+
+    @Test
+    void failedHandshakeNamesItsCause() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 5, LOCAL)) {
+            Thread.ofPlatform().daemon().start(() -> answer(server, "220 mail ready\r\n", ""));
+
+            assertEquals(
+                    "TLS handshake failed: the server does not speak TLS on this port",
+                    look(check(server.getLocalPort(), "service = https")).text());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "service = ftp, 220-, x, the response is longer than 2 MiB",
+        "service = http, HTTP/1.1 200 OK~A: , x, Maximum line length limit exceeded",
+        "service = http, HTTP/1.1 200 OK~, A: b~, Maximum header count exceeded",
+        "'receive = \"y\"', HTTP/1.1 200 OK~~, x, 'HTTP 200, but the page does not match \"y\"'",
+        "'receive = \"ok\"', HTTP/1.1 200 OK~~ok, x, 'HTTP 200, the page matches'"
+    })
+    void endlessResponseIsCutOff(String lines, String start, String repeated, String result)
+            throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 5, LOCAL)) {
+            Thread.ofPlatform().daemon().start(() -> answer(server, start, repeated));
+
+            assertEquals(result, look(check(server.getLocalPort(), lines)).text());
+        }
+    }
+
+    /** Answers one client, with up to 100,000 blocks of the repeated text; "~" ends a line. */
+    private static void answer(ServerSocket server, String start, String repeated) {
+        byte[] block = repeated.repeat(1000).replace("~", "\r\n").getBytes(StandardCharsets.UTF_8);
+        try (Socket client = server.accept()) {
+            client.getOutputStream()
+                    .write(start.replace("~", "\r\n").getBytes(StandardCharsets.UTF_8));
+            for (int i = 0; i < 100_000; i++) {
+                client.getOutputStream().write(block);
+            }
+            client.getInputStream().readAllBytes();
+        } catch (IOException _) {
+            // The check has hung up.
+        }
+    }
+
+    @Test
+    void simpletcpServerThatHangsUpOnAHalfCloseIsAskedAgain() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 5, LOCAL)) {
+            CompletableFuture<CheckResult> answer = new CompletableFuture<>();
+            String lines = "service = simpletcp\nrequest = \"a\"\nreceive = \"^fine$\"";
+            server.setSoTimeout(60_000);
+
+            probes.look(check(server.getLocalPort(), lines), answer::complete);
+            try (Socket first = server.accept()) {
+                assertEquals(1, first.getInputStream().readAllBytes().length);
+            }
+            answer(server, "fine~", "");
+
+            assertEquals("answer \"fine\"", answer.get(60, TimeUnit.SECONDS).text());
+        }
+    }
+
+    @Test
+    void endlessBacktrackingFreesItsThreadAtTheTimeout() throws Exception {
+        page("/many", 200, "a".repeat(5000), "");
+        String lines = "request = \"many\"\nreceive = \"a*a*a*a*a*a*b\"\nnegotiatetimeout = 1";
+        int port = web.getAddress().getPort();
+        CompletableFuture<CheckResult> endless = new CompletableFuture<>();
+        CompletableFuture<CheckResult> next = new CompletableFuture<>();
+        try (ProbeRunner oneThread =
+                new ProbeRunner((_, _, _) -> new ProgramRunner.Ended(true, ""), 1)) {
+            oneThread.look(check(port, lines), endless::complete);
+            oneThread.look(check(port, "request = \"health\""), next::complete);
+
+            // On a busy machine the time may be over before the page has come.
+            String reason = endless.get(60, TimeUnit.SECONDS).text();
+            assertTrue(reason.matches("no match for receive within the timeout|no answer"), reason);
+            assertTrue(next.get(60, TimeUnit.SECONDS).good());
+        }
+    }
+
+    @Test
+    void controlCharactersBeyondAsciiAreRemovedToo() {
+        assertEquals(
+                "a 2J ü", new CheckResult(false, "a" + (char) 0x9b + "2J ü", Duration.ZERO).text());
+    }
+
+    @Test
+    void whatIsFoundIsOneLine() throws Exception {
+        List<String> words = List.of("530-Not you\r\nBcc: all@example.org\r\n530 Never");
+
+        CheckResult refused =
+                look(new ServerCheck.Program("bad", words, false, Duration.ofMinutes(1)));
+
+        assertEquals("530-Not you  Bcc: all@example.org  530 Never", refused.text());
+    }
+
+    @Test
+    void serverIsAskedForTheNameOfItsService() throws Exception {
+        String name = "virtualhost = \"www.example.org\"\nreceive = \"www.example.org$\"\n";
+
+        assertTrue(page(name + "request = \"health\"").good());
+        assertTrue(page(name + "request = \"named\"").good());
+    }
+
+    @Test
+    void redirectionsAreFollowedButNotForEver() throws Exception {
+        assertTrue(page("request = \"moved\"\nreceive = \"ok\"").good());
+        assertFalse(page("request = \"circle\"").good());
+    }
+
+    @Test
+    void closedPortIsSaidInWords() throws Exception {
+        int closed;
+        try (ServerSocket once = new ServerSocket(0, 1, LOCAL)) {
+            closed = once.getLocalPort();
+        }
+
+        assertEquals("connection refused", look(check(closed, "checktype = connect")).text());
+        assertEquals("connection refused", look(check(closed, "request = \"x\"")).text());
+    }
+
+    @Test
+    void silentServerIsBadWhenItsTimeIsOver() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 5, LOCAL)) {
+            for (String service : List.of("http", "https", "smtp")) {
+                CheckResult answer =
+                        look(
+                                check(
+                                        silent.getLocalPort(),
+                                        "negotiatetimeout = 1\nservice = " + service));
+
+                assertFalse(answer.good());
+                assertEquals("no answer", answer.text());
+                assertTrue(answer.took().compareTo(Duration.ofSeconds(30)) < 0, "" + answer);
+            }
+        }
+    }
+
+    @Test
+    void greetingAndAnswerAreRead() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 5, LOCAL)) {
+            Thread.ofPlatform().daemon().start(() -> greet(server));
+
+            CheckResult mail = look(check(server.getLocalPort(), "service = smtp"));
+            CheckResult other =
+                    look(check(server.getLocalPort(), "service = nntp\nrequest = \"x\""));
+            CheckResult line =
+                    look(
+                            check(
+                                    server.getLocalPort(),
+                                    "service = simpletcp\nrequest = \"a\\n\"\nreceive = \"mail\""));
+
+            assertEquals("greeting \"220 mail ready\"", mail.text());
+            assertTrue(mail.good() && other.good() && line.good(), mail + " " + other + " " + line);
+        }
+    }
+
+    private static void greet(ServerSocket server) {
+        while (!server.isClosed()) {
+            try (Socket client = server.accept()) {
+                client.getOutputStream()
+                        .write("220 mail ready\r\n".getBytes(StandardCharsets.UTF_8));
+            } catch (IOException _) {
+                return;
+            }
+        }
+    }
+
+    @Test
+    void programGetsTheServiceAndTheServer() throws Exception {
+        CheckResult answer =
+                look(check(8080, "checktype = external\ncheckcommand = \"/bin/good\""));
+
+        assertTrue(answer.good());
+        assertEquals("192.0.2.100 80 127.0.0.1 8080", answer.text());
+    }
+
+    @Test
+    void serverIsNotBadBecauseAnotherIsSilent() throws Exception {
+        CountDownLatch silence = new CountDownLatch(1);
+        ProgramRunner first =
+                (_, _, _) -> {
+                    silence.await();
+                    return new ProgramRunner.Ended(true, "fine");
+                };
+        ServerCheck check = check(8080, "checktype = external\ncheckcommand = \"/bin/good\"");
+        CompletableFuture<CheckResult> one = new CompletableFuture<>();
+        CompletableFuture<CheckResult> other = new CompletableFuture<>();
+        try (ProbeRunner narrow = new ProbeRunner(first, 1)) {
+            narrow.look(check, one::complete);
+            narrow.look(check, other::complete);
+            silence.countDown();
+
+            assertEquals("fine", one.get(60, TimeUnit.SECONDS).text());
+            assertEquals("fine", other.get(60, TimeUnit.SECONDS).text());
+        }
+    }
+
+    /** UDP answers before or after the TCP connection is made; an empty text is silence. */
+    @ParameterizedTest
+    @CsvSource({"'', '', fine~", "other, '', fine~", "'', fine, ''"})
+    void simpletcpOnUdpPassesIfEitherProtocolMatches(String early, String late, String tcp)
+            throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 5, LOCAL);
+                DatagramSocket udp = new DatagramSocket(server.getLocalPort(), LOCAL)) {
+            server.setSoTimeout(60_000);
+            udp.setSoTimeout(60_000);
+            String lines =
+                    "service = simpletcp\nprotocol = udp\nrequest = \"a\"\nreceive = \"fine\"\n"
+                            + "negotiatetimeout = 600";
+            CompletableFuture<CheckResult> answer = new CompletableFuture<>();
+            DatagramPacket request = new DatagramPacket(new byte[1], 1);
+
+            probes.look(check(server.getLocalPort(), lines), answer::complete);
+            udp.receive(request);
+            reply(udp, request, early);
+            try (Socket client = server.accept()) {
+                reply(udp, request, late);
+                client.getOutputStream()
+                        .write(tcp.replace("~", "\n").getBytes(StandardCharsets.UTF_8));
+
+                assertEquals("answer \"fine\"", answer.get(60, TimeUnit.SECONDS).text());
+            }
+        }
+    }
+
+    private static void reply(DatagramSocket udp, DatagramPacket request, String text)
+            throws IOException {
+        if (!text.isEmpty()) {
+            request.setData(text.getBytes(StandardCharsets.UTF_8));
+            udp.send(request);
+        }
+    }
+
+    @Test
+    void limitOfAResponseHoldsWithTlsToo(@TempDir Path directory) throws Exception {
+        String tooLong = "TLS error: .*the response is longer than 2 MiB";
+        try (ServerSocket server =
+                tls(directory).getServerSocketFactory().createServerSocket(0, 5, LOCAL)) {
+            assertLinesMatch(List.of(tooLong), List.of(login(server, "imaps", "* OK", "x")));
+            assertLinesMatch(List.of(tooLong), List.of(login(server, "pops", "+OK", "x")));
+            assertEquals("a is logged in", login(server, "pops", "+OK~+OK~+OK~+OK~", ""));
+            // The library hides the cause; without the limit the result is "no answer".
+            assertLinesMatch(
+                    List.of("LDAP connection has been closed|" + tooLong),
+                    List.of(login(server, "ldaps", "", "x")));
+        }
+    }
+
+    private String login(ServerSocket server, String service, String start, String repeated)
+            throws Exception {
+        Thread.ofPlatform().daemon().start(() -> answer(server, start, repeated));
+        String lines = "login = \"a\"\npasswd = \"secret\"\nservice = " + service;
+        return look(check(server.getLocalPort(), lines)).text();
+    }
+
+    private static SSLContext tls(Path directory) throws Exception {
+        Path store = directory.resolve("keys");
+        Process keytool =
+                new ProcessBuilder(
+                                System.getProperty("java.home") + "/bin/keytool",
+                                "-genkeypair",
+                                "-keyalg",
+                                "EC",
+                                "-dname",
+                                "CN=test",
+                                "-storepass",
+                                "secret",
+                                "-keystore",
+                                store.toString())
+                        .start();
+        assertEquals(0, keytool.waitFor());
+        char[] password = "secret".toCharArray();
+        KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
+        keys.init(KeyStore.getInstance(store.toFile(), password), password);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(keys.getKeyManagers(), null, null);
+        return context;
+    }
+
+    @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void serverThatDiesWhileItsCheckWaitsForMemoryFails() throws Exception {
+        CompletableFuture<CheckResult> answer = new CompletableFuture<>();
+        try (CheckBudget one = new CheckBudget();
+                CheckBudget other = new CheckBudget()) {
+            one.reserve(CheckBudget.Slot.LARGE);
+            other.reserve(CheckBudget.Slot.LARGE);
+            try (ServerSocket server = new ServerSocket(0, 5, LOCAL)) {
+                server.setSoTimeout(60_000);
+                String lines = "service = ftp\nnegotiatetimeout = 2";
+
+                probes.look(check(server.getLocalPort(), lines), answer::complete);
+                answer(server, "220-", "x");
+            }
+
+            assertFalse(answer.get(60, TimeUnit.SECONDS).good());
+        }
+    }
+}

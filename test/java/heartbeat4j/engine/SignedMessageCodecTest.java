@@ -1,0 +1,103 @@
+package heartbeat4j.engine;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.auth.Key;
+import heartbeat4j.auth.Keyring;
+import heartbeat4j.auth.Method;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.wire.Encoded;
+import heartbeat4j.wire.Sending;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+
+/** What is let in and what is kept out, with the reason by which it is counted. */
+class SignedMessageCodecTest {
+    private static final String HEAD = "11:(0)t=status,8:(0)st=up,";
+    private static final String TAIL = "8:(0)src=a,8:(0)seq=1,8:(0)hg=1f,8:(0)ts=12,%%%\n";
+
+    private final Keyring keys = Keyring.of(1, List.of(Key.of(1, Method.SHA1, "secret")));
+    private final SignedMessageCodec door = new SignedMessageCodec(keys, Sending.DEFAULT);
+
+    private SignedMessageCodec.Opening openSigned(String fields) {
+        byte[] body = ("###\n" + fields).getBytes(StandardCharsets.ISO_8859_1);
+        return door.open(door.seal(body));
+    }
+
+    private static DropReason reason(SignedMessageCodec.Opening opening) {
+        return assertInstanceOf(SignedMessageCodec.Opening.Kept.class, opening).reason();
+    }
+
+    @Test
+    void heartbeatOfAMemberIsLetIn() {
+        assertInstanceOf(SignedMessageCodec.Opening.Let.class, openSigned(HEAD + TAIL));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "garbage", "###\n", ">>>\nt=status\n<<<\n", "###\n%%%\n"})
+    void whatIsNoSignedPacketIsMalformed(String text) {
+        byte[] packet = text.getBytes(StandardCharsets.ISO_8859_1);
+
+        assertEquals(DropReason.MALFORMED, reason(door.open(packet)));
+    }
+
+    @Test
+    void strangersSignatureIsABadOne() {
+        String packet = "###\n" + HEAD + TAIL + "42:1 " + "0".repeat(40) + ",";
+
+        assertEquals(
+                DropReason.BAD_SIGNATURE,
+                reason(door.open(packet.getBytes(StandardCharsets.ISO_8859_1))));
+    }
+
+    /** The larger one exceeds the largest UDP packet unless it is compressed. */
+    @ParameterizedTest
+    @ValueSource(ints = {100, 2000})
+    void largeHeartbeatSurvivesALostSegmentAndGoesWholeOnlyForOlderPeers(int groups) {
+        Message small = ((SignedMessageCodec.Opening.Let) openSigned(HEAD + TAIL)).message();
+        String text =
+                new Random(1)
+                        .longs(groups)
+                        .mapToObj("IPaddr2::%x owning alice - - "::formatted)
+                        .collect(Collectors.joining());
+        Message large =
+                new Message(
+                        small.header(), small.body(), List.of(new Message.Text("groups", text)));
+        byte[] body = assertInstanceOf(Encoded.Body.class, door.encode(large)).bytes();
+        var expected = new SignedMessageCodec.Opening.Let(large);
+
+        List<byte[]> segments = door.datagrams(large.header(), body, true, true);
+
+        assertTrue(segments.stream().allMatch(payload -> 40 + 8 + payload.length <= 1200));
+        assertTrue(segments.stream().skip(1).map(door::open).anyMatch(expected::equals));
+        assertArrayEquals(
+                door.seal(body), door.datagrams(large.header(), body, false, true).getFirst());
+    }
+
+    /** Each of them ends the master process of Heartbeat 3.0.6. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "3:a=b,",
+                "6:0)a=bc,",
+                "6:(6)a=b,",
+                "6:(7)a=b,",
+                "6:(8)a=b,",
+                "6:(9)a=b,",
+                "6:(0)a=\0,",
+                "5:(0a=b,"
+            })
+    void fieldThatKillsACNodeIsUnusableHoweverWellItIsSigned(String field) {
+        assertEquals(DropReason.UNUSABLE, reason(openSigned(HEAD + field + TAIL)));
+    }
+}

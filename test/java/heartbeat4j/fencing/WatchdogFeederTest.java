@@ -1,0 +1,64 @@
+package heartbeat4j.fencing;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Event;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+class WatchdogFeederTest {
+    @TempDir private Path directory;
+
+    /** Advances by one each time it is read. */
+    private long clock;
+
+    private final WatchdogFeeder feeder =
+            new WatchdogFeeder(() -> new Moment(clock++), Optional.empty());
+
+    @AfterEach
+    void closeDevice() {
+        feeder.watchdog().ifPresent(Watchdog::close);
+    }
+
+    private Optional<Event.WatchdogReport> feed(Path device, long deadline) {
+        return feeder.feed(device.toString(), new Action.FeedWatchdog(8, new Moment(deadline)));
+    }
+
+    @Test
+    void deviceIsNotEvenOpenedAfterTheDeadline() {
+        Path missing = directory.resolve("missing");
+
+        assertEquals(Optional.empty(), feed(missing, 0));
+        assertInstanceOf(Event.WatchdogFailed.class, feed(missing, 99).orElseThrow());
+    }
+
+    @Test
+    void stallDuringACallClosesTheDeviceWithoutAnotherWrite() throws IOException {
+        Path device = Files.createFile(directory.resolve("watchdog"));
+
+        assertEquals(Optional.empty(), feed(device, 1));
+
+        assertTrue(feeder.watchdog().isEmpty());
+        assertEquals("", Files.readString(device));
+    }
+
+    @Test
+    void regularFileDoesNotCountAsArmed() throws IOException {
+        Path device = Files.createFile(directory.resolve("watchdog"));
+
+        assertEquals(
+                Optional.of(new Event.WatchdogFailed(device + " is no watchdog device")),
+                feed(device, 99));
+    }
+}

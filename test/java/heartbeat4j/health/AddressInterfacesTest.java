@@ -1,0 +1,157 @@
+package heartbeat4j.health;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.config.model.HealthConfig;
+import heartbeat4j.config.model.HealthConfig.Watch;
+import heartbeat4j.config.model.Probe;
+import heartbeat4j.core.CheckName;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.policy.Check;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.host.address.AddressResource;
+import heartbeat4j.host.netlink.InterfaceState;
+import heartbeat4j.vip.KnownInterfaces;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** Which interfaces are watched because an address belongs there, and how strictly. */
+class AddressInterfacesTest {
+    private static final Group WEB = group("198.51.100.10/24/eth1", "httpd");
+    private static final Group FILES = group("198.51.100.20", "10.0.0.20/24/eth1", "nfs");
+    private static final Group BATCH = group("cron");
+    private static final List<AddressResource> ASKED = AddressInterfaces.placeless(List.of(FILES));
+    private static final HealthProbe.Answer BAD = new HealthProbe.Answer(false, "it is dead");
+
+    private final KnownInterfaces known = new KnownInterfaces();
+    private final AddressInterfaces interfaces = new AddressInterfaces(known, "br1"::equals);
+
+    private static Group group(String... resources) {
+        return new Group(
+                new GroupName(resources[0]),
+                List.of(NodeName.of("alice")),
+                Arrays.stream(resources).map(Resource::parse).toList());
+    }
+
+    private static InterfaceState state(int index, String name, String kind, boolean carrier) {
+        return new InterfaceState(
+                index,
+                name,
+                List.of("enp%ds0".formatted(index)),
+                Optional.empty(),
+                true,
+                carrier,
+                false,
+                kind);
+    }
+
+    private static InterfaceState setDown(int index, String name) {
+        return new InterfaceState(index, name, Optional.empty(), false, false, false, "");
+    }
+
+    private static Watch unfit(String name, Group... groups) {
+        return new Watch(
+                new Probe.Interface(name),
+                new Check(
+                        new CheckName(name),
+                        1,
+                        1,
+                        OptionalInt.empty(),
+                        Arrays.stream(groups).map(Group::name).toList()));
+    }
+
+    private List<Watch> watches(Group... groups) {
+        return interfaces.watches(List.of(groups), HealthConfig.NONE);
+    }
+
+    @BeforeEach
+    void look() {
+        known.are(List.of(state(2, "eth0", "", true), state(3, "eth1", "", true)));
+    }
+
+    private void found(int index) {
+        interfaces.found(ASKED, Map.of(ASKED.getFirst(), index));
+    }
+
+    @Test
+    void eachIsWatchedForTheGroupsThatHaveAnAddressThere() {
+        found(2);
+
+        assertEquals(
+                List.of(unfit("eth1", WEB, FILES), unfit("eth0", FILES)),
+                watches(WEB, FILES, BATCH));
+        assertEquals(List.of(unfit("eth1"), unfit("eth0", FILES)), watches(WEB, FILES), "all");
+        assertEquals(List.of(), watches(BATCH));
+    }
+
+    @Test
+    void oneThatIsNotThereIsNotWatched() {
+        known.are(List.of(state(2, "eth0", "", true)));
+
+        assertEquals(List.of(), watches(WEB, FILES), "a group may make it itself");
+    }
+
+    @Test
+    void theNameIsThatOfALineOfHaCf() {
+        HealthConfig orders =
+                new HealthConfig(
+                        List.of(unfit("enp3s0")),
+                        true,
+                        List.of(),
+                        Duration.ZERO,
+                        Optional.empty(),
+                        List.of());
+
+        assertEquals(List.of(unfit("enp3s0")), interfaces.watches(List.of(WEB), orders));
+    }
+
+    @Test
+    void aDeadCableDoesNotMoveTheAddressToTheInterfaceThatHasARouteLeft() {
+        found(2);
+        known.is(setDown(2, "eth0"));
+
+        found(3);
+
+        assertEquals(List.of(unfit("eth0"), unfit("eth1")), watches(FILES));
+
+        known.is(state(2, "eth0", "", true));
+        found(3);
+
+        assertEquals(List.of(unfit("eth1")), watches(FILES), "its network is elsewhere now");
+    }
+
+    @Test
+    void whatTheGroupGivesLifeItselfIsNotBad() {
+        known.are(
+                List.of(
+                        state(2, "eth0", "", false),
+                        setDown(7, "eth2"),
+                        state(4, "tun0", "tun", false),
+                        state(5, "br0", "bridge", false),
+                        state(6, "br1", "bridge", false)));
+
+        assertEquals(BAD, interfaces.lenient("eth0", BAD));
+        assertEquals(BAD, interfaces.lenient("br0", BAD));
+        for (String name : List.of("eth2", "tun0", "br1")) {
+            assertEquals(
+                    new HealthProbe.Answer(true, "it is dead"),
+                    interfaces.lenient(name, BAD),
+                    name);
+        }
+
+        known.is(state(7, "eth2", "", true));
+        known.is(setDown(7, "eth2"));
+
+        assertEquals(BAD, interfaces.lenient("eth2", BAD), "somebody has set it down");
+    }
+}

@@ -1,0 +1,65 @@
+package heartbeat4j.health;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.config.model.HealthConfig.Window;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.time.LocalTime;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+
+class FailbackWindowTimerTest {
+    private static final Window NIGHT = new Window(LocalTime.of(22, 0), LocalTime.of(4, 0));
+
+    private final BlockingQueue<Boolean> told = new LinkedBlockingQueue<>();
+    private final AtomicReference<LocalTime> clock = new AtomicReference<>(LocalTime.NOON);
+    private final FailbackWindowTimer hours = new FailbackWindowTimer(clock::get, told::add);
+
+    @AfterEach
+    void end() {
+        hours.end();
+    }
+
+    private Boolean next() throws InterruptedException {
+        return told.poll(60, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void itIsToldAtTheStartAndWhenTheHoursBegin() throws Exception {
+        clock.set(LocalTime.of(21, 59, 59, 950_000_000));
+        hours.keep(Optional.of(NIGHT));
+        assertEquals(false, next());
+
+        clock.set(LocalTime.of(22, 0));
+        assertEquals(true, next());
+    }
+
+    @Test
+    void otherHoursAreToldAtOnce() throws Exception {
+        hours.keep(Optional.of(NIGHT));
+        assertEquals(false, next());
+
+        hours.keep(Optional.of(new Window(LocalTime.of(11, 0), LocalTime.of(13, 0))));
+        assertEquals(true, next());
+    }
+
+    @Test
+    void theNextLookIsAtTheEdgeOrSoonEnoughForAClockThatSomebodySets() {
+        assertEquals(
+                Duration.ofSeconds(3), FailbackWindowTimer.pause(NIGHT, LocalTime.of(21, 59, 57)));
+        assertEquals(
+                Duration.ofSeconds(1), FailbackWindowTimer.pause(NIGHT, LocalTime.of(3, 59, 59)));
+        assertEquals(
+                FailbackWindowTimer.LOOK_MAX, FailbackWindowTimer.pause(NIGHT, LocalTime.NOON));
+        assertEquals(
+                FailbackWindowTimer.LOOK_MAX,
+                FailbackWindowTimer.pause(NIGHT, LocalTime.of(23, 59, 59)));
+    }
+}

@@ -1,0 +1,130 @@
+package heartbeat4j.health;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.host.netlink.InterfaceState;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+class InterfaceMonitorTest {
+    private static final Moment START = new Moment(1_000_000_000_000L);
+
+    private final InterfaceMonitor watch = new InterfaceMonitor();
+    private Moment now = START;
+
+    private static InterfaceState state(int index, String name, boolean up, boolean carrier) {
+        return new InterfaceState(index, name, Optional.empty(), up, carrier, false, "veth");
+    }
+
+    private static final InterfaceState GOOD = state(3, "eth1", true, true);
+    private static final InterfaceState UNPLUGGED = state(3, "eth1", true, false);
+
+    @BeforeEach
+    void look() {
+        watch.all(
+                now, List.of(GOOD, state(4, "eth2", true, false), state(5, "eth3", false, false)));
+    }
+
+    private void after(double seconds) {
+        now = now.plus(Duration.ofMillis((long) (seconds * 1000)));
+    }
+
+    private void answers(boolean good, String words) {
+        assertEquals(new HealthProbe.Answer(good, words), watch.answer(now, "eth1"));
+    }
+
+    @Test
+    void atTheFirstLookALinkIsAsItIs() {
+        answers(true, "eth1 has its carrier");
+        assertEquals(
+                new HealthProbe.Answer(false, "eth2 has no carrier"), watch.answer(now, "eth2"));
+        assertEquals(new HealthProbe.Answer(false, "eth3 is set down"), watch.answer(now, "eth3"));
+        assertEquals(
+                new HealthProbe.Answer(false, "there is no interface eth9"),
+                watch.answer(now, "eth9"));
+    }
+
+    @Test
+    void aLostLinkIsBadAtOnceAndGoodWhenItHasBeenBackForAMoment() {
+        watch.is(now, UNPLUGGED);
+        answers(false, "eth1 has no carrier");
+
+        watch.is(now, GOOD);
+        after(1.9);
+        answers(false, "eth1 has its carrier back, not yet for 2 s");
+        after(0.1);
+        answers(true, "eth1 has its carrier");
+    }
+
+    /** A host that boots, or a card that was plugged in: nothing flaps. */
+    @Test
+    void aFirstCarrierIsGoodAtOnce() {
+        watch.is(now, state(4, "eth2", true, true));
+        watch.is(now, state(6, "eth4", true, false));
+        watch.is(now, state(6, "eth4", true, true));
+
+        assertEquals(
+                new HealthProbe.Answer(true, "eth2 has its carrier"), watch.answer(now, "eth2"));
+        assertEquals(
+                new HealthProbe.Answer(true, "eth4 has its carrier"), watch.answer(now, "eth4"));
+    }
+
+    @Test
+    void aLinkThatFlapsStaysBad() {
+        for (int i = 0; i < 10; i++) {
+            watch.is(now, UNPLUGGED);
+            after(0.5);
+            watch.is(now, GOOD);
+            after(1.5);
+            answers(false, "eth1 has its carrier back, not yet for 2 s");
+        }
+        // Told again that all is well, it does not begin anew.
+        watch.is(now, GOOD);
+        after(0.5);
+        answers(true, "eth1 has its carrier");
+    }
+
+    @Test
+    void aRemovedOrRenamedInterfaceIsMissing() {
+        watch.gone(GOOD);
+        watch.is(now, state(3, "wan0", true, true));
+
+        answers(false, "there is no interface eth1");
+    }
+
+    @Test
+    void anInterfaceThatTookTheNameOfAnotherIsNotRemovedWithIt() {
+        InterfaceState other = state(9, "eth1", true, true);
+        watch.is(now, other);
+
+        watch.gone(GOOD);
+
+        answers(true, "eth1 has its carrier");
+    }
+
+    @Test
+    void whatIsNotThereAtAFurtherLookIsMissing() {
+        watch.all(now, List.of());
+
+        answers(false, "there is no interface eth1");
+    }
+
+    @Test
+    void anyNameOfAnInterfaceWillDo() {
+        watch.is(
+                now,
+                new InterfaceState(
+                        3, "eth1", List.of("enp3s0"), Optional.empty(), true, true, false, ""));
+
+        assertEquals(
+                new HealthProbe.Answer(true, "enp3s0 has its carrier"),
+                watch.answer(now, "enp3s0"));
+        answers(true, "eth1 has its carrier");
+    }
+}

@@ -1,0 +1,231 @@
+package heartbeat4j.host.address;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.host.BootClock;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * What the daemon does with an address, beside what the shipped script does with the same words.
+ */
+class AddressActionsIT extends ScriptNetwork {
+    private static final int LEASE = 600;
+
+    /** What both are to leave in the same state. */
+    private static final String LOOK =
+            """
+            for what in "-4 addr" "-6 addr" "-4 route" "-6 route" "link"; do
+                ip -n "$0" -o $what show
+            done
+            ip -n "$0" -o -4 route show table local
+            ip netns exec "$0" sysctl net.ipv4.conf.eth0.promote_secondaries
+            """;
+
+    @BeforeEach
+    void announceNothing() {
+        environment = new TreeMap<>(environment);
+        environment.put("HA_ADDRESS_ANNOUNCE", "no");
+    }
+
+    @BeforeEach
+    void makeItRich() throws Exception {
+        ip("-n", namespace, "route", "add", "default", "via", "192.0.2.1");
+        ip("-n", namespace, "route", "add", "10.0.0.0/8", "via", "198.51.100.1");
+        ip("-n", namespace, "route", "add", "10.9.0.0/16", "dev", "eth1");
+        ip("-n", namespace, "-6", "route", "add", "2001:db8:ff::/48", "via", "2001:db8::1");
+        ip("-n", namespace, "-6", "route", "add", "2001:db8:9::/64", "dev", "eth1");
+        ip("-n", namespace, "link", "property", "add", "dev", "eth1", "altname", "service");
+        ip("-n", namespace, "link", "add", "spare", "type", "veth", "peer", "name", "far");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "198.51.100.10",
+                "192.0.2.6",
+                "192.0.2.6/eth1",
+                "198.51.100.10/32/eth1",
+                "198.51.100.10/255.255.255.128",
+                "203.0.113.9//eth1",
+                "198.51.100.10/24/eth0:7",
+                "198.51.100.10/24/eth0/198.51.100.200",
+                "198.51.100.10/24/198.51.100.200",
+                "198.51.100.10/24/198.51.100.200/ib0",
+                "IPaddr2::198.51.100.10/24/eth0::198.51.100.99",
+                "198.51.100.10//8/eth0:10",
+                "198.51.100.10/24/eth0/+",
+                "198.51.100.10/24/eth0/-",
+                "198.51.100.10/31/eth0",
+                "198.51.100.10/0/eth0",
+                "10.1.2.3",
+                "10.9.2.3",
+                "10.1.2.3/eth0",
+                "203.0.113.9",
+                "127.0.0.9/8/lo",
+                "192.0.2.7/28/service:1",
+                "192.0.2.7/28/spare",
+                "192.0.2.7/28/eth9",
+                "198.51.100.10/24/eth0/nonsense",
+                "198.51.100.10/24/eth0:averylonglabel",
+                "198.51.100.5",
+                "IPaddr2::198.51.100.10::198.51.100.7",
+                "IPaddr2::2001:db8:0:0:0:0:0:10/64/eth0",
+                "IPv6addr::2001:db8::10",
+                "IPv6addr::2001:db8::10/48/eth1",
+                "IPv6addr::2001:db8:ff::10",
+                "IPv6addr::2001:db8:9::10",
+                "IPv6addr::2001:db8:77::10/64/eth0",
+                "IPv6addr::2001:db8::10/64/spare",
+                "IPv6addr::2001:db8::5"
+            })
+    void scriptAndDaemonLeaveTheSame(String text) throws Exception {
+        boolean simple = text.equals("198.51.100.10") || text.startsWith("IPv6addr");
+        for (boolean leased : simple ? List.of(false, true) : List.of(true)) {
+            environment.put("HA_ADDRESS_LEASE", leased ? "" + LEASE : "");
+            List<String> byScript = steps(text, leased, verb -> byScript(text, verb));
+            List<String> byDaemon = steps(text, leased, verb -> byDaemon(text, verb, leased));
+
+            assertEquals(String.join("\n", byScript), String.join("\n", byDaemon));
+        }
+    }
+
+    private interface Call {
+        ScriptResult run(Verb verb) throws Exception;
+    }
+
+    /** Some steps twice, and what there is after them. */
+    private List<String> steps(String text, boolean leased, Call call) throws Exception {
+        List<String> seen = new ArrayList<>();
+        for (Verb verb :
+                List.of(Verb.START, Verb.START, Verb.STATUS, Verb.STOP, Verb.STOP, Verb.STATUS)) {
+            ScriptResult result = call.run(verb);
+            seen.add("%s %s: %d %s".formatted(text, verb, result.exitCode(), result.output()));
+            if (verb != Verb.STATUS) {
+                seen.add(network(leased));
+            }
+        }
+        removeAll(text);
+        return seen;
+    }
+
+    /** The host's own address may have been named; both begin with the same. */
+    private void removeAll(String text) throws Exception {
+        if (text.endsWith("198.51.100.5")) {
+            ip("-n", namespace, "addr", "add", "198.51.100.5/24", "brd", "+", "dev", "eth0");
+            ip("-n", namespace, "route", "replace", "10.0.0.0/8", "via", "198.51.100.1");
+        }
+        if (text.endsWith("::5")) {
+            ip("-n", namespace, "addr", "add", "2001:db8::5/64", "dev", "eth0", "nodad");
+        }
+        ip("-n", namespace, "link", "set", "spare", "down");
+        String forget = "net.ipv4.conf.eth0.promote_secondaries=0";
+        ip("netns", "exec", namespace, "sysctl", "-w", forget);
+    }
+
+    /** Without what differs from run to run. */
+    private String network(boolean leased) throws Exception {
+        String shown =
+                ScriptCall.run(folder, environment, List.of("sh", "-c", LOOK, namespace))
+                        .output()
+                        .lines()
+                        .filter(line -> !line.contains("fe80::"))
+                        .collect(Collectors.joining("\n"));
+        return leased
+                ? shown.replaceAll("(valid_lft|preferred_lft|expires) (59\\d|600)sec", "$1 LEASE")
+                : shown;
+    }
+
+    private ScriptResult byScript(String text, Verb verb) throws Exception {
+        Resource resource = Resource.parse(text);
+        List<String> words = new ArrayList<>(resource.arguments());
+        words.add(verb.word());
+        ScriptCall call = script(resource.script(), words.toArray(String[]::new));
+        String output = verb == Verb.STATUS ? call.output() : "";
+        return new ScriptResult(call.exitCode(), false, output, "");
+    }
+
+    /** As the daemon does: what is left to the script is done by it. */
+    private ScriptResult byDaemon(String text, Verb verb, boolean leased) throws Exception {
+        Optional<AddressResource> address = AddressResource.of(Resource.parse(text));
+        if (address.isEmpty()) {
+            return byScript(text, verb);
+        }
+        return switch (answer(address.get(), verb, leased ? LEASE : 0)) {
+            case AddressActions.Answer.Done(ScriptResult result) -> result;
+            case AddressActions.Answer.ForScript _ -> byScript(text, verb);
+        };
+    }
+
+    private AddressActions.Answer answer(AddressResource address, Verb verb, int lease)
+            throws Exception {
+        Duration left = Duration.ofSeconds(lease);
+        Optional<AddressActions.Lease> promise =
+                lease == 0
+                        ? Optional.empty()
+                        : Optional.of(new AddressActions.Lease(lease, BootClock.now().plus(left)));
+        AddressActions.Task task = new AddressActions.Task(verb, address, () -> promise);
+        return inNetwork(netlink -> AddressActions.carryOut(netlink, List.of(task))).getFirst();
+    }
+
+    private static AddressResource address(String text) {
+        return AddressResource.of(Resource.parse(text)).orElseThrow();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"198.51.100.10, 0", "IPv6addr::2001:db8::10, 0", "192.0.2.6, 600"})
+    void usualAddressesNeedNoScript(String text, int lease) throws Exception {
+        for (Verb verb : List.of(Verb.STATUS, Verb.START, Verb.STATUS, Verb.STOP)) {
+            assertInstanceOf(
+                    AddressActions.Answer.Done.class, answer(address(text), verb, lease), text);
+        }
+    }
+
+    @Test
+    void whoComesTooLateAddsNothing() throws Exception {
+        AddressActions.Lease over = new AddressActions.Lease(5, BootClock.now());
+        AddressActions.Task task =
+                new AddressActions.Task(
+                        Verb.START, address("198.51.100.10"), () -> Optional.of(over));
+
+        List<AddressActions.Answer> answers =
+                inNetwork(netlink -> AddressActions.carryOut(netlink, List.of(task)));
+
+        assertEquals(
+                new AddressActions.Answer.Done(
+                        new ScriptResult(
+                                75,
+                                false,
+                                "",
+                                "heartbeat has been silent for too long to add 198.51.100.10/24"
+                                        + " now")),
+                answers.getFirst());
+        assertTrue(!shown("-4").contains("198.51.100.10/"), shown("-4"));
+    }
+
+    /** An address that the kernel does not use, or not yet, is the script's business. */
+    @Test
+    void whatIsOutOfTheOrdinaryIsLeftToTheScript() throws Exception {
+        ip("-n", namespace, "addr", "add", "2001:db8::10/64", "dev", "eth0");
+
+        assertEquals(
+                new AddressActions.Answer.ForScript(""),
+                answer(address("IPv6addr::2001:db8::10"), Verb.STATUS, 0));
+    }
+}

@@ -1,0 +1,211 @@
+package heartbeat4j.host.address;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.host.BootClock;
+import heartbeat4j.host.netlink.InterfaceAddress;
+import heartbeat4j.host.netlink.Lifetime;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Where the address scripts put an address, and where they leave one alone. */
+class AddressInterfaceLookupIT extends ScriptNetwork {
+    @ParameterizedTest
+    @CsvSource({
+        "198.51.100.10,                        198.51.100.10/24 brd 198.51.100.255, eth0",
+        "192.0.2.6,                            192.0.2.6/28 brd 192.0.2.15,         eth1",
+        "192.0.2.6/eth1,                       192.0.2.6/28 brd 192.0.2.15,         eth1",
+        "198.51.100.10/32/eth1,                198.51.100.10/32,                    eth1",
+        "198.51.100.10/255.255.255.128,        198.51.100.10/25 brd 198.51.100.127, eth0",
+        "203.0.113.9//eth1,                    203.0.113.9/32,                      eth1",
+        "198.51.100.10/24/eth0:7,              198.51.100.10/24 brd 198.51.100.255, eth0:7",
+        "198.51.100.10/24/eth0/198.51.100.200, 198.51.100.10/24 brd 198.51.100.200, eth0",
+        "198.51.100.10/24/198.51.100.200,      198.51.100.10/24 brd 198.51.100.200, eth0",
+        "198.51.100.10/24/198.51.100.200/ib0,  198.51.100.10/24 brd 198.51.100.200, eth0",
+        "198.51.100.10/24/eth0::198.51.100.99, 198.51.100.10/24 brd 198.51.100.99,  eth0",
+        "198.51.100.10//8/eth0:10,             198.51.100.10/8 brd 198.255.255.255, eth0:10",
+        "198.51.100.10/24/eth0/+,              198.51.100.10/24 brd 198.51.100.255, eth0",
+        "10.1.2.3,                             10.1.2.3/32,                         eth0",
+        "10.1.2.3/eth0,                        10.1.2.3/32,                         eth0",
+        "192.0.3.1,                            192.0.3.1/32,                        eth1"
+    })
+    void addressGetsItsPrefixBroadcastAndLabel(String argument, String address, String label)
+            throws Exception {
+        // Both lead elsewhere, through a gateway.
+        ip("-n", namespace, "route", "add", "10.0.0.0/8", "via", "198.51.100.1");
+        ip("-n", namespace, "route", "add", "192.0.3.0/24", "nexthop", "via", "192.0.2.1");
+
+        ScriptCall call = script("IPaddr2", argument, "start");
+
+        assertEquals(0, call.exitCode(), call.output());
+        String shown = shown("-4");
+        assertTrue(shown.contains("inet " + address + " scope"), shown);
+        assertTrue(
+                shown.lines()
+                        .anyMatch(
+                                line ->
+                                        line.contains(address)
+                                                && line.matches(".* " + label + "\\\\? .*")),
+                shown);
+    }
+
+    /** What the daemon asks and announces is where the script puts the address. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "198.51.100.10",
+                "192.0.2.6",
+                "10.1.2.3",
+                "10.9.2.3",
+                "10.1.2.3/eth1",
+                "203.0.113.9",
+                "198.51.100.10/28",
+                "192.0.2.6/24/192.0.2.200",
+                "IPaddr2::2001:db8::10",
+                "IPv6addr::2001:db8:ff::10",
+                "IPv6addr::2001:db8:9::10",
+                "IPv6addr::2001:db8::10/eth1"
+            })
+    void scriptAndDaemonFindTheSamePlace(String text) throws Exception {
+        ip("-n", namespace, "route", "add", "default", "via", "192.0.2.1");
+        ip("-n", namespace, "route", "add", "10.0.0.0/8", "via", "198.51.100.1");
+        ip("-n", namespace, "route", "add", "10.9.0.0/16", "dev", "eth1");
+        ip("-n", namespace, "route", "add", "unreachable", "10.1.2.0/24");
+        ip("-n", namespace, "route", "add", "198.51.100.10", "dev", "lo");
+        ip("-n", namespace, "-6", "route", "add", "2001:db8:ff::/48", "via", "2001:db8::1");
+        ip("-n", namespace, "-6", "route", "add", "2001:db8:9::/64", "dev", "eth1");
+        Resource resource = Resource.parse(text);
+        AddressResource address = AddressResource.of(resource).orElseThrow();
+        InterfaceSelector meant =
+                inNetwork(address.address(), network -> placeOf(address, network));
+
+        List<String> words = new ArrayList<>(resource.arguments());
+        words.add("start");
+        ScriptCall call = script(resource.script(), words.toArray(String[]::new));
+
+        assertEquals(0, call.exitCode(), call.output());
+        List<InterfaceAddress> there =
+                inNetwork(address.address(), network -> network.places(address));
+        assertEquals(1, there.size(), there.toString());
+        assertEquals(
+                meant,
+                new InterfaceSelector.Found(there.getFirst().index(), there.getFirst().prefix()));
+    }
+
+    private static InterfaceSelector placeOf(AddressResource address, NetworkSnapshot network) {
+        return address.place(network.interfaces(), network.routes());
+    }
+
+    /** As with lxcfs, which shows a container the time since its own start. */
+    @ParameterizedTest
+    @CsvSource({"IPaddr2, 198.51.100.10", "IPv6addr, 2001:db8:0:0:0:0:0:10"})
+    void theEndOfALeaseIsTheSameInAContainer(String script, String argument) throws Exception {
+        Path uptime = Files.writeString(folder.resolve("uptime"), "5.00 5.00\n");
+        long now = BootClock.now().nanos() / 10_000_000;
+        environment = new TreeMap<>(environment);
+        environment.put("HA_ADDRESS_ANNOUNCE", "no");
+        environment.put("HA_ADDRESS_LEASE", "3000");
+        environment.put("HA_ADDRESS_UNTIL", "" + (now + 100_000));
+        String command = "mount --bind %s /proc/uptime && exec %s %s start";
+        List<String> contained = new ArrayList<>(inside());
+        contained.addAll(List.of("unshare", "--mount", "sh", "-c"));
+        contained.add(command.formatted(uptime, ScriptCall.RESOURCES.resolve(script), argument));
+
+        ScriptCall call = ScriptCall.run(folder, environment, contained);
+
+        assertEquals(0, call.exitCode(), call.output());
+        AddressResource address =
+                AddressResource.of(Resource.parse(script + "::" + argument)).orElseThrow();
+        List<InterfaceAddress> there = inNetwork(address.address(), view -> view.places(address));
+        Lifetime lifetime = there.getFirst().lifetime();
+        assertTrue(800 < lifetime.validSeconds(), lifetime.toString());
+        assertTrue(lifetime.validSeconds() <= 1000, lifetime.toString());
+    }
+
+    @Test
+    void aLeaseDoesNotEndTheRouteThatARouterHasToldThisHost() throws Exception {
+        ip("-n", namespace, "addr", "del", "2001:db8::5/64", "dev", "eth0");
+        String add = "-n %s addr add 2001:db8::5/64 dev eth0 valid_lft 3000 preferred_lft 3000";
+        ip(add.formatted(namespace).split(" "));
+        environment = new TreeMap<>(environment);
+        environment.put("HA_ADDRESS_LEASE", "100");
+
+        ScriptCall call = script("IPv6addr", "2001:db8", "10/64/eth0", "start");
+        ScriptCall alone = script("IPv6addr", "2001:db8:1", "10/64/eth0", "start");
+        ScriptCall second = script("IPv6addr", "2001:db8:1", "11/64/eth0", "start");
+
+        assertEquals(0, call.exitCode() + alone.exitCode() + second.exitCode(), call.output());
+        String shared = route("2001:db8::/64");
+        assertTrue(shared.matches("(?s).* expires (29\\d\\d|3000)sec .*"), shared);
+        // The others have a network of their own, which lives as long as they do.
+        String own = route("2001:db8:1::/64");
+        assertTrue(own.matches("(?s).* expires (\\d\\d|100)sec .*"), own);
+        assertEquals(1, shown("-6").lines().filter(l -> l.contains("noprefixroute")).count());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', false", "100, true"})
+    void theHostGoesOnSpeakingFromItsOwnAddress(String lease, boolean ends) throws Exception {
+        environment = new TreeMap<>(environment);
+        environment.put("HA_ADDRESS_LEASE", lease);
+
+        assertEquals(0, script("IPv6addr", "2001:db8", "10/64/eth0", "start").exitCode());
+
+        AddressResource address =
+                AddressResource.of(Resource.parse("IPv6addr::2001:db8::10/64/eth0")).orElseThrow();
+        InterfaceAddress there =
+                inNetwork(address.address(), view -> view.places(address)).getFirst();
+        assertEquals(ends, !there.permanent());
+        assertEquals(0, there.withLifetime(Lifetime.ofSeconds(5)).lifetime().preferredSeconds());
+        List<String> source = List.of("ip", "-n", namespace, "-6", "route", "get", "2001:db8::99");
+        String route = ScriptCall.run(folder, Map.of(), source).output();
+        assertTrue(route.contains(" src 2001:db8::5 "), route);
+    }
+
+    private String route(String to) throws Exception {
+        List<String> command = List.of("ip", "-n", namespace, "-6", "route", "show", to);
+        return ScriptCall.run(folder, Map.of(), command).output();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "IPaddr2,  198.51.100.10/24/eth0, 198.51.100.10/32",
+        "IPaddr,   198.51.100.10,         198.51.100.10/32",
+        "IPv6addr, 2001:db8:0:0:0:0:0:10, 2001:db8::10/128"
+    })
+    void whatTheLoopbackInterfaceHasStaysThere(String script, String argument, String onLo)
+            throws Exception {
+        ip("-n", namespace, "addr", "add", onLo, "dev", "lo");
+        assertEquals(3, script(script, argument, "status").exitCode());
+
+        ScriptCall.assertKeepsLsbContract(folder, environment, inside(), script, argument);
+
+        script(script, argument, "start");
+        String address = onLo.replaceFirst("/.*", "/");
+        String family = script.equals("IPv6addr") ? "-6" : "-4";
+        assertEquals(List.of("eth0", "lo"), interfacesOf(address, family));
+        script(script, argument, "stop");
+        assertEquals(List.of("lo"), interfacesOf(address, family));
+    }
+
+    private List<String> interfacesOf(String address, String family) throws Exception {
+        return shown(family)
+                .lines()
+                .filter(line -> line.contains(" " + address))
+                .map(line -> line.split("\\s+")[1])
+                .sorted()
+                .toList();
+    }
+}

@@ -1,0 +1,279 @@
+package heartbeat4j.host.address;
+
+import static heartbeat4j.host.address.ScriptCall.assertKeepsLsbContract;
+import static heartbeat4j.host.address.ScriptCall.hasCommand;
+import static heartbeat4j.host.address.ScriptCall.needs;
+import static heartbeat4j.host.address.ScriptCall.script;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceStatus;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.host.process.ScriptRunnerTest;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+class ResourceScriptsTest {
+    private static final String AGENT =
+            """
+            state=%s/agent.state
+            echo "$1 $OCF_RESOURCE_PROVIDER $OCF_RESOURCE_TYPE $OCF_RESOURCE_INSTANCE \
+            $OCF_ROOT $OCF_RESKEY_device $OCF_RESKEY_other" >>%s/agent.log
+            case $1 in
+                start) touch "$state" ;;
+                stop) rm -f "$state" ;;
+                monitor) echo chatter; [ -e "$state" ] || exit 7 ;;
+                *) exit 3 ;;
+            esac
+            """;
+
+    @TempDir Path folder;
+
+    @Test
+    void shippedScriptsAreCleanForShellcheck() throws Exception {
+        needs(hasCommand("shellcheck"), "shellcheck");
+        List<String> command = new ArrayList<>(List.of("shellcheck", "-s", "sh"));
+        command.addAll(scripts().map(Path::toString).toList());
+        command.add("test/lab/lsb-test.sh");
+        command.add("src/main/scripts/systemd-resource");
+
+        ScriptCall call = ScriptCall.run(folder, Map.of(), command);
+
+        assertEquals(0, call.exitCode(), call.output());
+    }
+
+    @Test
+    void everyShippedScriptIsExecutableAndSaysItsUsage() throws Exception {
+        for (Path script : scripts().toList()) {
+            assertTrue(Files.isExecutable(script), script + " is not executable");
+
+            ScriptCall call = script(folder, Map.of(), script.getFileName().toString());
+
+            assertEquals(2, call.exitCode(), script + ": " + call.output());
+            assertTrue(call.output().contains("usage: "), script + ": " + call.output());
+        }
+    }
+
+    private static Stream<Path> scripts() throws IOException {
+        try (Stream<Path> files = Files.list(ScriptCall.RESOURCES)) {
+            List<Path> scripts =
+                    files.filter(f -> !f.toString().endsWith(".conf")).sorted().toList();
+            assertEquals(8, scripts.size());
+            return scripts.stream();
+        }
+    }
+
+    @Test
+    void delayKeepsTheLsbContract() throws Exception {
+        assertKeepsLsbContract(folder, Map.of(), List.of(), "Delay", "0");
+        assertKeepsLsbContract(folder, Map.of(), List.of(), "Delay", "0", "1");
+    }
+
+    @Test
+    void delayRefusesWhatIsNoNumber() throws Exception {
+        assertEquals(2, script(folder, Map.of(), "Delay", "5s", "start").exitCode());
+    }
+
+    @Test
+    void delayWaitsBeforeTheStartAndNotForAStopOfWhatNeverRan() throws Exception {
+        Path slept = folder.resolve("slept");
+        Map<String, String> path = ScriptCall.program(folder, "sleep", "echo \"$1\" >>" + slept);
+
+        script(folder, path, "Delay", "7", "9", "stop");
+        assertFalse(Files.exists(slept));
+        script(folder, path, "Delay", "7", "9", "start");
+        script(folder, path, "Delay", "7", "9", "stop");
+
+        assertEquals(List.of("7", "9"), Files.readAllLines(slept));
+    }
+
+    @Test
+    void mailGoesOutOnceAtTheStartAndOnceAtTheStop() throws Exception {
+        Path mails = folder.resolve("mails");
+        Map<String, String> path =
+                ScriptCall.program(folder, "sendmail", "cat | grep : >>" + mails);
+        Map<String, String> environment = Map.of("PATH", path.get("PATH"), "HA_CURHOST", "alice");
+
+        assertKeepsLsbContract(
+                folder, environment, List.of(), "MailTo", "ops@example.org,b@example.org", "Shop");
+
+        ScriptRunnerTest.await(() -> subjects(mails).size() == 2);
+        assertEquals(
+                List.of("Subject: Shop: leaves alice", "Subject: Shop: now on alice"),
+                subjects(mails));
+        assertTrue(Files.readString(mails).contains("To: ops@example.org, b@example.org"));
+    }
+
+    // Both mails go out in the background, so that their order is not fixed.
+    private static List<String> subjects(Path mails) {
+        try {
+            return Files.readAllLines(mails).stream()
+                    .filter(line -> line.startsWith("Subject: "))
+                    .sorted()
+                    .toList();
+        } catch (IOException e) {
+            return List.of();
+        }
+    }
+
+    @Test
+    void mailServerThatHangsOrFailsDoesNotKeepAServiceDown() throws Exception {
+        Path pid = folder.resolve("pid");
+        Map<String, String> path =
+                ScriptCall.program(folder, "sendmail", "echo $$ >" + pid + "; exec sleep 600");
+
+        assertEquals(0, script(folder, path, "MailTo", "a@example.org", "start").exitCode());
+
+        ScriptRunnerTest.await(() -> pid.toFile().length() > 0);
+        ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
+                .orElseThrow()
+                .destroyForcibly();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"thing,data,", "own,thing,data"})
+    void ocfAgentRunsWithItsParameters(String first, String second, String third) throws Exception {
+        Path root = agent("own");
+        parameters("device=/dev/sda1\n# other=no\n  OCF_RESKEY_other='a b'\n");
+        String[] words =
+                Stream.of(first, second, third).filter(w -> w != null).toArray(String[]::new);
+
+        assertKeepsLsbContract(folder, environment(root), List.of(), "OCF", words);
+
+        String tail = " own thing data " + root + " /dev/sda1 a b";
+        assertEquals(
+                Stream.of("start", "start", "monitor", "stop", "stop", "monitor")
+                        .map(action -> action + tail)
+                        .toList(),
+                Files.readAllLines(folder.resolve("agent.log")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"name", "action", "type", "agent", "file", "instance", "provider"})
+    void ocfParameterArrivesUnchangedWhateverItsName(String name) throws Exception {
+        Path root = agent("own", "echo \"$1 $OCF_RESKEY_" + name + " $OCF_RESOURCE_TYPE\"");
+        parameters(name + "=block\n");
+
+        ScriptCall call = script(folder, environment(root), "OCF", "thing", "data", "start");
+
+        assertEquals(new ScriptCall(0, "start block thing\n"), call);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0,RUNNING",
+        "8,RUNNING",
+        "190,RUNNING",
+        "191,RUNNING",
+        "7,STOPPED",
+        "1,FAILED",
+        "2,FAILED",
+        "3,FAILED",
+        "5,FAILED",
+        "6,FAILED",
+        "9,FAILED"
+    })
+    void ocfExitCodeHasTheSameMeaningUnderAnyScriptName(int code, ResourceStatus expected)
+            throws Exception {
+        Map<String, String> environment = environment(agent("heartbeat", "exit $OCF_RESKEY_code"));
+        parameters("code=" + code + "\n");
+
+        ScriptCall named = script(folder, environment, "OCF", "thing", "data", "status");
+        ScriptCall adapted =
+                script(
+                        folder,
+                        environment,
+                        "OCF",
+                        "--parameters",
+                        "thing",
+                        "x",
+                        "code=" + code,
+                        "status");
+
+        assertEquals(expected, status("OCF::thing::data", named));
+        assertEquals(expected, status("LVM::data", adapted));
+    }
+
+    @Test
+    void ocfParameterFileMayUseTheNameOfItsResource() throws Exception {
+        Path root = agent("own", "echo $OCF_RESKEY_pid $OCF_RESKEY_CRM_meta_timeout");
+        parameters("pid=$provider.$type.$instance.$action\n");
+
+        ScriptCall call = script(folder, environment(root), "OCF", "thing", "data", "stop");
+
+        assertEquals(new ScriptCall(0, "own.thing.data.stop 20000\n"), call);
+    }
+
+    private static ResourceStatus status(String resource, ScriptCall call) {
+        return ResourceStatus.of(
+                Resource.parse(resource),
+                new ScriptResult(call.exitCode(), false, call.output(), ""));
+    }
+
+    @Test
+    void ocfAgentThatIsMissingIsExplained() throws Exception {
+        Path root = agent("own");
+        parameters("");
+
+        ScriptCall none = script(folder, environment(root), "OCF", "nothing", "data", "start");
+        ScriptCall other =
+                script(folder, environment(root), "OCF", "other", "thing", "data", "start");
+
+        assertEquals(5, none.exitCode());
+        assertTrue(none.output().contains("no agent nothing below " + root), none.output());
+        assertEquals(5, other.exitCode());
+    }
+
+    @Test
+    void ocfResourceWithoutParameterFileIsExplained() throws Exception {
+        ScriptCall call =
+                script(folder, environment(agent("own")), "OCF", "thing", "data", "start");
+
+        assertEquals(6, call.exitCode());
+        assertTrue(call.output().contains("create "), call.output());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"../thing", ".hidden", ""})
+    void ocfNamesCannotLeaveTheirDirectory(String name) throws Exception {
+        Map<String, String> environment = environment(agent("own"));
+
+        assertEquals(2, script(folder, environment, "OCF", name, "data", "start").exitCode());
+        assertEquals(2, script(folder, environment, "OCF", "thing", name, "start").exitCode());
+    }
+
+    private Path agent(String provider) throws IOException {
+        return agent(provider, AGENT.formatted(folder, folder));
+    }
+
+    private Path agent(String provider, String body) throws IOException {
+        Path root = folder.resolve("ocf");
+        ScriptCall.executable(root.resolve("resource.d").resolve(provider).resolve("thing"), body);
+        return root;
+    }
+
+    private void parameters(String text) throws IOException {
+        Path file = folder.resolve("ha.d/conf/OCF/thing/data");
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, text);
+    }
+
+    private Map<String, String> environment(Path root) {
+        return Map.of("OCF_ROOT", root.toString(), "HA_DIR", folder.resolve("ha.d").toString());
+    }
+}

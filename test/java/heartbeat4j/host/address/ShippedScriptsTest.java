@@ -1,0 +1,66 @@
+package heartbeat4j.host.address;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+
+/** Whose work the daemon does itself, and whose it leaves alone. */
+class ShippedScriptsTest {
+    private static final List<String> SCRIPTS = List.of("IPaddr", "IPaddr2", "IPv6addr");
+
+    @TempDir private Path folder;
+
+    @BeforeEach
+    void install() throws IOException {
+        for (String name : SCRIPTS) {
+            Files.copy(
+                    ScriptCall.RESOURCES.resolve(name),
+                    folder.resolve(name),
+                    StandardCopyOption.COPY_ATTRIBUTES);
+        }
+    }
+
+    private List<Boolean> asShipped(boolean v6) {
+        return SCRIPTS.stream()
+                .map(name -> AddressScripts.asShipped(folder.resolve(name), v6))
+                .toList();
+    }
+
+    private void change(String name, String from, String to) throws IOException {
+        String text = Files.readString(folder.resolve(name));
+        Files.writeString(folder.resolve(name), text.replace(from, to));
+    }
+
+    @Test
+    void remarksOfAnOperatorChangeNothing() throws Exception {
+        change("IPaddr2", "#!/bin/sh\n", "#!/bin/sh\n# Ours since 2009.\n\n");
+
+        assertEquals(List.of(true, true, true), asShipped(false));
+        assertEquals(List.of(true, true, true), asShipped(true));
+    }
+
+    @Test
+    void aChangedScriptIsItsOwnersAndSoIsWhatHandsOverToIt() throws Exception {
+        assertEquals(List.of(true, true, true), asShipped(false));
+
+        change("IPaddr2", "start() {", "start() {\n    logger taken");
+
+        assertEquals(List.of(false, false, true), asShipped(false));
+    }
+
+    @Test
+    void anIpv6AddressNeedsItsOwnScript() throws Exception {
+        Files.delete(folder.resolve("IPv6addr"));
+
+        assertEquals(List.of(true, true, false), asShipped(false));
+        assertEquals(List.of(false, false, false), asShipped(true));
+    }
+}

@@ -1,0 +1,73 @@
+package heartbeat4j.host.netlink;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import heartbeat4j.host.Libc;
+import heartbeat4j.host.NetworkNamespace;
+import heartbeat4j.host.Outcome;
+import heartbeat4j.host.address.ScriptCall;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Map;
+
+/** The kernel's list of connections, in a network of the test's own. */
+@Tag("lab")
+class TrackedConnectionsIT {
+    private static final int MARK = 0x48400001;
+    private static final int OTHER = 0x11;
+    private static final int OURS = 0xfff00000;
+
+    private static final String NETWORK =
+            """
+            ip link set lo up
+            nft 'table inet own {
+              chain output {
+                type filter hook output priority 0
+                tcp dport 9001 ct mark set %d
+                tcp dport 9002 ct mark set %d
+              }
+            }'
+            echo ready
+            exec sleep 600
+            """;
+
+    @Test
+    void connectionsAreCountedAndForgottenByTheirMark() throws Exception {
+        ScriptCall.needs(Libc.userId() == 0, "root, to make a network namespace,");
+        ScriptCall.needs(ScriptCall.hasCommand("nft"), "nftables");
+        Process network =
+                new ProcessBuilder("unshare", "-n", "sh", "-c", NETWORK.formatted(MARK, OTHER))
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start();
+        try {
+            assertEquals("ready", network.inputReader().readLine());
+            NetworkNamespace.in(network.pid(), TrackedConnectionsIT::play);
+        } finally {
+            network.destroy();
+        }
+    }
+
+    private static Void play() throws Exception {
+        InetAddress here = InetAddress.ofLiteral("127.0.0.1");
+        try (ServerSocket one = new ServerSocket(9001, 5, here);
+                ServerSocket other = new ServerSocket(9002, 5, here);
+                Socket _ = new Socket(here, one.getLocalPort());
+                Socket _ = new Socket(here, one.getLocalPort());
+                Socket _ = new Socket(here, other.getLocalPort())) {
+            assertEquals(Map.of(MARK, 2), TrackedConnections.count(MARK, OURS));
+            assertEquals(Map.of(OTHER, 1), TrackedConnections.count(OTHER, OURS));
+
+            assertInstanceOf(Outcome.Done.class, TrackedConnections.forget(MARK));
+
+            assertEquals(Map.of(), TrackedConnections.count(MARK, OURS));
+            assertEquals(Map.of(OTHER, 1), TrackedConnections.count(OTHER, OURS));
+        }
+        return null;
+    }
+}

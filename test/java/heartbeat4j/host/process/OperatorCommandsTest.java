@@ -1,0 +1,247 @@
+package heartbeat4j.host.process;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.host.process.OperatorCommands.Command;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.AbstractMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/** Real commands, with all that operators' scripts do. */
+class OperatorCommandsTest {
+    private static final String ME = System.getProperty("user.name");
+    private static final Duration LONG = Duration.ofMinutes(2);
+
+    /** Includes starting the command, which must have produced output by then. */
+    private static final Duration SHORT = Duration.ofSeconds(2);
+
+    @TempDir private Path folder;
+    private OperatorCommands commands;
+
+    @BeforeEach
+    void begin() throws IOException {
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+        commands = new OperatorCommands(folder, folder.resolve("run"));
+    }
+
+    @AfterEach
+    void end() {
+        commands.close();
+    }
+
+    private String script(String text) throws IOException {
+        Path file = folder.resolve("script" + Integer.toHexString(text.hashCode()));
+        Files.writeString(file, "#!/bin/sh\n" + text + "\n");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+        return file.toString();
+    }
+
+    private ScriptResult run(String user, String line, Duration limit, String... further)
+            throws InterruptedException {
+        return commands.run(
+                new Command(line, user),
+                List.of(further),
+                Map.of("PATH", "/usr/bin:/bin:/usr/sbin", "HA_X", "y"),
+                limit);
+    }
+
+    private String words(String text) throws Exception {
+        return OperatorCommands.words(run(ME, script(text), LONG));
+    }
+
+    private static void await(String what, BooleanSupplier holds) throws InterruptedException {
+        long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
+        while (!holds.getAsBoolean()) {
+            assertTrue(System.nanoTime() < end, what);
+            Thread.sleep(Duration.ofMillis(10));
+        }
+    }
+
+    private long pid(String file) {
+        try {
+            Path path = folder.resolve(file);
+            String text = Files.exists(path) ? Files.readString(path).strip() : "";
+            return text.isEmpty() ? 0 : Long.parseLong(text);
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static boolean lives(long pid) {
+        return RunRecord.ProcessStat.of(pid).filter(stat -> !stat.dead()).isPresent();
+    }
+
+    @Test
+    void theLastLineExplainsAFailureAndASuccess() throws Exception {
+        assertEquals(
+                "exit code 1: connection refused",
+                words("echo trying; echo connection refused >&2; exit 1"));
+        assertEquals("exit code 3: no answer", words("echo no answer; exit 3"));
+        assertEquals("exit code 2", words("exit 2"));
+        assertEquals("200 OK", words("echo asking; echo 200 OK"));
+        assertEquals("", words("exit 0"));
+    }
+
+    @Test
+    void whatItSaysIsCutAndHasNoOrdersForATerminal() throws Exception {
+        assertEquals("exit code 1:  [2Jgone", words("printf '\\033[2Jgone\\n'; exit 1"));
+        assertEquals(203, words("printf '%0500d' 0").length());
+    }
+
+    @Test
+    void argumentsOfTheLineComeBeforeThoseThatAreAppended() throws Exception {
+        String script = script("for a; do printf '[%s]' \"$a\"; done; echo \" $HA_X\"");
+
+        ScriptResult result = run(ME, script + " one 'two words'", LONG, "a $b", "", "MASTER");
+
+        assertEquals("[one][two words][a $b][][MASTER] y\n", result.output());
+    }
+
+    @Test
+    void aHangingCommandIsKilledWithChildrenInItsGroupAndOutsideOfIt() throws Exception {
+        String script =
+                script(
+                        """
+                        sleep 100000 & echo $! >%1$s/inside
+                        setsid sh -c 'echo $$ >%1$s/outside; exec sleep 100000' &
+                        while [ ! -s %1$s/outside ]; do sleep 0.01; done
+                        echo waiting for nothing >&2
+                        wait"""
+                                .formatted(folder));
+
+        ScriptResult result = run(ME, script, Duration.ofSeconds(2));
+
+        assertTrue(result.timedOut());
+        assertEquals(
+                "killed: not finished within 2 s; its last words: waiting for nothing",
+                OperatorCommands.words(result));
+        assertFalse(lives(pid("inside")));
+        await("the child with a session of its own is gone", () -> !lives(pid("outside")));
+    }
+
+    @Test
+    void aCommandThatDoesNotHearTermIsKilledAllTheSame() throws Exception {
+        ScriptResult result =
+                run(
+                        ME,
+                        script("trap '' TERM; echo $$ >pid; while :; do sleep 0.1; done"),
+                        Duration.ofSeconds(1));
+
+        assertTrue(result.timedOut());
+        assertFalse(lives(pid("pid")));
+    }
+
+    @Test
+    void ofOutputWithoutEndTheLastLinesAreKept() throws Exception {
+        ScriptResult result = run(ME, script("exec yes still here"), SHORT);
+
+        assertTrue(result.timedOut());
+        assertTrue(result.output().length() <= OutputFile.TAIL_BYTES_MAX, result.output());
+        assertTrue(result.output().contains("still here\n"), result.output());
+    }
+
+    @Test
+    void aMissingCommandSaysSo() throws Exception {
+        String words = OperatorCommands.words(run(ME, folder.resolve("gone") + " -x", LONG));
+
+        assertTrue(words.startsWith("exit code 127: "), words);
+        assertTrue(words.endsWith("/gone: not found"), words);
+    }
+
+    @Test
+    void aMissingUserSaysSo() throws Exception {
+        String words = OperatorCommands.words(run("nosuchuser", script("exit 0"), LONG));
+
+        assertTrue(words.matches("exit code 1: .*invalid user.*nosuchuser.*"), words);
+    }
+
+    @Test
+    void itRunsAsItsUserWhoMayOpenTheOutputAnew() throws Exception {
+        assumeTrue(ME.equals("root"), "only root can change users");
+
+        ScriptResult result =
+                run("nobody", script("id -un; id -Gn; echo refused >/dev/stderr; exit 1"), LONG);
+
+        assertEquals("nobody\nnogroup\n", result.output());
+        assertEquals("exit code 1: refused", OperatorCommands.words(result));
+    }
+
+    @Test
+    void whoeverWaitsForItEndsItByAnInterrupt() throws Exception {
+        String script = script("echo $$ >pid; exec sleep 100000");
+        CompletableFuture<InterruptedException> ended = new CompletableFuture<>();
+        Thread waiting =
+                Thread.startVirtualThread(
+                        () ->
+                                ended.complete(
+                                        assertThrows(
+                                                InterruptedException.class,
+                                                () -> run(ME, script, LONG))));
+        await("it runs", () -> pid("pid") > 0);
+
+        waiting.interrupt();
+
+        ended.join();
+        await("it is gone", () -> !lives(pid("pid")));
+    }
+
+    @Test
+    void theEndOfTheDaemonEndsAllAndBeginsNothing() throws Exception {
+        String script = script("echo $$ >pid; exec sleep 100000");
+        CompletableFuture<ScriptResult> result = new CompletableFuture<>();
+        Thread.startVirtualThread(
+                () -> result.complete(assertDoesNotThrow(() -> run(ME, script, LONG))));
+        await("it runs", () -> pid("pid") > 0);
+
+        commands.close();
+
+        assertFalse(lives(pid("pid")));
+        assertEquals("exit code 137: killed on request", OperatorCommands.words(result.join()));
+        assertThrows(InterruptedException.class, () -> run(ME, script, LONG));
+    }
+
+    @Test
+    void aCommandThatIsBeingStartedDuringCloseIsKilledToo() throws Exception {
+        Command command = new Command(script("exec sleep 100000"), ME);
+        Thread closer = Thread.ofPlatform().unstarted(commands::close);
+        BooleanSupplier closedOrBlocked =
+                () -> !closer.isAlive() || closer.getState() == Thread.State.BLOCKED;
+        // The environment is read after the command is accepted and before its job exists.
+        Map<String, String> environment =
+                new AbstractMap<>() {
+                    @Override
+                    public Set<Entry<String, String>> entrySet() {
+                        if (closer.getState() == Thread.State.NEW) {
+                            closer.start();
+                            assertDoesNotThrow(() -> await("close is called", closedOrBlocked));
+                        }
+                        return Set.of();
+                    }
+                };
+
+        ScriptResult result = commands.run(command, List.of(), environment, Duration.ofSeconds(30));
+
+        closer.join();
+        assertTrue(result.complaint().startsWith("killed on request"), result.complaint());
+    }
+}

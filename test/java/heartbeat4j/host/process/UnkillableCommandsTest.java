@@ -1,0 +1,31 @@
+package heartbeat4j.host.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Optional;
+
+class UnkillableCommandsTest {
+    private final UnkillableCommands undying = new UnkillableCommands();
+
+    @Test
+    void aCommandIsNotRunWhileItsLastRunIsStillThere() throws Exception {
+        Process held = new ProcessBuilder("setsid", "sleep", "100000").start();
+        try {
+            while (!ProcessGroup.lives(held.pid())) {
+                Thread.onSpinWait();
+            }
+            undying.remember("/bin/look", List.of(held.pid()));
+
+            String why = undying.against("/bin/look").orElseThrow();
+            assertTrue(why.startsWith("not run: the last run (pid " + held.pid() + ")"), why);
+            assertEquals(Optional.empty(), undying.against("/bin/other"));
+        } finally {
+            held.destroyForcibly().waitFor();
+        }
+        assertEquals(Optional.empty(), undying.against("/bin/look"));
+    }
+}

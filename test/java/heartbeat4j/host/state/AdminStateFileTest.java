@@ -1,0 +1,70 @@
+package heartbeat4j.host.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.step.AdminState;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+class AdminStateFileTest {
+    private static final String ROW = "standby bob on 1800000000 alice root 1800000000 60000";
+    private static final AdminState STATE =
+            new AdminState(List.of(AdminSetting.parse(ROW).orElseThrow()), List.of("Zk3x0P"));
+
+    @TempDir private Path directory;
+    private final List<String> errors = new ArrayList<>();
+
+    private AdminStateFile open() {
+        return new AdminStateFile(directory, Runnable::run, errors::add);
+    }
+
+    private Optional<Duration> leftAt(long unixSeconds) {
+        return open().get(unixSeconds).settings().getFirst().left();
+    }
+
+    @Test
+    void theDirectoryOfAnEarlierReleaseHasNoSettings() {
+        assertEquals(AdminState.NONE, open().get(1000));
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void theNextDaemonReadsWhatWasStored() throws IOException {
+        open().store(STATE, 1000);
+
+        assertEquals(STATE, open().get(1000));
+        assertEquals(
+                List.of("saved 1000", "unprobed Zk3x0P", ROW),
+                Files.readAllLines(directory.resolve("admin_state")));
+    }
+
+    @Test
+    void downtimeCountsAndAClockThatWentBackExtendsNothing() {
+        open().store(STATE, 1000);
+
+        assertEquals(Optional.of(Duration.ofSeconds(15)), leftAt(1045));
+        assertEquals(Optional.of(Duration.ZERO), leftAt(5000));
+        assertEquals(Optional.of(Duration.ofSeconds(60)), leftAt(10));
+    }
+
+    @Test
+    void aDamagedLineIsReportedAndTheRestIsKept() throws IOException {
+        Path file = directory.resolve("admin_state");
+        Files.write(file, List.of("saved 1000", "disabled web", "unprobed Zk3x0P", ROW));
+
+        assertEquals(STATE, open().get(1000));
+        assertEquals(
+                List.of(file + ":2: damaged line ignored; check the settings in ha status"),
+                errors);
+    }
+}

@@ -1,0 +1,54 @@
+package heartbeat4j.host.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.NodeName;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+class PeerGenerationsFileTest {
+    private static final Map<NodeName, Generation> BOB =
+            Map.of(NodeName.of("bob"), new Generation(7));
+
+    @TempDir private Path directory;
+    private final List<String> errors = new ArrayList<>();
+
+    @Test
+    void theNextDaemonReadsWhatWasStored() {
+        open(directory).store(new TreeMap<>(BOB));
+
+        assertEquals(BOB, open(directory).get());
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void damagedLinesAreSkipped() throws IOException {
+        Files.writeString(directory.resolve("peer_generations"), "alice -1\n\nbob 7\ncarol");
+
+        assertEquals(BOB, open(directory).get());
+    }
+
+    @Test
+    void aFailedWriteIsReportedAndTheValueStaysInMemory() throws IOException {
+        PeerGenerationsFile file = open(Files.createFile(directory.resolve("no-directory")));
+
+        file.store(new TreeMap<>(BOB));
+
+        assertEquals(BOB, file.get());
+        assertEquals(1, errors.size());
+    }
+
+    private PeerGenerationsFile open(Path state) {
+        return new PeerGenerationsFile(state, Runnable::run, errors::add);
+    }
+}

@@ -1,0 +1,63 @@
+package heartbeat4j.vip;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.host.address.AddressActions;
+import heartbeat4j.host.address.AddressResource;
+import heartbeat4j.host.netlink.Netlink;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+class AddressWorkerTest {
+    /** An answer takes microseconds. */
+    private static final int SECONDS_MAX = 60;
+
+    private static final AddressResource ADDRESS =
+            AddressResource.of(Resource.parse("192.0.2.77")).orElseThrow();
+
+    private final BlockingQueue<AddressActions.Answer> answers = new LinkedBlockingQueue<>();
+    private final AtomicInteger opened = new AtomicInteger();
+    private final AddressWorker desk = new AddressWorker(this::open, () -> {});
+
+    /** The first two times it goes wrong, in both ways that there are. */
+    private Netlink open() throws IOException {
+        switch (opened.incrementAndGet()) {
+            case 1 -> throw new IOException("netlink is not permitted here");
+            case 2 -> throw new IllegalStateException("a mistake of ours");
+            default -> {}
+        }
+        return Netlink.open();
+    }
+
+    @AfterEach
+    void end() {
+        desk.close();
+    }
+
+    private AddressActions.Answer ask() throws InterruptedException {
+        AddressActions.Task task = new AddressActions.Task(Verb.STATUS, ADDRESS, Optional::empty);
+        desk.order(new AddressWorker.Order(List.of(task), answers::addAll));
+        return answers.poll(SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void whatTheKernelRefusesIsForTheScriptAndTheNextOrderIsCarriedOut() throws Exception {
+        assertEquals(new AddressActions.Answer.ForScript("netlink is not permitted here"), ask());
+        assertEquals(new AddressActions.Answer.ForScript("a mistake of ours"), ask());
+
+        assertEquals(
+                new AddressActions.Answer.Done(new ScriptResult(3, false, "stopped\n", "")), ask());
+    }
+}

@@ -1,0 +1,57 @@
+package heartbeat4j.vip;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.host.address.AddressResource;
+import heartbeat4j.host.netlink.InterfaceState;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Which interfaces stay down because somebody wants it so. */
+class KnownInterfacesTest {
+    private static final InterfaceState UP = state(true);
+    private static final InterfaceState DOWN = state(false);
+    private static final AddressResource WEB = address("198.51.100.10/24/eth1");
+
+    private final KnownInterfaces interfaces = new KnownInterfaces();
+
+    private static InterfaceState state(boolean up) {
+        return new InterfaceState(
+                3, "eth1", List.of("enp3s0"), Optional.empty(), up, up, false, "veth");
+    }
+
+    private static AddressResource address(String text) {
+        return AddressResource.of(Resource.parse(text)).orElseThrow();
+    }
+
+    @Test
+    void oneThatWasUpWasSetDown() {
+        interfaces.are(List.of(UP));
+        assertEquals(Optional.empty(), interfaces.setDown(WEB));
+
+        interfaces.is(DOWN);
+
+        Optional<String> why = Optional.of("eth1 was set down (ip link set eth1 up)");
+        assertEquals(why, interfaces.setDown(WEB));
+        assertEquals(why, interfaces.setDown(address("198.51.100.10/24/enp3s0:1")));
+        assertEquals(Optional.empty(), interfaces.setDown(address("198.51.100.10/24/eth0")));
+        assertEquals(Optional.empty(), interfaces.setDown(address("198.51.100.10")));
+        interfaces.is(UP);
+        assertEquals(Optional.empty(), interfaces.setDown(WEB));
+    }
+
+    @Test
+    void oneThatNobodyHasSetUpYetIsForTheScriptToSetUp() {
+        interfaces.are(List.of(DOWN));
+        assertEquals(Optional.empty(), interfaces.setDown(WEB));
+
+        interfaces.is(UP);
+        interfaces.gone(UP);
+        interfaces.is(DOWN);
+        assertEquals(Optional.empty(), interfaces.setDown(WEB));
+    }
+}

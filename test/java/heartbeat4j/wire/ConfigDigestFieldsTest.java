@@ -1,0 +1,66 @@
+package heartbeat4j.wire;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.core.message.ConfigDigest;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+class ConfigDigestFieldsTest {
+    private static final TreeMap<String, String> SUMS =
+            new TreeMap<>(Map.of(ConfigDigest.GROUPS, "Zk3x0P", "times", "a-_9bc"));
+
+    private static ConfigDigest carried(ConfigDigest files) {
+        List<Field> fields = new ArrayList<>();
+        ConfigDigestFields.write(files, fields);
+        FieldMap map = new FieldMap(fields);
+        ConfigDigest read = ConfigDigestFields.read(map);
+        assertEquals(Optional.empty(), map.problem());
+        return read;
+    }
+
+    @Test
+    void whatIsSaidIsUnderstood() {
+        ConfigDigest.Held held =
+                new ConfigDigest.Held(
+                        new TreeSet<>(List.of("abcdef", "ABCDEF")),
+                        new TreeSet<>(),
+                        new TreeSet<>(List.of("123456")));
+        ConfigDigest files = new ConfigDigest(SUMS, Optional.of(held));
+        assertEquals(files, carried(files));
+        assertEquals(ConfigDigest.NONE, carried(ConfigDigest.NONE));
+    }
+
+    @Test
+    void moreThanCanBeSaidMeansAnything() {
+        TreeSet<String> many =
+                IntStream.rangeClosed(0, ConfigDigest.Held.SUMS_MAX)
+                        .mapToObj(i -> "n" + i)
+                        .collect(Collectors.toCollection(TreeSet::new));
+        ConfigDigest files =
+                new ConfigDigest(
+                        SUMS,
+                        Optional.of(new ConfigDigest.Held(many, new TreeSet<>(), new TreeSet<>())));
+        assertEquals("[*]", carried(files).held().orElseThrow().runs().toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "times=abc", "haresources", "haresources=a=b", "HARESOURCES=abc"})
+    void whatIsNoSumIsRefused(String text) {
+        FieldMap map = new FieldMap(List.of(Field.text("h4j_files", text)));
+        assertEquals(ConfigDigest.NONE, ConfigDigestFields.read(map));
+        assertTrue(map.problem().isPresent());
+    }
+}

@@ -1,0 +1,77 @@
+package heartbeat4j.wire;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.core.Holdings;
+import heartbeat4j.core.message.HealthPenalty;
+import heartbeat4j.core.message.HealthReport;
+import heartbeat4j.core.resource.GroupName;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+class HealthFieldsTest {
+    private static final HealthPenalty POINTS =
+            new HealthPenalty(
+                    30,
+                    new TreeMap<>(
+                            Map.of(
+                                    new GroupName("web"),
+                                    HealthPenalty.UNFIT,
+                                    new GroupName("192.0.2.10"),
+                                    50)));
+
+    @Test
+    void whatIsWellIsNotSaid() {
+        List<Field> fields = new ArrayList<>();
+        HealthFields.write(HealthReport.WELL, fields);
+
+        assertEquals(List.of(), fields);
+        assertEquals(HealthReport.WELL, HealthFields.read(new FieldMap(fields)));
+    }
+
+    @Test
+    void whatIsSaidIsUnderstood() {
+        List<Field> fields = new ArrayList<>();
+        HealthReport said =
+                new HealthReport(
+                        3, Holdings.FOREIGN, Optional.of(Duration.ofMillis(8000)), POINTS, true);
+        HealthFields.write(said, fields);
+        FieldMap map = new FieldMap(fields);
+
+        assertEquals("30 192.0.2.10 50 web unfit", map.required("h4j_points"));
+        assertEquals(said, HealthFields.read(map));
+        assertEquals(Optional.empty(), map.problem());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "h4j_health, 5",
+        "h4j_health, x",
+        "h4j_stops, 0",
+        "h4j_stops, 7fffffffffffffff",
+        "h4j_points, x",
+        "h4j_points, -1",
+        "h4j_points, 1000000",
+        "h4j_points, 99999999999",
+        "h4j_points, 0 web",
+        "h4j_points, 0 web 3 web 4",
+        "h4j_points, 0  3"
+    })
+    void whatCannotBeUnderstoodIsNamed(String name, String value) {
+        FieldMap map = new FieldMap(List.of(Field.text(name, value)));
+
+        HealthFields.read(map);
+
+        assertTrue(map.problem().orElseThrow().contains("h4j_"), map.problem()::toString);
+    }
+}
