@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Keeps what a command prints, line by line and in order, for a process that prints it later. */
+/** Captures a command's output lines in order, for the process that prints them later. */
 final class CapturedOutput {
     private final Queue<String> lines = new ConcurrentLinkedQueue<>();
     private final Lines outLines = new Lines("1");

@@ -18,8 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * All commands as picocli sees them: their help, their manual pages and their completion are made
- * from this. Those that scripts have called for twenty years read their own switches ({@code
+ * The picocli specifications of all commands, from which help, man pages and shell completion are
+ * generated. Those that scripts have called for twenty years read their own switches ({@code
  * Getopt}); here stands what these mean.
  */
 public final class CommandSpecs {

@@ -3,7 +3,7 @@ package heartbeat4j.cli;
 import heartbeat4j.control.RuntimePaths;
 
 /**
- * What the command line of {@code heartbeat} means for the daemon.
+ * The command-line options of {@code heartbeat} that apply to the daemon.
  *
  * @param debug how often -d was given
  * @param verbose -v: show the configuration at the start

@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * What {@code hb_standby} and {@code hb_takeover} have in common. Texts are Heartbeat's; but where
- * its scripts only send, these wait for the daemon's yes or no and say the reason.
+ * The implementation that {@code hb_standby} and {@code hb_takeover} share. Texts are Heartbeat's;
+ * but where its scripts only send, these wait for the daemon's yes or no and say the reason.
  *
  * @param program as it was called, for the usage text
  */

@@ -7,9 +7,8 @@ import heartbeat4j.control.RuntimePaths;
 import java.util.List;
 
 /**
- * Runs the commands one after the other in one process, against the rehearsing daemon of {@code
- * make-archives}: what they load is written into the start-up archive that they share. What they
- * answer does not matter.
+ * The AOT training run of {@code make-archives}: runs all commands in one JVM against a training
+ * daemon, so that their classes enter the shared AOT cache. What they answer does not matter.
  */
 final class Rehearsal {
     private Rehearsal() {}

@@ -8,7 +8,7 @@ import heartbeat4j.config.model.Severity;
 
 import java.util.List;
 
-/** The verdict on a configuration, with all problems by file and line. */
+/** The result of validating a configuration, with all problems by file and line. */
 public sealed interface ConfigResult {
     List<Problem> problems();
 

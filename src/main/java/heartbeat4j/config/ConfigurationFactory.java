@@ -40,7 +40,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** Makes the configuration of a draft in which no error was found. */
+/** Builds the {@link Configuration} from a draft that has no errors. */
 final class ConfigurationFactory {
     /** Stands for "for ever": twelve days of one attempt a second. */
     static final int STOP_RETRIES_MAX = 1_000_000;

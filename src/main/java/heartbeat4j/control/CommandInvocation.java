@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A command that somebody called, as its launcher tells it to the daemon: one line on the control
- * socket, so that the daemon can answer in place of a Java that would have to start first.
+ * A command line that the launcher forwards over the control socket, so that the daemon can run it
+ * without starting another JVM.
  *
  * @param name the file that was called, such as cl_status
  * @param program as it was called, for texts

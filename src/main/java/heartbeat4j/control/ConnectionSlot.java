@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Whoever has one of the bounded places at a socket that everybody may connect to. */
+/** A client that occupies one of the limited connections of a socket that anyone may connect to. */
 public interface ConnectionSlot {
     int ROOT = 0;
 

@@ -1,6 +1,6 @@
 package heartbeat4j.control;
 
-/** Whom a command asks: a daemon behind its socket, or the one that it runs in. */
+/** Where a command sends its requests: to the control socket, or to the daemon that it runs in. */
 @FunctionalInterface
 public interface DaemonEndpoint {
     ControlResult ask(ControlRequest request);

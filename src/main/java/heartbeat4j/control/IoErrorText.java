@@ -5,7 +5,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 
-/** Says in words why the operating system refused. */
+/** Describes an I/O error for operators. */
 public final class IoErrorText {
     private IoErrorText() {}
 

@@ -1,6 +1,6 @@
 package heartbeat4j.control;
 
-/** What opening a socket or pipe came to. */
+/** The result of opening a socket or pipe. */
 public sealed interface OpenResult<T> {
     /** It is open; the caller closes it. */
     record Ready<T>(T opened) implements OpenResult<T> {}

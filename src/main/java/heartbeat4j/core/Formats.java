@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes values as operators read them. */
+/** Formats values for log lines and status output. */
 public final class Formats {
     private Formats() {}
 

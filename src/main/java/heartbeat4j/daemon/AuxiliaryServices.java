@@ -22,9 +22,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What ha.cf puts beside the event loop on this machine: the watchdog, the device that resets
- * others, the programs of respawn lines, route backups, and the takeover check. Called on the event
- * loop's thread.
+ * The services that run alongside the event loop: watchdog, fence device, respawned programs, route
+ * backups and the takeover check. Called on the event loop's thread.
  */
 final class AuxiliaryServices {
     /** The daemon's exit code when it has told the machine to reboot. */

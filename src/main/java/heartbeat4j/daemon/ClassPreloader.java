@@ -7,9 +7,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.jar.JarFile;
 
 /**
- * Loads every class that the daemon may need one day while its jars are still those that it was
- * started from: an upgrade exchanges them below a running daemon, and a class that is read only at
- * a takeover would then be missed, or come from another version.
+ * Loads at startup every class that the daemon may need later: an upgrade replaces the jars under a
+ * running daemon, and a class first loaded at a takeover would be missing or come from another
+ * version.
  */
 final class ClassPreloader {
     /** Names of classes begin so; of the other libraries only a few classes are used. */

@@ -38,7 +38,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Lets client programs in: carries what they say to the event loop, and the daemon to them. */
+/** Connects the client API to the event loop. */
 final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCloseable {
     /** How soon clients that wait for slow nodes are looked after again. */
     private static final Duration RESUME_DELAY = Duration.ofMillis(100);

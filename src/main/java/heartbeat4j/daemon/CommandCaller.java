@@ -7,7 +7,7 @@ import heartbeat4j.control.clientapi.ClientConnection;
 import heartbeat4j.control.clientapi.ClientCredentials;
 import heartbeat4j.control.clientapi.InProcessCommands;
 
-/** What the daemon is to a command that it runs for somebody else. */
+/** Gives a command that runs inside the daemon access to the daemon, on behalf of its caller. */
 record CommandCaller(ClientCredentials caller, DaemonEndpoint asked, ClientApiAdapter clients)
         implements InProcessCommands.Daemon {
     @Override

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Reads the configuration again while the daemon runs. A bad one changes nothing; a good one takes
+ * Reloads the configuration while the daemon runs. A bad one changes nothing; a good one takes
  * effect at once, except what needs a restart, which is said.
  */
 final class ConfigReloader {

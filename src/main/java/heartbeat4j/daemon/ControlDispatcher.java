@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Carries operators' requests to the event loop and its answers back. */
+/** Passes control socket requests to the event loop and returns the answers. */
 final class ControlDispatcher implements ControlHandler {
     private final DaemonContext context;
     private final DaemonComponents components;

@@ -44,7 +44,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Builds the parts of a daemon, and gives each what it needs. Only what speaks to all of them knows
+ * Creates the daemon's components and wires them together. Only what speaks to all of them knows
  * this: the start, a reload, orders and effects.
  */
 final class DaemonComponents implements LinkListener {

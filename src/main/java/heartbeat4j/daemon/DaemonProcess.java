@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** What a process has that runs until it is stopped: its log, and what it opened, for the end. */
+/** The log and the open resources of a daemon or observer process, closed when it ends. */
 public final class DaemonProcess {
     private final DaemonOptions options;
     private final SystemdNotifier systemd = SystemdNotifier.ofThisProcess();

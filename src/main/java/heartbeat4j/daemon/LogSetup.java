@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/** Makes the daemon's journal as ha.cf wants it. */
+/** Creates the daemon's log as ha.cf configures it. */
 public final class LogSetup {
     private static final String DAEMON = "heartbeat";
     private static final String OBSERVER = "heartbeat-observe";

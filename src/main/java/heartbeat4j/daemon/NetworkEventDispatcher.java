@@ -16,10 +16,7 @@ import heartbeat4j.vip.VipManager;
 import java.io.IOException;
 import java.util.Optional;
 
-/**
- * Tells all parts of the daemon what happens to addresses and interfaces of this machine, whoever
- * does it.
- */
+/** Distributes the kernel's address and interface events to the daemon's components. */
 final class NetworkEventDispatcher implements AutoCloseable {
     private final DaemonContext context;
     private final KnownInterfaces interfaces;

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The ways to the ping nodes: what the engine asks goes out, and the answers come back to it. */
+/** Sends the engine's echo requests to the ping nodes and returns the replies. */
 final class PingLinks implements AutoCloseable, PingListener {
     private final EventLoop<Engine> loop;
     private final Supplier<Moment> clock;

@@ -12,10 +12,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/**
- * Reads the configuration again because an operator asked, and logs that in the words by which
- * Heartbeat's monitoring knows it.
- */
+/** Handles an operator's reload command, and logs it with the lines that Heartbeat uses. */
 final class ReloadCommandHandler {
     private final DaemonContext context;
     private final ConfigReloader reload;

@@ -11,7 +11,10 @@ import heartbeat4j.runtime.DaemonContext;
 import java.util.List;
 import java.util.Optional;
 
-/** Whether the daemon that starts next would know what this one leaves running. */
+/**
+ * Checks before a planned restart that the next daemon would recognise what this one leaves
+ * running.
+ */
 final class RestartPrecheck {
     private RestartPrecheck() {}
 

@@ -30,9 +30,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * While a node is not heard, looks whether its host is there, and what else may keep its heartbeats
- * away, so that operators are not told that it is dead when only a firewall or a key is wrong.
- * Called on the event loop's thread; what takes time runs on a thread of its own.
+ * Probes the host of a peer whose heartbeats are missing, so that a firewall or a wrong key is not
+ * reported as a dead node. Called on the event loop's thread; what takes time runs on a thread of
+ * its own.
  */
 final class SilentPeerDiagnosis implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(5);

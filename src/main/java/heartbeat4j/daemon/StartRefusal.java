@@ -2,7 +2,7 @@ package heartbeat4j.daemon;
 
 import heartbeat4j.core.Notice;
 
-/** Why the daemon does not start, and the exit code that says so. */
+/** Why the daemon does not start, with the matching exit code. */
 public final class StartRefusal extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -42,9 +42,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Runs one load balancer on a thread of its own: has the servers looked at, and the kernel's tables
- * follow the verdicts. It does so on every node; only the owner of the virtual address gets
- * packets.
+ * Runs the load balancer on its own thread: schedules health checks and applies their results to
+ * the data plane. It does so on every node; only the owner of the virtual address gets packets.
  */
 public final class Director implements AutoCloseable {
     /** So often a failed change of the kernel's tables is tried again, and files are looked at. */

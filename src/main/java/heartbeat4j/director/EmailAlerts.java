@@ -26,8 +26,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Tells people which servers have gone or come back, and again while they are out. What happens at
- * the same time stands in one mail.
+ * Sends email when real servers fail or recover, and repeats it while they are down. What happens
+ * at the same time stands in one mail.
  */
 final class EmailAlerts implements AutoCloseable {
     /** At the same time; what comes while so many are on their way is left to the log. */

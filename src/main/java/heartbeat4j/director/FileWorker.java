@@ -22,8 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Looks at files and writes them on a thread of its own: the disk may be busy, or that of a host
- * that is away.
+ * Polls and writes files on its own thread, because a disk may be slow or on an unreachable host.
  */
 final class FileWorker implements AutoCloseable {
     /** So long the end waits for orders that are being written. */

@@ -19,7 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What operators have said about servers, here or at another node. The newest word on a server
+ * The server weights that operators have set, on this node or another. The newest word on a server
  * counts, "ready" is one too, and all are kept over a restart.
  *
  * <p>A word in text is {@code SERVER WEIGHT END NUMBER}: the weight "-" stands for that in the

@@ -7,7 +7,7 @@ import heartbeat4j.wire.Field;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Messages that no node has sent: the daemon makes them up for its client programs. */
+/** Builds the messages that the daemon itself sends to client API programs. */
 final class ClientNotifications {
     private ClientNotifications() {}
 

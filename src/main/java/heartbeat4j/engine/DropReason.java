@@ -2,7 +2,7 @@ package heartbeat4j.engine;
 
 import heartbeat4j.log.Counter;
 
-/** Why a packet is not even given to the rules of the cluster. */
+/** Why a received packet is dropped before it reaches the core. */
 public enum DropReason {
     /** No Heartbeat packet, or not signed. */
     MALFORMED,

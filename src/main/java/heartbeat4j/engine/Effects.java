@@ -25,7 +25,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** Everything the engine can do to the world; the simulator is the other implementation. */
+/**
+ * The side effects that the engine can request; the daemon and the simulator each implement them.
+ */
 public interface Effects {
     /** Sends a complete packet on all links. */
     void transmit(byte[] packet);

@@ -40,8 +40,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Verifies, decodes, lets the core decide, and performs what it decides: no thread, no clock, no
- * socket of its own. Give it {@link #timePassed} only when no other input is waiting.
+ * Verifies and decodes packets, steps the core, and performs the resulting actions through {@link
+ * Effects}; it has no thread, clock or socket of its own. Give it {@link #timePassed} only when no
+ * other input is waiting.
  */
 public final class Engine implements EventLoop.Driven {
     /** Stands in for a message that cannot be sent; nobody acts on it. */

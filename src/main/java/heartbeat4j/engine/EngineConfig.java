@@ -6,6 +6,6 @@ import heartbeat4j.core.address.AddressPolicy;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.wire.Sending;
 
-/** What the engine needs of the configuration. */
+/** The part of the configuration that the engine needs. */
 public record EngineConfig(
         Policy policy, AddressPolicy addresses, Keyring keyring, Sending sending, NodeUuid uuid) {}

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The one thread that owns all state: links, scripts and operators hand it events over one bounded
- * queue, and it gives them to the engine one at a time.
+ * The one thread that owns all state: links, scripts and control clients submit events to one
+ * bounded queue, and it passes them to the engine one at a time.
  */
 public final class EventLoop<E extends EventLoop.Driven> {
     /** What the loop drives: it says when it wants to be woken, and when it is over. */

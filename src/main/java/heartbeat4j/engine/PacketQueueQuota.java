@@ -7,9 +7,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Shares the room for packets that wait to be looked at among their senders, so that one that
- * floods takes it from nobody else. Threads of all links ask, the event loop gives back: it belongs
- * to the one queue between them.
+ * Limits each sender's share of the queued packets, so that a flood from one sender does not
+ * displace the others. Threads of all links ask, the event loop gives back: it belongs to the one
+ * queue between them.
  */
 final class PacketQueueQuota {
     /** Of one sender; a packet beyond is dropped and counted. More than any C node's burst. */

@@ -6,8 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.Optional;
 
 /**
- * Keeps what was sent, byte for byte, for peers that ask again. At its bound the oldest packet is
- * forgotten; the core then answers that it cannot be repeated.
+ * Keeps sent packets, byte for byte, for peers that request a retransmission. At its bound the
+ * oldest packet is forgotten; the core then answers that it cannot be repeated.
  */
 final class RetransmitBuffer {
     /** As in Heartbeat. */

@@ -21,7 +21,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The only way in and out for messages: a signature is verified before any field is read. */
+/**
+ * Converts between messages and signed packets, verifying the signature before any field is read.
+ */
 public final class SignedMessageCodec {
     /** For a heartbeat that exceeds the largest UDP packet; every release inflates it. */
     private static final Sending COMPRESSED = new Sending(false, Compression.ZLIB, 0, true);

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Runs the programs of one kind of fencing device, and knows which job is which attempt. */
+/** Runs the programs of one kind of fence device, and maps their jobs to fencing attempts. */
 final class FenceRunner {
     /** One run of a program; its result comes exactly once, on another thread. */
     record Call(

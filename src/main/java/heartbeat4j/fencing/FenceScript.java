@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Resets nodes by a script of the operator's own: exit code 0 means that the node is off. */
+/** Fences nodes with the operator's own command; exit code 0 means that the node is off. */
 public final class FenceScript {
     private final FenceRunner runner;
 

@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * Resets nodes with the device of ha.cf, and asks every hour whether it could. Orders come on the
- * event loop's thread.
+ * Fences nodes with the device configured in ha.cf, and tests that device every hour. Orders come
+ * on the event loop's thread.
  */
 public final class Fencer implements AutoCloseable {
     private static final Duration CHECK_EVERY = Duration.ofHours(1);

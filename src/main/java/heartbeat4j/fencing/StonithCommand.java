@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Resets nodes, and asks after the device, through cluster-glue's {@code stonith} command. */
+/** Fences nodes and tests the device through cluster-glue's {@code stonith} command. */
 public final class StonithCommand {
     private static final List<Path> PLACES =
             List.of(Path.of("/usr/sbin/stonith"), Path.of("/sbin/stonith"));

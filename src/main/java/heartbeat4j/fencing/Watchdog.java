@@ -22,7 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * The kernel's watchdog: once it is open, the machine is reset unless it is fed in time. Used by
+ * The kernel's watchdog device: once it is open, the host reboots unless it is fed in time. Used by
  * one thread.
  *
  * <p>For rehearsals a named pipe can stand in for the device. Its reader receives the same bytes,

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Owns the watchdog device from the start until every group is released. It is fed with each
+ * Owns the watchdog device from startup until every group is released. It is fed with each
  * heartbeat, or with {@code self_fence watchdog} when the core says so. On the event loop's thread
  * only.
  */

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Knows to which interfaces floating addresses belong, so that these are watched without a line of
+ * Tracks the interfaces of the virtual IPs, so that they are monitored without a directive in
  * ha.cf. Used on the event loop's thread.
  */
 final class AddressInterfaces {

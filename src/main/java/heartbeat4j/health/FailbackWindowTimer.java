@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Tells whether these are the hours in which groups may go home: at the start, when they begin or
- * end, and now and then, so that nothing depends on one word being heard.
+ * Reports whether the failback window is open: at startup, when it opens or closes, and
+ * periodically in case a report is lost.
  */
 final class FailbackWindowTimer {
     /** So soon it is noticed that somebody has set the clock or the time zone. */

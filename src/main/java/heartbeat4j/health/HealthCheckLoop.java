@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Looks at one thing again and again, on a thread of its own, from its making until it is ended.
- * One look is over before the next begins: a late one delays it.
+ * Repeats one health check on its own thread until it is stopped. One look is over before the next
+ * begins: a late one delays it.
  */
 final class HealthCheckLoop {
     /** Takes the answers, on any thread. */

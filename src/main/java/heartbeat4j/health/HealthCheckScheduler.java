@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /**
- * Looks at what ha.cf wants watched: one {@link HealthCheckLoop} for each probe, whatever the
- * number of checks that go by it. Used on the event loop's thread.
+ * Runs the health checks of ha.cf, with one {@link HealthCheckLoop} for each probe however many
+ * checks share it. Used on the event loop's thread.
  */
 public final class HealthCheckScheduler {
     /**

@@ -38,8 +38,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * What ha.cf says about health, done on this machine: tells the core what is found, and the
- * operator's commands what this node is. It judges nothing. Used on the event loop's thread.
+ * Runs the health checks and notify commands of ha.cf, and reports check results to the core. It
+ * judges nothing. Used on the event loop's thread.
  */
 public final class HealthManager implements AutoCloseable {
     /** Of the first node of a group, as in keepalived; each further one has a point less. */

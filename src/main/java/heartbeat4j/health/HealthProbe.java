@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Looks at one thing once, and says whether it is good. May take as long as its probe allows. */
+/** Runs one health check once and returns its result. May take as long as its probe allows. */
 @FunctionalInterface
 interface HealthProbe {
     /**

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Judges network interfaces by what the kernel tells of them. A link that is lost is bad at once;
- * one that comes back is good when it has been there for a moment without a break, so that one that
- * flaps stays bad. Used on the event loop's thread.
+ * Derives the health of network interfaces from the kernel's link events. A link that is lost is
+ * bad at once; one that comes back is good when it has been there for a moment without a break, so
+ * that one that flaps stays bad. Used on the event loop's thread.
  */
 final class InterfaceMonitor {
     /** Longer than the pauses of a loose cable, shorter than anybody waits for. */

@@ -6,9 +6,9 @@ import heartbeat4j.core.step.Role;
 import java.util.Optional;
 
 /**
- * What the operator's commands know of one group, and what they are to learn next. Only one change
- * waits, the newest: of MASTER, BACKUP, MASTER, said while the commands for MASTER run, nothing is
- * left to tell.
+ * The role last reported to one group's notify commands, and the role to report next. Only one
+ * change waits, the newest: of MASTER, BACKUP, MASTER, said while the commands for MASTER run,
+ * nothing is left to tell.
  *
  * @param before what they knew before
  * @param told what they know, or are learning now

@@ -23,9 +23,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * Runs the operator's commands when this node becomes something else for a group: those of one
- * group one after the other, those of different groups side by side. Nobody waits for them, but the
- * end of the daemon for its last word.
+ * Runs the notify commands when this node's role for a group changes: in sequence within a group,
+ * in parallel across groups. Nobody waits for them, but the end of the daemon for its last word.
  */
 final class NotifyRunner implements AutoCloseable {
     /**

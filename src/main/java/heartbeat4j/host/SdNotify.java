@@ -7,7 +7,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 
-/** Tells systemd how the daemon is (sd_notify): "READY=1", "STOPPING=1", "STATUS=...". */
+/** Sends sd_notify messages to systemd: "READY=1", "STOPPING=1", "STATUS=...". */
 public final class SdNotify {
     private static final int AF_UNIX = 1;
     private static final int FAMILY_BYTES = 2;

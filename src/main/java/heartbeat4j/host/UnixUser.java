@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** The numbers of a user of this machine and of all its groups; Java itself tells only names. */
+/** The numeric user id and group ids of a local user, which Java offers only as names. */
 public record UnixUser(int userId, Set<Integer> groupIds) {
     /** A directory server that does not answer must not keep a node from starting. */
     private static final int SECONDS_MAX = 5;

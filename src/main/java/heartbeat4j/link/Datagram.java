@@ -4,8 +4,8 @@ import java.net.InetAddress;
 import java.util.Arrays;
 
 /**
- * One datagram as it came from the network, nothing in it checked yet. The bytes are an array,
- * since packets are parsed as bytes at once, thousands of them a second.
+ * One unverified datagram as it came from the network. The bytes are an array, since packets are
+ * parsed as bytes at once, thousands of them a second.
  *
  * @param bytes the whole datagram; the array belongs to the receiver
  * @param link the interface it came in on, as in Heartbeat's log lines

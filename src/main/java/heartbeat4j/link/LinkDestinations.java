@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where a link's packets go as things stand; another route means other sockets.
+ * The current destinations of a link's packets; a change requires new sockets.
  *
  * @param interfaceIndex changes when an interface is removed and made again
  * @param ways may be empty, when the only peer is this machine itself

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses the address of this machine from which a link speaks. The kernel may choose one that
- * moves between the nodes: a peer that has it as well drops such packets, and sockets lose their
- * source when it moves away.
+ * Chooses the local source address of a link. The kernel may choose one that moves between the
+ * nodes: a peer that has it as well drops such packets, and sockets lose their source when it moves
+ * away.
  */
 final class SourceAddressSelector {
     private final Devices devices;

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
 /**
- * Writes to one place of the log, on a thread of its own: a system log or a disk that stands still
- * holds up neither the other places nor the daemon. What it cannot take is dropped and counted.
+ * Writes to one log destination on its own thread, so that a blocked syslog or disk delays neither
+ * the other destinations nor the daemon. What it cannot take is dropped and counted.
  */
 final class AsyncSink {
     /** Lines that wait; beyond it, or beyond the characters, new ones are dropped. */

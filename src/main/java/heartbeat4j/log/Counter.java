@@ -1,6 +1,6 @@
 package heartbeat4j.log;
 
-/** What the daemon counts and drops, each with the words that operators read beside the number. */
+/** The daemon's statistics counters, each with its label. */
 public enum Counter {
     PACKETS_MALFORMED("malformed"),
     PACKETS_BAD_SIGNATURE("wrong signature"),

@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts since the start of the daemon; any thread may count and read. */
+/** The counter values since the daemon started; thread-safe. */
 public final class Counters {
     // Filled once, then only read: no lock is needed.
     private final Map<Counter, LongAdder> counts = new EnumMap<>(Counter.class);

@@ -14,8 +14,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Writes what operators are told, in the form of Heartbeat's log, to all places configured. Each
- * place has a thread of its own: none delays another one, and none a heartbeat.
+ * The daemon's log: writes lines in Heartbeat's format to every configured destination. Each place
+ * has a thread of its own: none delays another one, and none a heartbeat.
  */
 public final class Journal implements AutoCloseable {
     static final int DEBUG_LEVEL_MAX = 255;

@@ -12,7 +12,7 @@ import heartbeat4j.core.Notice;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;
 
-/** Leads what our code and its libraries log through SLF4J into the journal. */
+/** Routes SLF4J log events into the {@link Journal}. */
 public final class JournalAppender extends AppenderBase<ILoggingEvent> {
     /** Enough of a stack to find the place; deeper frames are left out. */
     private static final int FRAMES_MAX = 20;

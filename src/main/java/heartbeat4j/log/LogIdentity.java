@@ -1,7 +1,7 @@
 package heartbeat4j.log;
 
 /**
- * Who writes, as every log line shows it.
+ * The host, program and process that every log line names.
  *
  * @param host this machine's name, as {@code uname -n} prints it
  * @param program {@code heartbeat} for the daemon

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keeps a line that repeats, or many of one kind, from filling the disk: after the first few in a
- * period the rest is only counted, and the count is told when the period is over.
+ * Keeps repeated log lines from filling the disk: after the first few in a period the rest are
+ * counted, and the count is logged when the period ends.
  */
 final class RepeatSuppressor {
     static final int REPEATS_MAX = 10;

@@ -3,7 +3,7 @@ package heartbeat4j.log;
 import java.util.List;
 import java.util.Optional;
 
-/** One place that log lines go to; its failure never stops the daemon. */
+/** One log destination; its failure never stops the daemon. */
 interface Sink extends AutoCloseable {
     /** What operators call it, at the beginning of a sentence. */
     String name();

@@ -1,6 +1,8 @@
 package heartbeat4j.log;
 
-/** Passes a line on to the system's log; the caller of the journal supplies it. */
+/**
+ * Passes a line to the system log; the creator of the {@link Journal} supplies the implementation.
+ */
 @FunctionalInterface
 public interface Syslog {
     /**

@@ -10,8 +10,8 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * The host that a configuration is meant for, where it has all that the configuration names: an
- * import gives the same result on any machine.
+ * Models a host that has everything the configuration names, so that an import gives the same
+ * result on any machine.
  */
 record AssumedHostFacts(String nodeName) implements HostFacts {
     private static final int PORT = 694;

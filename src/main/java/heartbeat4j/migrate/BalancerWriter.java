@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Says in ldirectord's words what the virtual servers of one host do. */
+/** Translates the virtual servers of one host into ldirectord.cf directives. */
 final class BalancerWriter {
     /** Without an expression for the answer, ldirectord takes every name server for bad. */
     private static final String ANY_ADDRESS = ".";

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The lines of ha.cf that watch this node: scripts, processes, files and interfaces. */
+/** Writes the health check directives of ha.cf: scripts, processes, files and interfaces. */
 final class HealthDirectiveWriter {
     private final KeepalivedConfig host;
     private final List<ImportedGroup> units;

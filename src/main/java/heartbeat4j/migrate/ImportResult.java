@@ -7,7 +7,7 @@ import heartbeat4j.migrate.syntax.SyntaxProblem;
 import java.util.List;
 import java.util.Map;
 
-/** What came of an import. */
+/** The result of an import. */
 public sealed interface ImportResult {
     /** Something could not be read, so that nothing is to be written. */
     record Refused(List<SyntaxProblem> mistakes) implements ImportResult {

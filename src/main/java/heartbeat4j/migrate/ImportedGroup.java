@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Instances that move together: one line of haresources.
+ * VRRP instances that move together and become one line of haresources.
  *
  * @param sync the vrrp_sync_group that binds them, if there is one
  * @param resources what moves, at least one

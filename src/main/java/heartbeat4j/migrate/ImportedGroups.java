@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds out which instances move together, and which node is to have them. */
+/** Determines which VRRP instances move together, and their preferred node. */
 final class ImportedGroups {
     private final List<KeepalivedConfig> hosts;
     private final List<String> nodes;

@@ -6,7 +6,7 @@ import heartbeat4j.migrate.syntax.Remarks;
 
 import java.util.Optional;
 
-/** Tells of weights and failback settings that never did in keepalived what they say. */
+/** Reports weights and failback settings that never had their apparent effect in keepalived. */
 final class IneffectiveSettings {
     private IneffectiveSettings() {}
 

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 
-/** Finds out which instances of several hosts are one and the same, and numbers them. */
+/** Matches the VRRP instances of several hosts that are the same instance, and numbers them. */
 final class InstanceMatcher {
     /** The surest signs first. Within one host no two instances are the same. */
     private static final List<BiPredicate<VrrpInstance, VrrpInstance>> SIGNS =

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The lines of ha.cf by which the nodes hear each other. */
+/** Writes the heartbeat link directives of ha.cf. */
 final class LinkDirectiveWriter {
     /** A group for each virtual router, so that two clusters do not hear each other. */
     private static final String GROUP = "239.192.0.";

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who is to have something.
+ * The nodes that may own a group, in order of priority.
  *
  * @param nodes all of them, best first
  * @param lead by how much the priority of the first is higher than that of the second; absent when

@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The lines of ha.cf that run commands when a group comes, goes or cannot run here. */
+/** Writes the notify directives of ha.cf. */
 final class NotifyDirectiveWriter {
     private static final String MAIL = "/etc/ha.d/resource.d/MailTo";
 

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Says what is left to the operator of a new cluster, in the order in which it is done. */
+/** Lists the steps that remain for the operator after an import, in order. */
 final class OperatorTasks {
     private OperatorTasks() {}
 

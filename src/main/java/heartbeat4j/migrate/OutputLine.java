@@ -3,7 +3,7 @@ package heartbeat4j.migrate;
 import heartbeat4j.migrate.syntax.SourcePosition;
 
 /**
- * A line for a new file.
+ * A line of a generated file, with its origin.
  *
  * @param place where the old file says it
  */

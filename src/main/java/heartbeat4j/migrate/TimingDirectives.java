@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The times of ha.cf that find a dead node as fast as keepalived did.
+ * The ha.cf times that detect a dead node as fast as keepalived did.
  *
  * @param advertMillis between two advertisements of the instance that finds a dead node first
  */

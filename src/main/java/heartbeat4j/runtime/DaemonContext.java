@@ -24,7 +24,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What every part of a daemon works with: configuration, clock, log and loop. It knows no part. */
+/**
+ * The configuration, clock, log and event loop that all components of the daemon share. It knows no
+ * part.
+ */
 public final class DaemonContext {
     /** Below the configuration folder, as in Heartbeat. */
     public static final Path INIT_D = Path.of("/etc/init.d");

@@ -4,7 +4,7 @@ import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.control.clientapi.InProcessCommands;
 
 /**
- * How the daemon is started.
+ * The options with which the daemon was started.
  *
  * @param mainClass by which a running daemon is known in its command line
  * @param debug added to ha.cf's debug level

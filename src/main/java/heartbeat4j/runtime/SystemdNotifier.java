@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Tells systemd how the daemon is, where systemd has started it: that it serves, that it begins to
- * stop, why it does not start, and that its loop still turns. One that hangs is started again.
+ * Reports readiness, shutdown, start failures and event loop liveness to systemd, if systemd
+ * started the daemon. One that hangs is started again.
  */
 public final class SystemdNotifier {
     /** Two words may be late before a third one is missed. */

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * Takes over the addresses that a former daemon has left on this machine. A planned restart has
- * given them a long life; they lose what is beyond a usual lease before the new daemon promises no
- * more than that. Nothing is lengthened: that is for the first heartbeat.
+ * Adopts the virtual IPs that a previous daemon left on this host. A planned restart has given them
+ * a long life; they lose what is beyond a usual lease before the new daemon promises no more than
+ * that. Nothing is lengthened: that is for the first heartbeat.
  *
  * @param found addresses that are here
  * @param leased one of them has an end

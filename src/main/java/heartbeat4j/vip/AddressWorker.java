@@ -10,10 +10,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 
-/**
- * Adds, finds and removes addresses by itself, on a thread of its own and in batches: fifty are
- * there as soon as one.
- */
+/** Adds, finds and removes virtual IPs through netlink, in batches on its own thread. */
 public final class AddressWorker implements AutoCloseable {
     /**
      * One batch.

@@ -41,8 +41,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Tells the neighbours where our addresses are, at once and again and again, and looks whether they
- * heed it; on a thread of its own.
+ * Announces virtual IPs by gratuitous ARP or neighbour advertisement, repeats that, and verifies
+ * that neighbours follow; runs on its own thread.
  */
 final class AnnouncementScheduler implements AutoCloseable {
     /** So long a neighbour may take to answer. */

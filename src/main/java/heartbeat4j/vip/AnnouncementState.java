@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What has been told to the neighbours of one address of ours and what they do; belongs to one
+ * The announcements sent for one virtual IP and the neighbours' reaction to them; confined to one
  * thread.
  */
 final class AnnouncementState {

@@ -12,8 +12,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The interfaces of this machine as the kernel has told of them. One that was up in the daemon's
- * time and is not now was set down by somebody who wants it so. Used on the event loop's thread.
+ * The network interfaces of this host, as last reported by the kernel. One that was up in the
+ * daemon's time and is not now was set down by somebody who wants it so. Used on the event loop's
+ * thread.
  */
 public final class KnownInterfaces {
     // As large as what the kernel has.

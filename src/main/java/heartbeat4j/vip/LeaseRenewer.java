@@ -28,9 +28,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Asks the kernel to keep addresses, on a thread of its own and only on an order that came with a
- * heartbeat: a daemon that stands still keeps nothing, and a kernel that is slow holds up no
- * heartbeat.
+ * Renews the kernel lifetime of virtual IPs on its own thread, and only after a heartbeat: a hung
+ * daemon renews nothing, and a slow kernel delays no heartbeat.
  */
 public final class LeaseRenewer {
     /** At the bound an order is dropped: the next heartbeat brings another one. */

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The fields of a heartbeat in which a node of ours tells what its files say.
+ * The heartbeat fields that carry a {@link ConfigDigest}.
  *
  * <pre>
  * h4j_files  NAME=SUM ...   of what must agree, such as haresources=Zk3x0P times=...

@@ -12,7 +12,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
- * The fields of a heartbeat in which a node of ours tells how well it is; what is well is not said.
+ * The heartbeat fields that carry a {@link HealthReport}; healthy values are omitted.
  *
  * <pre>
  * h4j_health  1..4                      its own health, 4 is worst

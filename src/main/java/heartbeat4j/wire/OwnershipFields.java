@@ -16,8 +16,8 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * The fields of a heartbeat in which a node of ours tells how it stands to the groups. The lists
- * hold words with a blank between them:
+ * The heartbeat fields that carry an {@link OwnershipReport}. The lists hold words with a blank
+ * between them:
  *
  * <pre>
  * h4j_echo    NODE GENERATION BEAT ...                  numbers in hexadecimal

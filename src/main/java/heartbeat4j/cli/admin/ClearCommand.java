@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
 
 import java.util.concurrent.Callable;
 
-/** {@code ha clear}: an operator has repaired what kept a group from this node. */
+/** {@code ha clear}: clears a group's recorded failures on this node. */
 @Command(
         name = "clear",
         mixinStandardHelpOptions = true,

@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
 
 import java.util.concurrent.Callable;
 
-/** {@code ha fence}: resets a node, or says what that would do. */
+/** {@code ha fence}: fences a node, or shows what that would do. */
 @Command(
         name = "fence",
         mixinStandardHelpOptions = true,

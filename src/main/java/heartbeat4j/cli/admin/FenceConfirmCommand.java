@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
 
 import java.util.concurrent.Callable;
 
-/** {@code ha fence-confirm}: an operator vouches for a node being off. */
+/** {@code ha fence-confirm}: an operator confirms that a node is off. */
 @Command(
         name = "fence-confirm",
         mixinStandardHelpOptions = true,

@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
 
 import java.util.concurrent.Callable;
 
-/** {@code ha move}: an operator wants one group on one node. */
+/** {@code ha move}: moves a group to a node. */
 @Command(
         name = "move",
         mixinStandardHelpOptions = true,

@@ -24,7 +24,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Follows a command through the daemon's status, and prints each step of a group. */
+/** Polls the daemon's status while a command takes effect, and prints each step of a group. */
 public final class ProgressReporter {
     public static final Duration TIMEOUT = Duration.ofMinutes(15);
 

@@ -4,8 +4,8 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Words that stand, in what picocli writes for the shell's completion, for names that only the
- * running cluster knows; the build puts a question to it in their place.
+ * Placeholders in picocli's completion script for names that only the running cluster knows; the
+ * build replaces each with a query.
  */
 public final class CompletionPlaceholders {
     private CompletionPlaceholders() {}

@@ -5,7 +5,7 @@ import heartbeat4j.control.RuntimePaths;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Finds whom to ask: the daemon, or the observer where only that one runs. */
+/** Selects the control socket: the daemon's, or the observer's if only that runs. */
 public final class DaemonSocket {
     private DaemonSocket() {}
 

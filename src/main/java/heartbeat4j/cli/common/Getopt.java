@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads short switches as getopt(3) does, with its messages: scripts have long relied on switches
- * after parameters, joined switches and {@code --}.
+ * Parses short options as getopt(3) does, with its messages: scripts rely on options after
+ * operands, combined options and {@code --}.
  *
  * @param options the known ones found, in order
  * @param complaints getopt's line about each switch that is wrong; most programs stop at one

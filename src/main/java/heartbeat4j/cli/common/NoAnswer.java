@@ -5,7 +5,7 @@ import heartbeat4j.control.ControlResult;
 import java.time.Duration;
 
 /**
- * Why a request had no answer, in an operator's words.
+ * Why the daemon did not answer a request, worded for operators.
  *
  * @param reason cause and fix, to be set behind the command's name
  */

@@ -6,7 +6,7 @@ import heartbeat4j.control.ControlRequest;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** What an {@code ha} command wants of the daemon, as its words say it. */
+/** The daemon request that the arguments of an {@code ha} command stand for. */
 public sealed interface OperatorRequest {
     /**
      * It can be given.

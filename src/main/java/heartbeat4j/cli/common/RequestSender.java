@@ -12,7 +12,7 @@ import java.io.PrintWriter;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Gives the daemon an order, and says why it is not carried out. */
+/** Sends a request to the daemon, and reports why if it is not carried out. */
 public final class RequestSender {
     private RequestSender() {}
 

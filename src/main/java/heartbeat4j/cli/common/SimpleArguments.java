@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The arguments of an {@code ha} command as almost everybody writes them. Whatever else the command
- * line library understands, or complains of, is not plain.
+ * Parses the common forms of {@code ha} arguments without picocli. Whatever else the command line
+ * library understands, or complains of, is not plain.
  *
  * @param options values by the option's name; empty for a switch
  */

@@ -1,8 +1,8 @@
 package heartbeat4j.cli.common;
 
 /**
- * Knows whether a person looks at standard output. The launcher tests it, since Java's console
- * looks at standard input too.
+ * Detects whether standard output is a terminal. The launcher tests it, since Java's console looks
+ * at standard input too.
  */
 public final class Terminal {
     private Terminal() {}

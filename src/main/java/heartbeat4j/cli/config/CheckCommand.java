@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
-/** Judges the configuration files of a node and says in words what they mean. */
+/** {@code ha check}: validates a node's configuration files and describes their meaning. */
 @Command(
         name = "check",
         mixinStandardHelpOptions = true,

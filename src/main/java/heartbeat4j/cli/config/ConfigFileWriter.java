@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Writes configuration files into a folder, all of them or none, and loses no work there. */
+/** Writes configuration files into a directory, all or none, without losing existing files. */
 final class ConfigFileWriter {
     private static final int KEY_BYTES = 32;
     private static final Pattern KEY = Pattern.compile("(?m)^1 sha256 ([0-9a-f]{64})$");

@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.ToIntFunction;
 
-/** Makes heartbeat's files from those of keepalived. */
+/** {@code ha import}: converts a keepalived or ldirectord configuration. */
 @Command(
         name = "import",
         mixinStandardHelpOptions = true,

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/** Shows captured packets of the cluster in words and checks who signed them. */
+/** {@code ha decode}: prints captured cluster packets and verifies their signatures. */
 @Command(
         name = "decode",
         mixinStandardHelpOptions = true,

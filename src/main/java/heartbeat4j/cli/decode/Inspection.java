@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What was found out about one captured packet.
+ * The result of inspecting one captured packet.
  *
  * @param bytes its length
  * @param packet its fields, as far as they could be read

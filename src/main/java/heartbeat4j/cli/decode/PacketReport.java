@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Shows one inspected packet, to people as lines and to programs as JSON. */
+/** Formats one inspected packet as text or JSON. */
 public final class PacketReport {
     private static final String INDENT = "  ";
 

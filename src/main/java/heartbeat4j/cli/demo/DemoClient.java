@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Asks the floating address fifty times a second and tells which host answers, and the gaps. */
+/** Pings the virtual IP fifty times a second, and reports which host answers and the gaps. */
 final class DemoClient {
     /** The moment of an answer and its time-to-live. */
     private static final Pattern ANSWER = Pattern.compile("(\\d+) (6[56])");

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Watches one host from inside: the telling lines of its log, and its floating address. */
+/** Monitors one demo host: the relevant lines of its log, and its virtual IP. */
 final class DemoHostMonitor {
     private static final long POLL_MILLIS = 5;
 

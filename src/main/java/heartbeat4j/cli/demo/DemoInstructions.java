@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 
-/** Tells how to play with the hosts that "ha demo --keep" leaves running. */
+/** Prints how to use the hosts that "ha demo --keep" leaves running. */
 final class DemoInstructions {
     private DemoInstructions() {}
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Tells the demo: both alive, a power cut, the takeover, the return. */
+/** Runs the demo's steps: both nodes up, a power cut, the takeover, the return. */
 final class DemoScenario {
     /** Longer than any step takes, even with slow timings on a busy machine. */
     private static final Duration STEP_MAX = Duration.ofMinutes(2);

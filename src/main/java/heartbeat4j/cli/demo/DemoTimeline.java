@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** What happened since the last beginning, from several observers, in order of time. */
+/** The events of the current demo step, from several sources, in time order. */
 final class DemoTimeline {
     /** More would not be read by anybody; what comes later is dropped. */
     private static final int EVENTS_MAX = 40;

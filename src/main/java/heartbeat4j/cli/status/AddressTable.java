@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Writes what a status says of addresses, as rows of tables. */
+/** Formats the virtual IPs of a status as table rows. */
 final class AddressTable {
     private AddressTable() {}
 

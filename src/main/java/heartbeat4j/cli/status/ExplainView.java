@@ -14,7 +14,7 @@ import java.util.StringJoiner;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Puts what a daemon or an observer knows of one group or node into sentences. */
+/** Formats the explanation of one group or node, from a daemon's or an observer's status. */
 record ExplainView(StatusDocument document) {
     private static final int DECISIONS = 10;
 

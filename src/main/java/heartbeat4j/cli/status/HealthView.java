@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Writes what a status says of checks, and of commands that were told, as rows of tables. */
+/** Formats the health checks and notify commands of a status as table rows. */
 final class HealthView {
     private HealthView() {}
 

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 
-/** Lays out what an observer knows: what the cluster does beside what heartbeat4j would do. */
+/** Formats an observer's status: what the cluster does, compared with what heartbeat4j would do. */
 record ObserverView(StatusDocument document, StatusDocument.Observed observed, boolean coloured) {
     /** Ends without a newline. */
     String text() {

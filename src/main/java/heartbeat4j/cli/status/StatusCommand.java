@@ -16,7 +16,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 
-/** {@code ha status}: who lives, who runs what, and why. */
+/** {@code ha status}: shows the nodes, where each group runs, and why. */
 @Command(
         name = "status",
         description = "Shows nodes, links, resource groups and the last decisions.",

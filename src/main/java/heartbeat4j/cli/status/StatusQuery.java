@@ -12,7 +12,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
 
-/** Asks the daemon how things are, and says why when it gives no answer. */
+/** Requests the daemon's status, and reports why if there is no answer. */
 public final class StatusQuery {
     private StatusQuery() {}
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
 
-/** Lays a status out for people, and finds what needs their attention. */
+/** Formats a status for people, and finds the problems that need attention. */
 public record StatusView(StatusDocument document, boolean coloured) {
     /** Of services without a server; "ha director" has them all. */
     private static final int IDLE_NAMED = 10;

@@ -9,7 +9,7 @@ import heartbeat4j.core.policy.Tiebreaker;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Says when moves are held, and what two nodes promise with a tie-breaker. */
+/** Describes flap damping, and what a tie-breaker guarantees for two nodes. */
 final class DampingAndTiebreakerExplanation {
     private DampingAndTiebreakerExplanation() {}
 

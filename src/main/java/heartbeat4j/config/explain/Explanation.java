@@ -20,7 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Says in words what a configuration means; derived defaults are marked. */
+/** Describes the meaning of a configuration for {@code ha check}; derived defaults are marked. */
 public final class Explanation {
     private final Configuration configuration;
 

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Says what is looked after, how soon a failure is noticed, and what follows. */
+/** Describes the health checks, how soon they detect a failure, and what follows. */
 public final class HealthExplanation {
     private HealthExplanation() {}
 

@@ -7,7 +7,7 @@ import heartbeat4j.core.policy.Timing;
 
 import java.time.Duration;
 
-/** Says which lease addresses have, and how long two nodes can have one of them without it. */
+/** Describes the lease of virtual IPs, and how long two nodes can hold the same one without it. */
 final class LeaseExplanation {
     private static final String UNBOUNDED =
             "; when this daemon hangs or is killed, the other node takes its addresses while they"

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Judges the command at the end of a line: one that others could change is refused. */
+/**
+ * Validates the command at the end of a directive, and refuses one that other users could modify.
+ */
 final class CommandValidator {
     /** Of root on every distribution. */
     private static final List<String> FOLDERS =

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What the lines of ha.cf have said so far; the values of scalar directives by their name. */
+/** The mutable state of parsing ha.cf, with the values of scalar directives by name. */
 public final class ConfigDraft {
     /** Ping nodes and ping groups count too. */
     static final int NODES_MAX = 100;

@@ -11,7 +11,7 @@ import heartbeat4j.core.policy.Failback;
 import java.time.Duration;
 import java.util.List;
 
-/** Judges what several directives say together, and derives the times that were not given. */
+/** Validates combinations of directives, and derives the times that were not set. */
 public final class CrossChecks {
     private static final long INITDEAD_SHORT_MILLIS = 10_000;
 

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Takes the lines that keep a node from acting on too little: flap_damping and tiebreaker. */
+/** Parses {@code flap_damping} and {@code tiebreaker}. */
 final class DampingAndTiebreakerParser {
     /** Each of them is asked with every heartbeat; the rest is refused. */
     private static final int ADDRESSES_MAX = 8;

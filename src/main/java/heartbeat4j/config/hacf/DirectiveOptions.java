@@ -20,7 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The words {@code KEY=VALUE} of a line about health, and what else stands there. What is wrong is
+ * The {@code KEY=VALUE} options of a directive, and its remaining arguments. What is wrong is
  * reported; {@link #good()} tells in the end whether anything was.
  */
 final class DirectiveOptions {

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Takes the lines that say when groups go home: preempt_delay, and the times of auto_failback. */
+/** Parses {@code preempt_delay} and the time window of {@code auto_failback}. */
 final class FailbackDirectiveParser {
     private static final Duration DELAY_MAX = Duration.ofHours(24);
 

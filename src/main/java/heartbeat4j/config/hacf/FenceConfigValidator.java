@@ -7,7 +7,7 @@ import heartbeat4j.config.model.Problems.Place;
 
 import java.util.List;
 
-/** Judges what the lines about resetting nodes say together. */
+/** Validates the combination of fencing directives. */
 final class FenceConfigValidator {
     private static final List<String> STONITH = List.of("stonith", "stonith_host");
     private static final List<String> DEVICES =

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Takes the lines that say by what a node is reset. */
+/** Parses the directives that configure a fence device. */
 final class FenceDirectiveParser {
     private static final int HOST_MAX = 99;
 

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Warns of lines about health that are possible, and probably do not do what was meant. */
+/** Warns about health check directives that are valid but probably not what was intended. */
 final class HealthConfigValidator {
     /** A single bad answer within that time may be a busy moment. */
     private static final Duration HASTY = Duration.ofSeconds(10);

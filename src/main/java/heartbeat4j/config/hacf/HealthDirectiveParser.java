@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Takes the lines that say what is watched on this node, and who is told of changes. */
+/** Parses the health check and notify directives. */
 final class HealthDirectiveParser {
     /** More often a shell would be started all the time. */
     private static final Duration INTERVAL_MIN = Duration.ofMillis(100);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** What the lines about health have said so far; their groups are still words. */
+/** The health check directives parsed so far, with their group names still unresolved. */
 final class HealthDraft {
     final List<Tracked> tracked = new ArrayList<>();
     final List<Monitored> monitored = new ArrayList<>();

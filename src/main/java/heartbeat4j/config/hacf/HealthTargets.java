@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the groups and resources that lines of ha.cf name. */
+/** Resolves the group and resource names that ha.cf directives refer to. */
 public final class HealthTargets {
     /** Of a long haresources a message does not list all. */
     private static final int LISTED_MAX = 20;

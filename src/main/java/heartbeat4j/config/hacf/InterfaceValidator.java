@@ -6,7 +6,7 @@ import heartbeat4j.config.model.Problems.Place;
 
 import java.util.Optional;
 
-/** Judges the interface named by a medium line. */
+/** Validates the interface that a medium directive names. */
 final class InterfaceValidator {
     /** Of a second name; the main one has 15 at most. */
     private static final int LENGTH_MAX = 127;

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Takes the directives whose arguments are the words of the whole line. */
+/** Parses the directives that take the whole line as their arguments. */
 final class LineDirectives {
     private static final int CLIENT_NAME_MAX = 31;
     private static final int USER_MAX = 63;

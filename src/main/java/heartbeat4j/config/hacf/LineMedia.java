@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Takes the media whose arguments are the words of the line. */
+/** Parses the medium directives that take the whole line as their arguments. */
 final class LineMedia {
     /** Beyond it a packet would leave the site; Heartbeat has the same limit. */
     private static final int HOPS_MAX = 4;

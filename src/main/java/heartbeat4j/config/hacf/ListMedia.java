@@ -12,7 +12,7 @@ import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.util.Optional;
 
-/** Takes one value of a medium directive that has a list of values: bcast, serial, ping, ping6. */
+/** Parses one value of a medium directive that takes a list: bcast, serial, ping, ping6. */
 final class ListMedia {
     private final ConfigDraft draft;
 

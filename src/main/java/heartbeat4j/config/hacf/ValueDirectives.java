@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Takes one value of a directive that has a list of values; for scalars the last one wins. */
+/** Parses one value of a directive that takes a list; for scalars the last value wins. */
 final class ValueDirectives {
     private static final List<String> BAUDS =
             List.of("9600", "19200", "38400", "57600", "115200", "230400", "460800");

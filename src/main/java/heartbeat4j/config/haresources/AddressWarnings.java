@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Warns of addresses in haresources that cannot be added, or that nobody could reach. */
+/** Warns about virtual IPs in haresources that cannot be added or would be unreachable. */
 final class AddressWarnings {
     /** What the kernel keeps of a label. */
     private static final int LABEL_BYTES_MAX = 15;

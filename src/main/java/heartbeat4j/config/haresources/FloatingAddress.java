@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * An address of haresources that can be one.
+ * A syntactically valid virtual IP of haresources.
  *
  * @param place its line
  * @param text as written there

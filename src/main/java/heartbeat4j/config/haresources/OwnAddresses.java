@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds floating addresses that are a node's own one: stopping their group takes that host off the
- * network, and so does taking them over.
+ * Finds virtual IPs that are also a node's own address: stopping or taking over their group would
+ * take that host off the network.
  *
  * <p>That an address is on an interface proves nothing, since a daemon that was killed or exchanged
  * leaves floating ones there. An error needs two signs that do not go together with a floating

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Warns of resources that are accepted at start and fail, or surprise, when they are needed. */
+/** Warns about resources that are accepted at startup but would fail or surprise at a takeover. */
 final class ResourceWarnings {
     private static final String PATTERN_CHARACTERS = "+()[]{}*?|^$\\";
 

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** What this host starts by itself at boot: by systemd, or by links of the runlevels. */
+/** Finds the services that this host starts at boot, through systemd or runlevel links. */
 public final class BootServices {
     private static final Pattern START_LINK = Pattern.compile("S\\d\\d(.+)");
 

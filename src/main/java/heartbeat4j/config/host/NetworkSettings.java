@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The fixed addresses that the files of this host's network programs give it at boot, and the names
- * of /etc/hosts: ifupdown, netplan, systemd-networkd, NetworkManager, ifcfg files, dhcpcd.
+ * Reads the static addresses in this host's network configuration (ifupdown, netplan,
+ * systemd-networkd, NetworkManager, ifcfg files, dhcpcd) and the names in /etc/hosts.
  */
 public final class NetworkSettings {
     private static final List<String> FILES =

@@ -3,7 +3,7 @@ package heartbeat4j.config.host;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.model.Problems.Place;
 
-/** Warns of files by which somebody else could have commands run as root. */
+/** Warns about files through which another user could run commands as root. */
 public final class SafeFiles {
     private SafeFiles() {}
 

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Walks to a program as the kernel does, link by link, and finds everything on the way by which
- * another user could change what is run.
+ * Follows a program's path link by link, as the kernel does, and finds every place where another
+ * user could change what runs.
  */
 public final class SafeProgram {
     /** As many as the kernel follows. */

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What is done around an address beside its script.
+ * The ha.cf settings for virtual IPs, such as conflict probes and announcements.
  *
  * @param probe so long the neighbours are asked for an address before it is taken; absent: they are
  *     not asked

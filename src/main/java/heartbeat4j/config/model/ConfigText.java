@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Cuts and shows the texts of configuration files, whose characters stand for single bytes. */
+/**
+ * Splits and formats the text of configuration files, in which each character stands for one byte.
+ */
 public final class ConfigText {
     /** Heartbeat reads lines with a buffer of this size; the rest counts as a new line. */
     public static final int PIECE_BYTES_MAX = 5119;

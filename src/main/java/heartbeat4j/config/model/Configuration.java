@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Everything that ha.cf, authkeys and haresources say, checked.
+ * The validated content of ha.cf, authkeys and haresources.
  *
  * @param nodes all members in ha.cf order, this one included
  * @param media in ha.cf order, without repetitions

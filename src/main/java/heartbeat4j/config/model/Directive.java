@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A word of ha.cf.
+ * A directive of ha.cf, with its syntax and default.
  *
  * @param wholeLine its arguments are the words of the line, separated by white space alone;
  *     otherwise it has a list of values, separated by white space and commas

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What ha.cf says about resetting nodes.
+ * The fencing settings of ha.cf.
  *
  * @param delay as in {@link FenceDevice}
  */

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** By what ha.cf has a node reset. */
+/** The kind of fence device that ha.cf configures. */
 public sealed interface FenceMethod {
     /** For people; names no secret. */
     String name();

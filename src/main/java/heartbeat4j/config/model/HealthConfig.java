@@ -12,8 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What ha.cf says about health: what is watched on this node, when groups go home, and which
- * commands are told of changes.
+ * The ha.cf settings for health checks, failback and notify commands.
  *
  * @param addressInterfaces each interface to which an address of haresources belongs is watched too
  * @param failbackWindow only in these hours of the day groups go home by themselves

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** The facts about this machine that a verdict on the configuration depends on. */
+/** The facts about this host that configuration validation depends on. */
 public interface HostFacts {
     /** As {@code uname -n} prints it, unless a nodeinfo file says otherwise. */
     String nodeName();

@@ -9,7 +9,10 @@ import java.net.Inet6Address;
 import java.util.List;
 import java.util.Optional;
 
-/** One medium line of ha.cf. The interfaces may come and go while the daemon runs. */
+/**
+ * One heartbeat medium of ha.cf, such as a {@code ucast} or {@code ping} line. The interfaces may
+ * come and go while the daemon runs.
+ */
 public sealed interface MediumConfig {
     /** Where the host knows no service ha-cluster. */
     int UDPPORT_DEFAULT = 694;

@@ -4,7 +4,7 @@ import static heartbeat4j.core.Invariants.check;
 
 import java.time.Duration;
 
-/** How something on this node is looked at. */
+/** What a local health check tests. */
 public sealed interface Probe {
     /**
      * A command of the operator's own; exit code 0 is good. Checks with the very same one, times

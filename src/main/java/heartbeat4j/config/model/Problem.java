@@ -5,7 +5,7 @@ import static heartbeat4j.core.Invariants.check;
 import java.util.Comparator;
 
 /**
- * One thing that is wrong or worth knowing in a file; never shows a key of authkeys.
+ * One error, warning or note about a configuration file; it never contains a key of authkeys.
  *
  * @param line from 1; 0 means the file as a whole
  */

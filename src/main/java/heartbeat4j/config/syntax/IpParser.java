@@ -8,7 +8,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Optional;
 
-/** Reads IP addresses without asking a name server. */
+/** Parses IP addresses without a DNS lookup. */
 public final class IpParser {
     private IpParser() {}
 

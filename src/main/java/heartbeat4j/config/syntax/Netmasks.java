@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
-/** Netmasks, and what they make of an address. */
+/** Parses netmasks and applies them to addresses. */
 public final class Netmasks {
     private Netmasks() {}
 

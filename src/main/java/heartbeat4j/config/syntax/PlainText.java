@@ -4,8 +4,8 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Undoes how Windows and old Macintosh programs save a text, so that the readers see plain lines.
- * As in all configuration files, characters stand for single bytes.
+ * Normalises text saved by Windows and classic Mac OS programs into plain lines. As in all
+ * configuration files, characters stand for single bytes.
  */
 public final class PlainText {
     private static final String MARK = "\u00ef\u00bb\u00bf";

@@ -6,7 +6,9 @@ import heartbeat4j.config.model.Problems.Place;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Blanks, quotation marks and dashes that web pages and text programs put into a line. */
+/**
+ * Detects typographic spaces, quotation marks and dashes pasted from web pages and word processors.
+ */
 public final class Typography {
     /** As bytes. */
     private static final Pattern CHARACTERS =

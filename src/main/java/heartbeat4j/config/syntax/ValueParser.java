@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads times, booleans and numbers by the rules of Heartbeat's C functions. */
+/** Parses times, booleans and numbers by the rules of Heartbeat's C functions. */
 public final class ValueParser {
     /** Longer times are refused: nobody means them, and sums of them must not overflow. */
     static final long MILLIS_MAX = 3650L * 24 * 3600 * 1000;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Answers what clients ask about nodes, links, parameters and resources, in Heartbeat's words. */
+/** Answers client queries about nodes, links, parameters and resources, in Heartbeat's format. */
 final class ClientAnswers {
     static final String OK = "OK";
     static final String MORE = "ok/more";

@@ -10,7 +10,7 @@ import heartbeat4j.wire.Encoding;
 import java.util.List;
 import java.util.Optional;
 
-/** What the client desk needs of the daemon; called on the event loop's thread. */
+/** What the client API needs from the daemon; called on the event loop's thread. */
 public interface ClientApiContext {
     StatusDocument status();
 

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Serves the client programs as Heartbeat does: signs them on, answers, sends what named clients
- * say and tells all of them what happens. Everything here runs on the event loop's thread.
+ * Serves client programs as Heartbeat does: signs them on, answers queries, forwards the messages
+ * of named clients, and delivers cluster events. Everything here runs on the event loop's thread.
  */
 public final class ClientApiService {
     private static final int SIGKILL = 9;

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The connection of one client program. What is sent waits in a bounded queue, so that a client
- * that does not read holds up nobody.
+ * The daemon's connection to one client program. What is sent waits in a bounded queue, so that a
+ * client that does not read holds up nobody.
  */
 public final class ClientChannel implements ConnectionSlot {
     /** On reaching one of both, {@link #send} refuses and the caller disconnects the client. */

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A program's side of the client socket, of our daemon or Heartbeat's: signs on without a name and
- * asks. It waits as long as the daemon takes; its caller sets the limit.
+ * The client side of the client API, for this daemon or Heartbeat's: signs on anonymously and sends
+ * queries. It waits as long as the daemon takes; its caller sets the limit.
  */
 public final class ClientConnection implements AutoCloseable {
     /** What came of signing on. */

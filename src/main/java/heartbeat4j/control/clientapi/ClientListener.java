@@ -1,6 +1,6 @@
 package heartbeat4j.control.clientapi;
 
-/** Hears what client programs do; called on their threads. */
+/** Receives the events of client connections; called on their threads. */
 public interface ClientListener {
     /** It hung up, and Heartbeat's word for that. */
     String END = "EOF";

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What client and daemon say to each other: fields as in a packet, unsigned. */
+/** A client API message: fields as in a packet, but unsigned. */
 public record ClientMessage(List<Field> fields) {
     static final String REQUEST = "hbapi-req";
     static final String RESPONSE = "hbapi-resp";

@@ -1,6 +1,6 @@
 package heartbeat4j.control.clientapi;
 
-/** A program on the client socket: who it said it is, and what it wants to hear. */
+/** A signed-on client program: its name and the messages that it subscribes to. */
 final class ClientProgram {
     /** Bits of the filter, as Heartbeat's clients know them. */
     static final int NEWS = 0x01;

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
-/** Judges who may sign on, in Heartbeat's order and with its words for each refusal. */
+/** Authorises a sign-on, with Heartbeat's order of checks and its refusal texts. */
 final class ClientSignOn {
     /** Ours: a program that promises to ask only, and gets no news. */
     static final String ONLY_ASKS = "h4j_asks";

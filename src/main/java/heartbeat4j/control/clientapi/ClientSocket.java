@@ -19,8 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
 /**
- * Heartbeat's socket for client programs: its threads cut bytes into messages and hand them over.
- * Everybody may connect; who may sign on is judged behind it.
+ * Listens on Heartbeat's client API socket, and splits each client's bytes into messages. Everybody
+ * may connect; who may sign on is judged behind it.
  */
 public final class ClientSocket implements AutoCloseable {
     /** For one more, another one has to leave, and this is said: see {@link ConnectionSlot}. */

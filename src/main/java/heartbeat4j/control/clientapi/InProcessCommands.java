@@ -6,7 +6,7 @@ import heartbeat4j.control.DaemonEndpoint;
 import java.util.List;
 import java.util.Optional;
 
-/** Runs commands within the daemon, for callers that so need no Java of their own. */
+/** Runs commands inside the daemon, so that their callers need not start a JVM. */
 public interface InProcessCommands {
     /** What the caller's own process would have asked; its rights are those of the caller. */
     interface Daemon extends DaemonEndpoint {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/** Writes and reads what a status says of addresses. */
+/** Writes and reads the virtual IP part of the status JSON. */
 final class AddressJson {
     private AddressJson() {}
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Writes what a node thinks of itself as JSON, and reads it back. */
+/** Writes and reads the node's own condition in the status JSON. */
 final class ConditionJson {
     private ConditionJson() {}
 

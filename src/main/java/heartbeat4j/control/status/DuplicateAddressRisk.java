@@ -7,8 +7,8 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
- * Says for how long two nodes can have one address, as it is with the addresses that this host has:
- * the rules know of leases, but a script of an operator's own may know of none.
+ * Describes how long two nodes can hold the same virtual IP, given this host's address scripts: a
+ * custom script may not support leases.
  */
 final class DuplicateAddressRisk {
     private DuplicateAddressRisk() {}

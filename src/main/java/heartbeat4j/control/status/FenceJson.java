@@ -5,7 +5,7 @@ import com.google.gson.JsonObject;
 
 import java.util.OptionalLong;
 
-/** Writes and reads what a status says of resets. */
+/** Writes and reads the fencing part of the status JSON. */
 final class FenceJson {
     private FenceJson() {}
 

@@ -11,7 +11,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * Something that a node watches on itself.
+ * The state of one local health check.
  *
  * @param good absent before the first answer
  * @param sinceMillis for so long it has been that

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/** Writes and reads what a status says of checks, and of commands that were told. */
+/** Writes and reads the health checks and notify commands in the status JSON. */
 final class HealthJson {
     private HealthJson() {}
 

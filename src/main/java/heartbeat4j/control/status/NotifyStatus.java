@@ -3,7 +3,7 @@ package heartbeat4j.control.status;
 import java.util.OptionalLong;
 
 /**
- * The last command that was told what a node is for a group.
+ * The last notify command that ran for a group.
  *
  * @param role MASTER, BACKUP, FAULT or STOP
  * @param outcome how it ended: the exit code, and what it said last; empty while it runs

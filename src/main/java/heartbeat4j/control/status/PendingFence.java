@@ -5,7 +5,7 @@ import heartbeat4j.core.status.Status;
 import java.util.OptionalLong;
 
 /**
- * A node whose groups are not taken before it was reset.
+ * A node whose groups are not taken over until it has been fenced.
  *
  * @param device that should do it, or the node that has it
  * @param attempt the number of the present attempt, or of the next one

@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The answer to {@code status}: what the core knows plus what only the daemon does, in plain words
- * and numbers. {@link StatusJson} writes and reads it.
+ * The answer to {@code status}: the state of the core and of the daemon, in plain strings and
+ * numbers. {@link StatusJson} writes and reads it.
  *
  * @param holdings none, local, foreign or all; what {@code cl_status rscstatus} says when settled
  * @param nodes cluster members and ping nodes in ha.cf order

@@ -35,7 +35,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Whether the nodes have read the same haresources, and what of ours must wait while they have not.
+ * Detects haresources mismatches between nodes, and holds back starts that are unsafe during one.
  * Nodes tell each other sides or group names, which mean the same only then. While the files
  * differ, each tells besides which resources may run there and which it wants, and starts none that
  * another one may run, nor any that the others have not heard it wants.

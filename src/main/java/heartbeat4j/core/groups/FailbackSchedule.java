@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Says when groups may go back to a node that is well again: after a while, or in certain hours.
+ * Decides when groups may fail back to a recovered node: after a delay, or within a time window.
  */
 public final class FailbackSchedule {
     private HealthRules rules;

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.OptionalInt;
 
 /**
- * Judges this node's own punctuality, so that a stall of ours is never taken for the death of a
- * peer, and a long one makes us assume that the peers took over.
+ * Detects stalls of this node, so that one is never mistaken for a peer's death, and after a long
+ * one the peers are assumed to have taken over.
  */
 public final class StallDetector {
     /** How late this node was for the moment it wanted to be woken at. */

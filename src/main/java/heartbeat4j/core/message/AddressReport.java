@@ -3,7 +3,7 @@ package heartbeat4j.core.message;
 import java.util.OptionalInt;
 
 /**
- * What a node says in each heartbeat of the addresses of the cluster.
+ * What a heartbeat reports about the sender's handling of virtual IPs.
  *
  * @param lease so many seconds its own live without a refresh; empty where they stay
  * @param asks it takes an address only when nobody answers for it any more, or when the lease of

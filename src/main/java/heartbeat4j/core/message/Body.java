@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** What a message says, one record for each message type of Heartbeat 3 that the rules know. */
+/**
+ * The content of a message, with one record for each Heartbeat 3 message type that the core
+ * handles.
+ */
 public sealed interface Body {
     /**
      * {@code status}: the heartbeat.

@@ -2,7 +2,7 @@ package heartbeat4j.core.message;
 
 import heartbeat4j.core.NodeName;
 
-/** What client programs on this machine hear of the cluster, as Heartbeat tells its clients. */
+/** A cluster event for local client API programs, as Heartbeat delivers it. */
 public sealed interface ClientEvent {
     /**
      * A numbered message of any node, this one included, that was not heard before, or that a ping

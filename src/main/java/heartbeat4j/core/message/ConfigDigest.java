@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a node of ours says of the files it has read, so that others notice where theirs differ.
+ * The configuration checksums in a heartbeat, by which peers detect that their files differ.
  *
  * @param sums of what must agree, by its name; empty from a node that says nothing
  * @param held said while the files differ, and while what runs is not yet as they say

@@ -6,7 +6,7 @@ import heartbeat4j.core.NodeName;
 import java.util.List;
 
 /**
- * What a node of ours says of resets in each heartbeat; C nodes ignore it.
+ * What a heartbeat reports about fencing; Heartbeat 3 ignores it.
  *
  * @param able it has a device by which it could reset others
  * @param me it wants to be reset itself: something of it does not stop

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How much worse than a perfect one a node is for each group, by what it watches there.
+ * A node's penalty for each group, from its failed weighted health checks.
  *
  * @param others for all groups that are not named
  * @param named for these it is worse still

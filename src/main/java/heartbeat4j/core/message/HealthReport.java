@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a node of ours says of itself in each heartbeat, for those who think of giving it a group.
+ * What a heartbeat reports about the sender's health, for peers that might give it a group.
  *
  * @param health its own, 0 is well
  * @param unfit of these sides, seen from itself, a group did not start there lately

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What goes over the wire: who says it, what is said, and further text fields that a sender added.
+ * A cluster message: its sender, its body, and any extra text fields.
  *
  * @param extra text fields beyond those that header and body stand for, in their order
  */

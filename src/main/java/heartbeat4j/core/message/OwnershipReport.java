@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node says in each heartbeat: how it stands to every group, whom it votes for, and which
- * heartbeats of the others it has heard.
+ * What a heartbeat reports about ownership: the sender's claim and vote for every group, and the
+ * peer heartbeats that it has received.
  *
  * @param ready it takes groups: joined, not leaving, no witness
  * @param quorate a majority hears it and is heard by it; in a pair, false while it misses both the

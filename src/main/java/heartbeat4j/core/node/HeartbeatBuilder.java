@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** What this node says of itself in each heartbeat. */
+/** Builds the content of this node's heartbeats. */
 final class HeartbeatBuilder {
     private final Membership membership;
     private final OwnershipProtocol takeover;

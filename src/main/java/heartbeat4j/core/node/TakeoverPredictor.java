@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Sees groups coming: what takes time before they may be started here is done in the last part of
- * their owner's silence, or while it stops them, and not after it.
+ * Predicts takeovers, so that slow preparation runs at the end of the owner's silence, or while it
+ * stops its groups, instead of afterwards.
  */
 final class TakeoverPredictor {
     private final Membership membership;

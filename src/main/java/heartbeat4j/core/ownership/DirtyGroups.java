@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Tells which groups have to be judged anew in a step. Among many nodes hundreds of heartbeats come
- * in a second, and nearly all say what the one before has said: then only those groups are looked
- * at of which something is new, or that are under way.
+ * Tracks which groups must be evaluated again in a step. Among many nodes hundreds of heartbeats
+ * come in a second, and nearly all say what the one before has said: then only those groups are
+ * looked at of which something is new, or that are under way.
  */
 final class DirtyGroups {
     /**

@@ -14,7 +14,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Stands before other rules, and leaves to them whatever it does not override. */
+/**
+ * A base for decorators of an {@link OwnershipProtocol}: it delegates every method that is not
+ * overridden.
+ */
 public abstract class ForwardingOwnership implements OwnershipProtocol {
     protected abstract OwnershipProtocol rules();
 

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * What a peer that knows only sides would say now if it spoke as ours do.
+ * The ownership report that a peer which knows only local and foreign resources would send if it
+ * spoke this protocol.
  *
  * @param informed it has told this life of ours how it stands
  * @param ready it would take what is offered to it

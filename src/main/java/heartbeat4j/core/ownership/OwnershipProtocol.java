@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which groups this node holds. After every event what it should hold is derived anew from
+ * Decides which groups this node owns. After every event what it should hold is derived anew from
  * what is known, so that nothing depends on one message having arrived.
  */
 public interface OwnershipProtocol {

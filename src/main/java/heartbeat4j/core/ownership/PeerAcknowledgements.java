@@ -5,7 +5,7 @@ import heartbeat4j.core.NodeName;
 import java.util.Optional;
 
 /**
- * What the other nodes that live have heard of this one.
+ * Which of this node's heartbeats the live peers have acknowledged.
  *
  * @param heardBeat the number of our newest heartbeat that all of them have heard; 0 for none
  * @param hasty one that takes over after its own deadtime, whatever we ask for: a Heartbeat 3

@@ -29,7 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** What another node has told of each group, and whether it hears us. */
+/** What a peer has reported about each group, and whether it receives this node's heartbeats. */
 final class PeerOwnershipState implements OnlyPeer {
     private static final Map<GroupName, OwnershipReport.Word> NOTHING = new LinkedHashMap<>();
 

@@ -37,7 +37,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Decides which groups this node holds: those for which a majority of all members votes, renewed
+ * Decides which groups this node owns: those for which a majority of all members votes, renewed
  * with every heartbeat. A node from which the majority is cut off stops its groups before the
  * others may take them. Of two nodes, and without quorum, a group is taken when all agree that are
  * heard; there a tie-breaker may say who is cut off.

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.OptionalInt;
 
 /**
- * How long the addresses of a node stay when its daemon does not refresh them any more, as ha.cf
- * orders it with {@code address_lease}. They are renewed only directly after a heartbeat.
+ * The {@code address_lease} directive: how long a node's virtual IPs remain after its daemon stops
+ * renewing them. They are renewed only directly after a heartbeat.
  */
 public sealed interface AddressLease {
     /**

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * Something on this node that is looked at again and again, and what follows when it is bad.
+ * A periodic local health check, with its thresholds and the consequence of failure.
  *
  * @param fall so many bad answers in a row make it bad
  * @param rise so many good ones in a row make it good again

@@ -5,7 +5,7 @@ import static heartbeat4j.core.Invariants.check;
 import java.time.Duration;
 
 /**
- * The device by which this node resets a dead one, as far as the rules need it.
+ * The properties of this node's fence device that the protocol needs.
  *
  * @param name for people: the type of a stonith device, or the command
  * @param limit of one attempt; on reaching it the attempt is ended and counts as failed

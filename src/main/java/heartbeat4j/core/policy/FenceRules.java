@@ -3,7 +3,7 @@ package heartbeat4j.core.policy;
 import java.util.Optional;
 
 /**
- * How a cluster makes sure that something does not run any more.
+ * The fencing policy: how the cluster ensures that a resource no longer runs.
  *
  * @param device resets dead nodes; without one their groups are taken unprotected
  * @param stopFailure what follows when a resource of this node does not stop

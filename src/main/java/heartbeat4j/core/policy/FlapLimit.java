@@ -5,8 +5,8 @@ import static heartbeat4j.core.Invariants.check;
 import java.time.Duration;
 
 /**
- * How often a group may move before moves that nobody needs are held, as ha.cf orders it with
- * {@code flap_damping}.
+ * The {@code flap_damping} directive: how often a group may move before optional moves are
+ * suppressed.
  *
  * @param moves in {@code period}; 0 never holds anything
  */

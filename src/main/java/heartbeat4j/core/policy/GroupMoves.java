@@ -5,7 +5,9 @@ import heartbeat4j.core.resource.Group;
 
 import java.util.List;
 
-/** Whether the groups of a node stay together; where two nodes differ, the first word holds. */
+/**
+ * Whether a node's groups move together; if two nodes differ, the constant listed first applies.
+ */
 public enum GroupMoves {
     /** Together, and in the words of a Heartbeat: the other node knows no others. */
     AS_HEARTBEAT,

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What makes a node fit for groups, and when a group goes back to a node that is fit again.
+ * The health checks and monitors of this node, and when a group fails back to a recovered node.
  *
  * @param monitors at most one for a group as a whole, and one for each of its resources
  * @param preemptDelay so long a returned or recovered node must have been well before groups go

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The {@code status} of running resources is asked again and again.
+ * A periodic {@code status} check of running resources.
  *
  * @param resource the only one that is asked; absent: all of the group, left to right
  * @param interval from the answer of a resource to the next question to it

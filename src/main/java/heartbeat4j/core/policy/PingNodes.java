@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The ping nodes of ha.cf: hosts without our software whose answers show whether the network works.
+ * The ping nodes of ha.cf: hosts outside the cluster whose replies show whether the network works.
  *
  * @param nodes in ha.cf order
  * @param deadping silence after which one of them is dead

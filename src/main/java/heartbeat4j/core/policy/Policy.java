@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The checked rules of one cluster, as this node sees them.
+ * The validated cluster configuration that the core works with, from this node's viewpoint.
  *
  * @param nodes all cluster members in ha.cf order, this one included
  * @param pings known to this node alone; they never own anything

@@ -5,7 +5,7 @@ import heartbeat4j.core.NodeName;
 import java.util.List;
 
 /**
- * Who may own anything in a cluster of more than two members.
+ * The quorum settings of a cluster with more than two members.
  *
  * @param required only those whom a majority of all members hears; otherwise whoever it can reach
  * @param witnesses members that vote and never own anything

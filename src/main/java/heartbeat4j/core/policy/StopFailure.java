@@ -1,6 +1,6 @@
 package heartbeat4j.core.policy;
 
-/** What follows when a resource does not stop, as ha.cf orders it with {@code on_stop_failure}. */
+/** The {@code on_stop_failure} directive: what follows when a resource fails to stop. */
 public enum StopFailure {
     /** This machine reboots at once, and with it whatever does not stop. */
     REBOOT,

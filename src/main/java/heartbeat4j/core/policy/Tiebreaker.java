@@ -5,8 +5,8 @@ import heartbeat4j.core.NodeName;
 import java.util.List;
 
 /**
- * Hosts without our software that decide between two nodes that miss each other, as ha.cf names
- * them with {@code tiebreaker ping}.
+ * The {@code tiebreaker ping} directive: hosts outside the cluster that decide between two nodes
+ * that have lost contact.
  */
 public record Tiebreaker(List<NodeName> addresses) {
     public static final Tiebreaker NONE = new Tiebreaker(List.of());

@@ -6,9 +6,9 @@ import heartbeat4j.core.Moment;
 import java.time.Duration;
 
 /**
- * How long a vote can be relied on. A voter keeps its vote for a silent node for {@code wait} after
- * the last heartbeat it has heard of it; the node itself relies on the vote for a little less than
- * half of that after it has sent that heartbeat, and stops its groups in the rest.
+ * How long a vote is valid. A voter keeps its vote for a silent node for {@code wait} after the
+ * last heartbeat it has heard of it; the node itself relies on the vote for a little less than half
+ * of that after it has sent that heartbeat, and stops its groups in the rest.
  */
 public final class VoteLease {
     /** A vote has to outlive a few lost heartbeats: half of so many keepalives. */

@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What a resource says to the script of an address, taken apart as the scripts IPaddr, IPaddr2 and
- * IPv6addr do; the manual of haresources lists the forms. The parts are texts: whether they are
- * sound is for the reader. Each is empty where nothing is written.
+ * The argument of an address resource, split as the scripts IPaddr, IPaddr2 and IPv6addr split it;
+ * the haresources manual page lists the forms. The parts are texts: whether they are sound is for
+ * the reader. Each is empty where nothing is written.
  *
  * @param v6 the address is to be read as IPv6
  * @param mask number of bits, or dotted

@@ -3,8 +3,8 @@ package heartbeat4j.core.resource;
 import java.util.List;
 
 /**
- * Which addresses the daemon adds, finds and removes by itself: those whose scripts stand as they
- * were shipped. Nothing between such addresses depends on their order.
+ * The virtual IPs that the daemon adds, finds and removes itself, because their scripts are
+ * unmodified. Nothing between such addresses depends on their order.
  *
  * @param scripts names of scripts for IPv4 addresses
  * @param scriptsV6 the same for IPv6 addresses

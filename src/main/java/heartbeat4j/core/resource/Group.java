@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Resources that live together: started left to right, stopped right to left.
+ * A resource group: resources that run on the same node, started left to right and stopped right to
+ * left.
  *
  * @param order the nodes of its haresources line, best first; one alone is only preferred
  */

@@ -1,6 +1,6 @@
 package heartbeat4j.core.resource;
 
-/** Numbers the script runs of one daemon life. */
+/** Identifies one script run within a daemon generation. */
 public record JobId(long number) implements Comparable<JobId> {
     @Override
     public int compareTo(JobId other) {

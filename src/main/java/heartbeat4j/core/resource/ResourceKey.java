@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * What a resource is, however it is written: {@code 192.0.2.10/24/eth0} and {@code
- * IPaddr2::192.0.2.10/255.255.255.0/eth0:1} are the same.
+ * The canonical form of a resource: {@code 192.0.2.10/24/eth0} and {@code
+ * IPaddr2::192.0.2.10/255.255.255.0/eth0:1} have the same key.
  *
  * @param what may run on one node only: an address, or a script with its arguments
  * @param place where on that node; an address with another mask or interface is put anew

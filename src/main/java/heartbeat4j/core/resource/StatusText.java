@@ -3,7 +3,7 @@ package heartbeat4j.core.resource;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Reads what a script's status answers. */
+/** Interprets the output of a script's {@code status} call. */
 public final class StatusText {
     private static final Pattern NOT_RUNNING =
             Pattern.compile("[Nn][Oo][Tt] .*[Rr]unning", Pattern.DOTALL);

@@ -1,6 +1,6 @@
 package heartbeat4j.core.resource;
 
-/** What a resource script is asked to do; the last argument of its command line. */
+/** The operation that a resource script is called with, as its last argument. */
 public enum Verb {
     START("start"),
     STOP("stop"),

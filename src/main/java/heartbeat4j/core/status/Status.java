@@ -19,7 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a node knows and has decided at one moment; {@code ha status} shows it.
+ * A snapshot of a node's state and decisions, which {@code ha status} shows.
  *
  * @param state of this node: init, up or active
  * @param phase of the resource negotiation, in a word

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** What a node wants done; the shell performs them in order. */
+/** An output of the core: something that the engine must perform, in order. */
 public sealed interface Action {
     /** Ask the ping node in whose name the message speaks; its answer brings the message back. */
     record Ping(Message message) implements Action {}

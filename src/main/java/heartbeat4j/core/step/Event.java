@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** What can happen to a node; everything the rules react to comes in as one of these. */
+/** An input of the core: everything that it reacts to arrives as one of these. */
 public sealed interface Event {
     /**
      * The moment of {@link Node#wakeAt()} has come; given only after all waiting input was given.

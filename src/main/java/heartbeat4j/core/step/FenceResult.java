@@ -3,7 +3,7 @@ package heartbeat4j.core.step;
 import static heartbeat4j.core.Invariants.check;
 
 /**
- * What came of an attempt to reset a node.
+ * The result of an attempt to fence a node.
  *
  * @param reason what the device said; may be empty after a success
  */

@@ -1,8 +1,6 @@
 package heartbeat4j.core.step;
 
-/**
- * What is seen of the host of a node whose heartbeats do not arrive, the most telling sign first.
- */
+/** What a probe found out about the host of a silent peer, strongest evidence first. */
 public enum HostEvidence {
     /** Its heartbeats arrive and the replay filter rejects them. */
     OLD_GENERATION(

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** Gathers the actions of one step in order, and the last decisions with their reasons. */
+/** Collects the actions of one step in order, and the recent decisions with their reasons. */
 public final class Outbox {
     /** On reaching it the oldest decision is forgotten. */
     static final int DECISIONS_MAX = 50;

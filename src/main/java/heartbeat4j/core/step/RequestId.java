@@ -1,4 +1,4 @@
 package heartbeat4j.core.step;
 
-/** Numbers the requests of operators, so that each answer finds its asker. */
+/** Identifies an operator's request, so that the answer reaches the right client. */
 public record RequestId(long number) {}

@@ -1,6 +1,6 @@
 package heartbeat4j.core.step;
 
-/** What this node is for a group, in the words of those who know VRRP. */
+/** This node's role for a group, in VRRP terms. */
 public enum Role {
     /** All of the group runs here. */
     MASTER,

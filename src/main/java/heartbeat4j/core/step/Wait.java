@@ -4,7 +4,7 @@ import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
 
 /**
- * Something that is not done yet, and what it waits for.
+ * A pending decision and what it is waiting for.
  *
  * @param what is not done, a sentence; the same as long as the wait lasts
  * @param because what has to happen first, a clause that "in 5 s" can follow

@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Puts a configuration into the words of the layers that carry it out. */
+/** Maps the configuration to the settings of the engine, the links and the respawned programs. */
 public final class ConfigMapper {
     private ConfigMapper() {}
 

@@ -6,7 +6,7 @@ import heartbeat4j.core.Notice;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.log.Journal;
 
-/** Writes the problems of a configuration as log lines. */
+/** Writes the problems of a configuration to the log. */
 public final class ConfigProblemLog {
     private ConfigProblemLog() {}
 

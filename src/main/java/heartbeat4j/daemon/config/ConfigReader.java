@@ -9,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Reads ha.cf, authkeys and haresources of one folder and has them judged on this machine. */
+/**
+ * Reads ha.cf, authkeys and haresources from one directory and validates them against this host.
+ */
 public final class ConfigReader {
     private ConfigReader() {}
 

@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds and judges the files of load balancers that haresources names, and ldirectord.cf. */
+/** Finds and validates ldirectord.cf and the load balancer files that haresources names. */
 public final class DirectorFiles {
     static final String USUAL = "ldirectord.cf";
 

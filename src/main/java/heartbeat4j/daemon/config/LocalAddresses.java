@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The addresses of this machine, as the checks of a configuration want to know them. */
+/** Lists this host's IP addresses for configuration validation. */
 final class LocalAddresses {
     private LocalAddresses() {}
 

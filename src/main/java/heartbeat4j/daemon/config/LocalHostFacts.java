@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/** The facts about the machine it runs on, asked when they are needed. */
+/** Queries this host, on demand, for the facts that configuration validation needs. */
 public final class LocalHostFacts implements HostFacts {
     private static final Path INIT_D = Path.of("/etc/init.d");
 

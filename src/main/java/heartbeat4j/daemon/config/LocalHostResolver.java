@@ -14,7 +14,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Names of hosts and ports as this machine knows them, for the reader of ldirectord.cf. */
+/** Resolves host and port names on this host for the ldirectord.cf parser. */
 final class LocalHostResolver implements HostResolver {
     @Override
     public String name() {

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
-/** Finds the addresses of names, and does not wait for long. */
+/** Resolves host names with a short timeout. */
 final class NameResolver {
     /** One that does not answer must not keep a node from starting. */
     private static final int ANSWER_SECONDS_MAX = 5;

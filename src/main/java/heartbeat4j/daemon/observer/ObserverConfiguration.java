@@ -15,8 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the cluster's files for an observer: on a host that is no node they are judged as if on the
- * first one.
+ * Reads the cluster's configuration for an observer; on a host outside the cluster it is validated
+ * as if on the first node.
  *
  * @param guest this host is no node of the cluster
  */

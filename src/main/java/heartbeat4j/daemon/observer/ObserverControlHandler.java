@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Answers operators for an observer, which can be asked and stopped but orders nothing. */
+/** Handles an observer's control requests, which can only query or stop it. */
 final class ObserverControlHandler implements ControlHandler {
     private final EventLoop<ObserverEngine> loop;
     private final Configuration configuration;

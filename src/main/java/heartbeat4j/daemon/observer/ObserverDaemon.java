@@ -44,8 +44,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A process that listens to a cluster without taking part: it sends nothing, runs no script, and
- * has a pid file, a socket and a log of its own, so that it can run beside a node's daemon.
+ * The process of {@code heartbeat --observe}: it sends nothing, runs no script, and has its own pid
+ * file, socket and log, so that it can run alongside a node's daemon.
  */
 public final class ObserverDaemon implements TapListener {
     private final DaemonOptions options;

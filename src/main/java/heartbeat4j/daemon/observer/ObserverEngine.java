@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Verifies and decodes what taps hear and lets the observer judge; there is no way out. */
+/** Verifies and decodes captured packets and passes them to the observer; it cannot send. */
 final class ObserverEngine implements EventLoop.Driven {
     private final SignedMessageCodec door;
     private final Observer observer;

@@ -56,8 +56,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Runs the load balancer that haresources names: from the daemon's start on, so that a takeover
- * begins with known servers, and as a resource, which is started where the address is.
+ * Manages the load balancers that haresources names: they run from the daemon's start, so that
+ * server health is known at a takeover, and are started and stopped as resources.
  */
 public final class DirectorManager implements AutoCloseable {
     /** Of a resource's call, beside the limit that it has itself. */

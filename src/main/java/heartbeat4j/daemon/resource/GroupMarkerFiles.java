@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Remembers below /run which groups this machine may be running: a daemon that starts again knows
- * them even when their status does not tell, and a reboot clears them.
+ * Records under /run which groups this host may be running, so that a restarted daemon knows them
+ * even if their status is inconclusive; a reboot clears the records.
  */
 public final class GroupMarkerFiles {
     /** No node has that name: a group of it belongs to another one. */

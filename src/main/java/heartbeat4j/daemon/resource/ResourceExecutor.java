@@ -34,8 +34,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Has a resource started, stopped or asked: by its script, or, where that is one of ours for an
- * address, by the daemon itself. Called on the event loop's thread.
+ * Starts, stops and queries a resource: by its script or, for a virtual IP with an unmodified
+ * bundled script, directly. Called on the event loop's thread.
  */
 public final class ResourceExecutor implements AutoCloseable {
     private static final ScriptResult ABORTED = new ScriptResult(1, true, "", "aborted");

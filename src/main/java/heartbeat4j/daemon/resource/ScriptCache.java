@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The scripts of resources, each looked at once for all that is run in one turn of the event loop:
- * that may be hundreds of addresses. Used on the event loop's thread.
+ * Caches script lookups for one event loop iteration, which may start hundreds of virtual IPs. Used
+ * on the event loop's thread.
  */
 final class ScriptCache {
     /** What there is to know of the file beyond its place is asked when it is needed. */

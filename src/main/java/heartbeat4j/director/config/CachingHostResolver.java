@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Asks a host for each name once, and counts the names that a file needs to know. */
+/** Resolves each name once, and counts the names that a file depends on. */
 final class CachingHostResolver implements HostResolver {
     private final HostResolver host;
     private final Map<String, Optional<InetAddress>> addresses = new HashMap<>();

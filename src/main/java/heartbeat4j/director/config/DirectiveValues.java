@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Judges the values of words as ldirectord does, and brings them into their usual form. */
+/** Validates directive values as ldirectord does, and normalises them. */
 final class DirectiveValues {
     static final List<String> CHECKTYPES =
             List.of("connect", "external", "external-perl", "negotiate", "off", "on", "ping");

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A word of ldirectord.cf.
+ * A directive of ldirectord.cf.
  *
  * @param places where it may stand
  */

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Says in words what a ldirectord.cf means. */
+/** Describes the meaning of an ldirectord.cf for {@code ha check}. */
 public final class DirectorExplanation {
     /** Of more servers only the first and the last are named. */
     private static final int SERVERS_SHOWN = 6;

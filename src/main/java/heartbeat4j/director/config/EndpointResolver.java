@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
-/** Finds the addresses and ports that a file names. */
+/** Resolves the addresses and ports that a file names. */
 final class EndpointResolver {
     static final String DOWNWARD = "the range goes down: write the smaller address first";
 

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What stands in a ldirectord.cf, in its order, with the comments. */
+/** The lines of an ldirectord.cf in their order, with the comments. */
 public record FileLayout(List<Entry> globals, List<Service> services) {
     public FileLayout {
         globals = List.copyOf(globals);

@@ -10,7 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Collects all that is found in one file. */
+/** Collects the errors, warnings and notes for one ldirectord.cf. */
 final class Findings {
     /** Further ones are dropped: the first ones show the way. */
     private static final int FINDINGS_MAX = 400;

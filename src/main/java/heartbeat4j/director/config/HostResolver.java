@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** What the reader of a file has to ask this host for. */
+/** The host lookups that the ldirectord.cf parser needs. */
 public interface HostResolver {
     /** This host's own name. */
     String name();

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A virtual line and what is indented below it, or what stands at the top; filled while read. */
+/**
+ * A {@code virtual} line with its indented directives, or the global directives; filled during
+ * parsing.
+ */
 final class Section {
     final int line;
     final boolean v6;

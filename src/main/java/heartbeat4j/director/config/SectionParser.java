@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Cuts a ldirectord.cf into sections and judges each line by itself. */
+/** Splits ldirectord.cf into sections and validates each line on its own. */
 final class SectionParser {
     private static final Pattern SETTING = Pattern.compile("(?s)(\\w+)\\s*=\\s*(.*)");
     private static final Pattern TITLE =

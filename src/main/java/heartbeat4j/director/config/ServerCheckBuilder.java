@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
-/** Says how each server of one service is looked at. */
+/** Builds the health check of each real server of one service. */
 final class ServerCheckBuilder {
     private static final int CHEAP_SECONDS = 5;
     private static final int THOROUGH_SECONDS = 30;

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What stands behind {@code real =}.
+ * The parsed value of a {@code real =} directive.
  *
  * @param last the end of a range of hosts
  * @param port a number or a service's name

@@ -26,7 +26,7 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Makes the services of the sections, with the defaults from the top of the file. */
+/** Builds virtual services from the sections of a file, applying the global defaults. */
 final class ServiceAssembler {
     /** In a whole file: more servers than this are a mistake in a range. */
     private static final int SERVERS_MAX = 40_000;

@@ -8,8 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Remembers the services of one file, which may have thousands: when it is read again, those whose
- * lines are the same are taken as they are.
+ * Caches the parsed services of one file, which may have thousands, so that a reload parses only
+ * those whose lines changed.
  */
 public final class ServiceCache {
     /** What belongs to no service, and counts for all. */

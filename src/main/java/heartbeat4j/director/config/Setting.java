@@ -1,7 +1,7 @@
 package heartbeat4j.director.config;
 
 /**
- * A value and where it stands.
+ * A directive's value and its line number.
  *
  * @param text in its usual form: without quotation marks and without what ldirectord does not read
  */

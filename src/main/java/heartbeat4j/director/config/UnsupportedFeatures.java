@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** Names what stands in a file and is not done here, or in another way than by IPVS. */
+/** Reports directives that are unsupported, or that behave differently than in ldirectord. */
 final class UnsupportedFeatures {
     /** What ldirectord's own process needs to know. */
     private static final Map<String, String> NOT_NEEDED =

@@ -12,7 +12,8 @@ import java.util.Set;
 import java.util.function.ToIntFunction;
 
 /**
- * Keeps new connections from servers that have all they may have, until enough of these have ended.
+ * Withholds new connections from real servers at their upper connection limit, until they fall
+ * below the lower one.
  */
 public final class ConnectionLimits {
     /** Where the file names no lower limit, a server is full until it has less than this part. */

@@ -16,8 +16,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Sets what the kernel needs to pass packets on, and puts it back. What was before is kept in a
- * file, so that a daemon that follows another one knows it too.
+ * Sets the sysctls that forwarding needs, and restores them. What was before is kept in a file, so
+ * that a daemon that follows another one knows it too.
  */
 public final class ForwardingSysctls {
     public static final Path KERNEL = Path.of("/proc/sys");

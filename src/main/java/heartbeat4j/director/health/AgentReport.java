@@ -6,8 +6,8 @@ import heartbeat4j.director.model.RealServer;
 import java.util.Optional;
 
 /**
- * What the agent of a server has come to say of it, in HAProxy's words. Each word changes one
- * thing, and stays until another one takes it back.
+ * The state that a real server's agent has reported, in HAProxy's agent-check protocol. Each word
+ * changes one thing, and stays until another one takes it back.
  *
  * @param percent of the weight in the file
  * @param drains it gets nothing new

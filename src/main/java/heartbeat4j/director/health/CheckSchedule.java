@@ -21,8 +21,8 @@ import java.util.Queue;
 import java.util.Set;
 
 /**
- * Says when which server is looked at: each check once an interval, however many services ask for
- * it, and all of them spread over the interval. One that takes long delays itself alone.
+ * Schedules health checks: each runs once an interval however many services share it, and they are
+ * spread over the interval. One that takes long delays itself alone.
  */
 public final class CheckSchedule {
     /** Between the first looks of all, so that a start does not come as one burst. */

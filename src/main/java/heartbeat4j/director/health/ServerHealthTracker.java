@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides which servers get new connections. The caller supplies the time, the answers of the
- * checks and the operators' orders.
+ * Decides from health check results which real servers get new connections. The caller supplies the
+ * time, the answers of the checks and the operators' orders.
  *
  * <pre>
  *              good                 fall bad answers

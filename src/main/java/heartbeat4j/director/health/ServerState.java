@@ -2,7 +2,7 @@ package heartbeat4j.director.health;
 
 import heartbeat4j.director.model.RealServer;
 
-/** What a server's checks have come to. */
+/** The health state of one real server. */
 public enum ServerState {
     /** Nobody has looked yet, so it gets nothing. */
     UNKNOWN,

@@ -3,7 +3,7 @@ package heartbeat4j.director.health;
 import heartbeat4j.director.model.VirtualService;
 
 /**
- * Something has changed for a service; the text is for the log, with its reason.
+ * A change of a virtual service, with its log message and reason.
  *
  * @param worse somebody should look at it
  */

@@ -4,7 +4,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.director.model.CheckResult;
 
 /**
- * The last answers of one check that were all alike.
+ * A run of consecutive equal results of one health check.
  *
  * @param count so many, the last one included
  * @param at when the last one came

@@ -6,7 +6,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.director.model.RealServer;
 
 /**
- * What an operator has said about a server; it holds in every service that the server belongs to.
+ * A weight that an operator has set for a real server, in every service that it belongs to.
  *
  * @param weight instead of that in the file; 0 drains it: what is open goes on, nothing new comes
  * @param until then the file counts again

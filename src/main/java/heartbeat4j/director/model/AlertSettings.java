@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who gets a mail when a server goes or comes.
+ * The email alert settings of a virtual service.
  *
  * @param to nobody when empty
  * @param repeatSeconds so often while a server is out; 0 means once

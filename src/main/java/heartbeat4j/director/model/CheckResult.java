@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 
 /**
- * What came of one look at a server.
+ * The result of one health check of a real server.
  *
  * @param text what was seen, as "HTTP 500" or "connection refused"
  * @param took zero when clients have seen it, and nobody has looked

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Everything that a ldirectord.cf says, checked.
+ * The validated content of one ldirectord.cf.
  *
  * @param autoreload a changed file is read without being asked
  * @param callback runs after a changed file was read

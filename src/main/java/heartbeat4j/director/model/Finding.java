@@ -5,7 +5,7 @@ import static heartbeat4j.core.Invariants.check;
 import java.util.Comparator;
 
 /**
- * One thing that is wrong or worth knowing in ldirectord.cf.
+ * One error, warning or note about ldirectord.cf.
  *
  * @param line from 1
  */

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** How packets reach a server. */
+/** How packets are forwarded to a real server. */
 public enum ForwardingMethod {
     /** As they are, by its MAC address; the server has the virtual address too. */
     GATE,

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a server is looked at. Equal checks have equal results, so that each is made once however
- * many virtual services ask for it.
+ * The definition of a real server's health check. Equal checks have equal results, so that each is
+ * made once however many virtual services ask for it.
  */
 public sealed interface ServerCheck {
     /** The time after which the check has failed. */

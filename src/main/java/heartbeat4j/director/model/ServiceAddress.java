@@ -4,7 +4,7 @@ import static heartbeat4j.core.Invariants.check;
 
 import java.util.Locale;
 
-/** What clients talk to, and what tells one virtual service from another. */
+/** The address that clients connect to, which identifies a virtual service. */
 public sealed interface ServiceAddress {
     boolean v6();
 

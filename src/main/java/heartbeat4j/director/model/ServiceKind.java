@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The protocols in which a server can be asked, with their usual ports. */
+/** The protocols that health checks speak, with their default ports. */
 public enum ServiceKind {
     DNS(53),
     FTP(21),

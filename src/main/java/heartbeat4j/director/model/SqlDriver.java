@@ -3,7 +3,7 @@ package heartbeat4j.director.model;
 import java.util.Optional;
 
 /**
- * What speaks with a kind of database, and is installed only where it is wanted.
+ * An optional JDBC driver for database health checks.
  *
  * @param remedy how it comes here
  * @param url of a server and a database

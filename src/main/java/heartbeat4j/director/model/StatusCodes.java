@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The answers of a web server that are good: codes and ranges of them. */
+/** The HTTP status codes and ranges that count as healthy. */
 public record StatusCodes(List<Range> ranges) {
     /** What ldirectord takes for good. */
     public static final StatusCodes SUCCESS = new StatusCodes(List.of(new Range(200, 299)));

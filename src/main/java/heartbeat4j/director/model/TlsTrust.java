@@ -23,7 +23,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Which certificates a look by TLS takes.
+ * Which certificates a TLS health check accepts.
  *
  * @param name that the server is asked for; empty for none
  * @param authorities a file with those that may have signed; absent: any certificate will do, since

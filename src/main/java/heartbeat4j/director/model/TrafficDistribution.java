@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where the connections of a service are to go now.
+ * The real servers and weights that currently get a virtual service's new connections.
  *
  * @param members in the order of the file; servers that are out are missing
  * @param fallback gets all new connections

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * An address that clients know, and the servers behind it.
+ * A virtual service: the address that clients use and the real servers behind it.
  *
  * @param persistentSeconds so long a client stays at its server after its last connection
  * @param clients clients that are alike under this mask count as one

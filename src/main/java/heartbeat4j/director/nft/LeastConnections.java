@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 /**
- * Gives a server the smaller a part of the new connections the more it has open for its weight. The
- * kernel shares by chance; this moves the chances, again and again, until all are alike.
+ * Approximates least-connection scheduling: a real server with more open connections for its weight
+ * gets a smaller share of new ones. The kernel shares by chance; this moves the chances, again and
+ * again, until all are alike.
  */
 final class LeastConnections {
     /** Weights as the kernel gets them, so that small steps show. */

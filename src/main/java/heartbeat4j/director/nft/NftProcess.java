@@ -16,8 +16,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Has the kernel's tables changed by one {@code nft -i} process that stays open: a change costs a
- * thirtieth of a new process. Belongs to one thread and to the network that it was opened in.
+ * Sends commands to one long-lived {@code nft -i} process, where a change costs a thirtieth of
+ * starting a new one. Belongs to one thread and to the network that it was opened in.
  */
 public final class NftProcess implements AutoCloseable {
     /** Also for the largest table on a busy machine; then the process is given up. */

@@ -6,7 +6,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** How a new connection gets its number, and with that its server: a scheduler in nftables. */
+/**
+ * A scheduler expressed in nftables: how a new connection gets its slot number, and so its real
+ * server.
+ */
 enum NftScheduler {
     IN_TURN,
     CHANCE,

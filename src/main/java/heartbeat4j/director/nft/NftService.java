@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A service as the kernel's tables know it; equal ones have the same elements there.
+ * A virtual service as nftables represents it; equal values have the same elements there.
  *
  * @param number names its chains
  * @param marks by server

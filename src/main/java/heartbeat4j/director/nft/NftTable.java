@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes the services of one file in the language of nftables: all at once, or only what is other
- * than before. Each text is one transaction.
+ * Generates the nftables commands for the services of one file, either in full or as a difference.
+ * Each text is one transaction.
  *
  * <p>Servers of which packets only pass by ({@code gate}) are served one step earlier, in a table
  * of each family.

@@ -6,10 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 
-/**
- * Collects what changes in the kernel's tables, in any order, and writes it as one transaction of
- * nftables.
- */
+/** Collects changes to the nftables tables, in any order, and writes them as one transaction. */
 final class NftTransaction {
     /** Whose chain or map it is: a table is the same in each family. */
     enum Family {

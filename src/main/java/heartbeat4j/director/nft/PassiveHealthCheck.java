@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * Judges servers by the connections of their clients: one that refuses several in a row is dead,
- * and so is one that leaves them without an answer. The caller supplies the time.
+ * Detects failed real servers from client traffic: several connections in a row that are refused or
+ * unanswered. The caller supplies the time.
  */
 public final class PassiveHealthCheck {
     /** One alone may have met a full queue. */

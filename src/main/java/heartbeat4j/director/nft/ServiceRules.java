@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The rules of one service in one table. A new connection gets a number, the number a server's
- * mark, and the mark an address.
+ * Generates the nftables rules of one virtual service in one table. A new connection gets a number,
+ * the number a server's mark, and the mark an address.
  *
  * <p>Direct routing comes first, in the table of the address family. Connections that it assigns to
  * NAT servers go on to the inet table, which distributes them among those.

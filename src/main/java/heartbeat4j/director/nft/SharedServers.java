@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Servers that several services reach by the same port. Of a packet of theirs in a connection that
- * began at another director only the client can tell whose it is: it is asked for each service.
+ * The real servers that several virtual services use on the same port. Of a packet of theirs in a
+ * connection that began at another director only the client can tell whose it is: it is asked for
+ * each service.
  */
 public final class SharedServers {
     /** For each of them the client gets a copy of the packet. */

@@ -10,8 +10,8 @@ import java.util.PriorityQueue;
 import java.util.stream.IntStream;
 
 /**
- * Shares a row of numbers among servers by their weights. The kernel takes a number for each new
- * connection and looks up whose it is.
+ * Divides a range of slot numbers among real servers in proportion to their weights. The kernel
+ * takes a number for each new connection and looks up whose it is.
  */
 final class Slots {
     private Slots() {}

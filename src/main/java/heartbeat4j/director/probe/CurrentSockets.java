@@ -7,8 +7,8 @@ import java.net.Socket;
 import javax.net.SocketFactory;
 
 /**
- * The sockets of the look that this thread is at, for libraries that take a factory only by the
- * name of its class.
+ * Offers the current thread's {@link ProbeSockets} to libraries that accept a socket factory only
+ * by class name.
  */
 public final class CurrentSockets extends SocketFactory {
     static final ScopedValue<ProbeSockets> LOOK = ScopedValue.newInstance();

@@ -26,7 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 
-/** Asks a name server for a name or an address. */
+/** The DNS health check: queries a name or an address. */
 final class DnsProbe {
     /** A question or its answer may be lost: then it is asked again. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);

@@ -10,7 +10,7 @@ import org.apache.commons.net.ftp.FTPClient;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Logs in at a server for files, and fetches one. */
+/** The FTP health check: logs in and fetches a file. */
 final class FtpProbe {
     private FtpProbe() {}
 

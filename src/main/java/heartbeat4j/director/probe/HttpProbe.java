@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Asks a web server for a page, each time by a new connection, as its clients do. */
+/** The HTTP and HTTPS health check: requests a page over a new connection each time. */
 final class HttpProbe {
     /** As a browser would, a few steps; then it leads in a circle. */
     private static final int REDIRECTS_MAX = 7;

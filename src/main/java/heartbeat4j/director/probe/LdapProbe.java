@@ -17,7 +17,7 @@ import javax.naming.directory.SearchControls;
 import javax.naming.directory.SearchResult;
 import javax.naming.ldap.LdapName;
 
-/** Asks a directory for one entry. */
+/** The LDAP health check: searches for one entry. */
 final class LdapProbe {
     private LdapProbe() {}
 

@@ -9,7 +9,7 @@ import org.apache.commons.net.pop3.POP3Client;
 
 import java.io.IOException;
 
-/** Logs in at a mailbox. */
+/** The POP3 and IMAP health checks: log in to a mailbox. */
 final class MailProbe {
     private MailProbe() {}
 

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 
-/** Looks at servers, each on a thread of its own, and never for longer than their timeout. */
+/** Runs health checks, each on its own thread and limited by its timeout. */
 public final class ProbeRunner implements AutoCloseable {
     /** At the same time: a process may have 1024 files open. A further one waits for its turn. */
     static final int THREADS_MAX = 800;

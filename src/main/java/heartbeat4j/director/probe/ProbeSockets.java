@@ -23,7 +23,10 @@ import javax.net.SocketFactory;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
 
-/** All sockets of one look, those of libraries too; closing it ends whoever waits for them. */
+/**
+ * Owns all sockets of one health check, including those of libraries; closing it unblocks every
+ * thread that waits on them.
+ */
 final class ProbeSockets extends SocketFactory implements AutoCloseable {
     private final Optional<TlsTrust> trust;
     private final List<Closeable> open;

@@ -11,8 +11,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Asks servers in their own protocol. What needs a library stands in a class of its own, so that
- * the library takes memory only where a service has such a look.
+ * Dispatches a health check to the probe for the service's protocol. What needs a library stands in
+ * a class of its own, so that the library takes memory only where a service has such a look.
  */
 final class ProtocolProbe {
     /** What a server of each kind says first. */

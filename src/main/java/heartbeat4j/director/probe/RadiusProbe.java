@@ -23,7 +23,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Has a server judge a user and a password. */
+/** The RADIUS health check: authenticates a user and password. */
 final class RadiusProbe {
     /** A packet may be lost. */
     private static final int TRIES = 3;

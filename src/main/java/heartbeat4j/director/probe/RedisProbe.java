@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Gives a Redis server a command. */
+/** The Redis health check: sends one command. */
 final class RedisProbe {
     private RedisProbe() {}
 

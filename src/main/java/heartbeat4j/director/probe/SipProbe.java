@@ -14,7 +14,7 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
-/** Asks a telephone server what it can do: one question, for which a library would be too much. */
+/** The SIP health check: sends one OPTIONS request, which needs no library. */
 final class SipProbe {
     /** A packet may be lost: it is sent again after so long, and then after twice that. */
     private static final int FIRST_MILLIS = 500;

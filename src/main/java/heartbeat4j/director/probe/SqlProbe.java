@@ -18,7 +18,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Properties;
 
-/** Has a database answer a query, by the driver that is installed for it. */
+/** The database health check: runs a query through an installed JDBC driver. */
 final class SqlProbe {
     /** What MariaDB's driver puts around a server's words. */
     private static final String FRAME = "(?s)^.*\\(conn=\\d+\\) |\\s+Current charset is .*";

@@ -11,7 +11,7 @@ import java.time.ZoneOffset;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 
-/** Begins a connection with TLS, whatever is spoken in it. */
+/** The TLS health check: completes a handshake, whatever the application protocol. */
 final class TlsProbe {
     private TlsProbe() {}
 

@@ -3,7 +3,7 @@ package heartbeat4j.director.runtime;
 import java.time.Duration;
 import java.util.List;
 
-/** Runs an operator's program. */
+/** Runs a command that ldirectord.cf names. */
 @FunctionalInterface
 public interface ProgramRunner {
     /**

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** Does one thing after the other on a thread of its own. What comes after its end is dropped. */
+/** Runs tasks in order on its own thread. What comes after its end is dropped. */
 public final class SerialWorker {
     private final ThreadPoolExecutor thread;
 

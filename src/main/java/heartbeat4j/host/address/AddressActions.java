@@ -26,9 +26,9 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Does what the scripts IPaddr, IPaddr2 and IPv6addr do, by a few words to the kernel instead of a
- * process. It knows the usual cases, and leaves every other one to the script: that one has the
- * words for what is wrong.
+ * Implements the scripts IPaddr, IPaddr2 and IPv6addr with netlink requests instead of a process.
+ * It knows the usual cases, and leaves every other one to the script: that one has the words for
+ * what is wrong.
  */
 public final class AddressActions {
     /** Between the look at the clock and the kernel's answer; more means that we stood still. */

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Finds out to which interfaces the scripts of addresses would add them now. */
+/** Finds the interfaces to which the address scripts would add virtual IPs now. */
 public final class AddressInterfaceLookup {
     private AddressInterfaceLookup() {}
 

@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Keeps addresses that move between the nodes behind the host's own. The kernel speaks from the
- * first address of a network; when a host gets its own address back later than a floating one, it
- * would speak from that for good.
+ * Keeps virtual IPs listed after the host's own addresses on an interface. The kernel speaks from
+ * the first address of a network; when a host gets its own address back later than a floating one,
+ * it would speak from that for good.
  */
 public final class AddressOrder {
     private AddressOrder() {}

@@ -20,9 +20,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Finds out whether another host on the network of an interface has an address, without telling
- * anybody anything: as RFC 5227 says for IPv4 and RFC 4862 for IPv6, only faster. Silence is no
- * proof: a host behind a pulled cable answers nobody.
+ * Detects whether another host has an address, without changing any neighbour cache: as in RFC 5227
+ * for IPv4 and RFC 4862 for IPv6, but faster. Silence is no proof: a host behind a pulled cable
+ * answers nobody.
  */
 public final class AddressProbe {
     /** One may be lost, and the second while a switch learns; three are not. */

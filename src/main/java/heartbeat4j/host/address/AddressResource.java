@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * The address that a resource of haresources stands for, read as the scripts IPaddr, IPaddr2 and
- * IPv6addr read it.
+ * A haresources resource that is a virtual IP, parsed as the scripts IPaddr, IPaddr2 and IPv6addr
+ * parse it.
  *
  * @param prefix where the operator wrote one
  * @param interfaceName where the operator wrote one, without a label

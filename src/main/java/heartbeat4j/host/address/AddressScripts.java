@@ -10,10 +10,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Runs our scripts for addresses where those of Heartbeat's package stand, as on a host where this
- * program has taken Heartbeat's place, or those of an earlier release. Heartbeat's take the same
- * arguments, but know of no lease: with them an address would stay on a host whose daemon has died.
- * A script that an operator has written or changed is his, and runs.
+ * Substitutes the bundled address scripts for those of Heartbeat's package or of an earlier
+ * release. Heartbeat's take the same arguments, but know of no lease: with them an address would
+ * stay on a host whose daemon has died. A script that an operator has written or changed is his,
+ * and runs.
  *
  * @param ours the folder of scripts that came with this program
  */

@@ -16,9 +16,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Tells all neighbours on an interface that an address is at its hardware address now. Switches
- * learn from it too, where to send. One round for each call; who repeats it, and how often, decides
- * the caller. Belongs to one thread.
+ * Sends gratuitous ARP packets or unsolicited neighbour advertisements for an address on one
+ * interface. Switches learn from it too, where to send. One round for each call; who repeats it,
+ * and how often, decides the caller. Belongs to one thread.
  */
 public final class Announcer implements AutoCloseable {
     /** Kept for all that are announced in one go. */

@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/** Asks the neighbours for an address on the interface to which its script will add it. */
+/** Probes for other hosts that have a virtual IP, on the interface to which it will be added. */
 public final class ConflictSearch {
     private final NetworkSnapshot network;
     private final Duration time;

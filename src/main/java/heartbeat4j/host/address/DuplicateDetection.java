@@ -10,10 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * What the kernel makes of an IPv6 address that a script has added: it may ask first whether
- * another host has it, and does not use it until that is known.
- */
+/** Tracks the kernel's duplicate address detection for an IPv6 address that a script has added. */
 public final class DuplicateDetection {
     /** The kernel asks for two seconds at most; without a carrier it does not begin. */
     private static final Duration LIMIT = Duration.ofSeconds(4);

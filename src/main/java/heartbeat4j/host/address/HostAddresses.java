@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What addresses this host has, found without a look at the others: there may be thousands. */
+/** An index of this host's addresses, of which there may be thousands. */
 public final class HostAddresses {
     private final List<InterfaceState> interfaces;
     private final Map<InetAddress, List<InterfaceAddress>> all = new HashMap<>();

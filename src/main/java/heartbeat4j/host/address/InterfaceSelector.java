@@ -9,8 +9,7 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /**
- * Where an address of haresources belongs that does not say it itself: the same rule as that of the
- * script IPaddr2.
+ * Chooses the interface for a virtual IP that names none, by the same rule as the script IPaddr2.
  */
 public sealed interface InterfaceSelector {
     /** On this interface, with this prefix length. */

@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Finds out whether a neighbour sends its packets for an address to us.
+ * Verifies that a neighbour sends its packets for a virtual IP to this host.
  *
  * <p>No neighbour tells what its cache holds, but what it does shows it. An echo request that we
  * send from the address makes the neighbour send a packet to the address, and the neighbour's cache

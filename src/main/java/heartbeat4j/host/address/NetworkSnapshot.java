@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The network of this host at one moment, for questions about addresses. */
+/** A snapshot of this host's interfaces, addresses and routes. */
 public record NetworkSnapshot(
         List<InterfaceState> interfaces, List<InterfaceAddress> addresses, List<Route> routes) {
 

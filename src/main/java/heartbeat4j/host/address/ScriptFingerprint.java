@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * What a script does, as far as its text tells.
+ * Identifies an address script and its features from its text.
  *
  * @param fingerprint of the text without comments and indentation: two scripts that differ in
  *     nothing else have the same; empty where there is no such file

@@ -1,6 +1,6 @@
 package heartbeat4j.host.netlink;
 
-/** What came of asking the kernel to change an address. */
+/** The result of a netlink request that changes an address. */
 public sealed interface AddressChange {
     /** It is as it was asked for. */
     record Made() implements AddressChange {}

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 
-/** Addresses of interfaces in the kernel's words. */
+/** Encodes and decodes netlink address messages. */
 public final class AddressMessage {
     static final int NEW = 20;
     static final int DELETE = 21;

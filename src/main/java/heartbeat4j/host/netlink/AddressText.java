@@ -3,7 +3,7 @@ package heartbeat4j.host.netlink;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 
-/** Writes addresses as people and "ip addr" do: of an IPv6 address the zeros are left out. */
+/** Formats IP addresses as "ip addr" does, with the zeros of an IPv6 address compressed. */
 public final class AddressText {
     private static final int PARTS = 8;
 

@@ -5,7 +5,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Knows whether anything is plugged into a bridge of this machine. */
+/** Determines whether anything is connected to a local bridge. */
 public final class Bridge {
     private static final Path INTERFACES = Path.of("/sys/class/net");
 

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
 
-/** Tells what becomes of new TCP connections that pass through this host. */
+/** Reports the outcome of new TCP connections through this host, from conntrack events. */
 public final class ConnectionMonitor implements AutoCloseable {
     /** Of connection tracking: new, changed and forgotten ones. */
     private static final int GROUPS = 0b111;

@@ -7,7 +7,7 @@ import java.net.InetAddress;
 import java.util.Optional;
 
 /**
- * An address that an interface has, or shall have.
+ * An IP address that an interface has or is to get.
  *
  * @param index of the interface
  * @param label the name that older tools show for it, "eth0:0"; IPv4 only, often empty

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Interfaces in the kernel's words. */
+/** Encodes and decodes netlink link messages. */
 final class InterfaceMessage {
     static final int NEW = 16;
     static final int DELETE = 17;

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How long the kernel keeps an address by itself. It counts whole seconds of its own running time:
- * the count stands still while the machine is suspended or, as a virtual machine, paused.
+ * The kernel lifetime of an address ({@code valid_lft}). It counts whole seconds of its own running
+ * time: the count stands still while the machine is suspended or, as a virtual machine, paused.
  *
  * <p>The address goes late. The kernel looks at its addresses when one is added or refreshed and
  * when one is due, but, unless one is added or refreshed, not again within a second of its last

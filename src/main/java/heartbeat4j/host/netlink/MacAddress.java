@@ -4,7 +4,7 @@ import static heartbeat4j.core.Invariants.check;
 
 import java.util.HexFormat;
 
-/** The hardware address of a network card: 48 bits, shown as "02:00:5e:00:53:01". */
+/** A 48-bit MAC address, shown as "02:00:5e:00:53:01". */
 public record MacAddress(long value) {
     public static final int BYTES = 6;
     public static final MacAddress BROADCAST = new MacAddress(0xffff_ffff_ffffL);

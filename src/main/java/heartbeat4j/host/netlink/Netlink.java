@@ -20,9 +20,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Asks the kernel for the addresses, interfaces and routes of this machine and changes addresses,
- * one request after the other. Each call waits for the kernel, which answers at once unless another
- * program is changing the network too. Belongs to one thread; changes need CAP_NET_ADMIN.
+ * A synchronous rtnetlink client: lists addresses, interfaces and routes, and changes addresses.
+ * Each call waits for the kernel, which answers at once unless another program is changing the
+ * network too. Belongs to one thread; changes need CAP_NET_ADMIN.
  */
 public final class Netlink implements AutoCloseable {
     /** More than a machine has; then the list is refused. */

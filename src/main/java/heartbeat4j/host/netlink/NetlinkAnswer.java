@@ -3,7 +3,7 @@ package heartbeat4j.host.netlink;
 import java.io.IOException;
 import java.util.function.Function;
 
-/** What the kernel says to a question about the network. */
+/** The result of a netlink query. */
 public sealed interface NetlinkAnswer<T> {
     /** It told this. */
     record Told<T>(T value) implements NetlinkAnswer<T> {}

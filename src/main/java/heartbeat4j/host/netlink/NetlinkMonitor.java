@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Tells what happens to interfaces and addresses, on a thread of its own. Whatever the consumer is
+ * Reports interface and address changes from netlink, on its own thread. Whatever the consumer is
  * too slow for becomes one {@link NetworkEvent.LookAgain}.
  */
 public final class NetlinkMonitor implements AutoCloseable {

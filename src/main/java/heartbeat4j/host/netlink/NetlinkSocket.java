@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * Carries messages to and from the kernel's network administration. It belongs to the network
- * namespace of the thread that opens it.
+ * A socket that exchanges netlink messages with the kernel. It belongs to the network namespace of
+ * the thread that opens it.
  */
 final class NetlinkSocket implements AutoCloseable {
     static final int NO_GROUPS = 0;

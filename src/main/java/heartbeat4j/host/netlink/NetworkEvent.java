@@ -2,7 +2,7 @@ package heartbeat4j.host.netlink;
 
 import java.util.List;
 
-/** What happened to the network of this machine, whoever did it. */
+/** A change of this host's interfaces or addresses, whatever caused it. */
 public sealed interface NetworkEvent {
     record AddressAdded(InterfaceAddress address) implements NetworkEvent {}
 

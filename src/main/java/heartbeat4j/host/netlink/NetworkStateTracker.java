@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What is known of interfaces and addresses; tells from each message of the kernel, which only says
- * how something is now, what has changed. As large as what the kernel has.
+ * Tracks interfaces and addresses, and derives change events from netlink messages, which only
+ * carry the current state. As large as what the kernel has.
  */
 final class NetworkStateTracker {
     private final Map<Integer, InterfaceState> interfaces = new TreeMap<>();

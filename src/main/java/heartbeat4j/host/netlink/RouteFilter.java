@@ -9,9 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Picks from the routes of this machine those that lead to a few addresses, and one for each
- * router. A machine may have the routes of the whole internet: what is not picked costs no more
- * than a look at its bytes.
+ * Selects the routes to a few addresses, and one route for each gateway. A machine may have the
+ * routes of the whole internet: what is not picked costs no more than a look at its bytes.
  */
 final class RouteFilter {
     /** No interface has so many routers; those beyond are left out. */

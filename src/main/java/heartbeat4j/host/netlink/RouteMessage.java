@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Routes in the kernel's words. */
+/** Encodes and decodes netlink route messages. */
 final class RouteMessage {
     static final int GET = 26;
 

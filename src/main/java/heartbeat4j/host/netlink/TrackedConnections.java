@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 
-/** Counts the connections that pass through this host, and has the kernel forget some. */
+/** Counts and deletes conntrack entries. */
 public final class TrackedConnections {
     private static final int GET = (1 << 8) | 1;
     private static final int DELETE = (1 << 8) | 2;

@@ -7,8 +7,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /**
- * A program that asks one IPv4 address fifty times a second and prints a line for each answer: the
- * microseconds since 1970 and the answer's time-to-live. It runs until it is killed.
+ * The demo's client program: pings one IPv4 address fifty times a second and prints each reply's
+ * time, in microseconds since 1970, and TTL. It runs until it is killed.
  */
 public final class EchoClient {
     private static final Duration INTERVAL = Duration.ofMillis(20);

@@ -3,7 +3,7 @@ package heartbeat4j.host.packet;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** One ICMP echo request, and how to know the answer to it. */
+/** One ICMP echo request, which also recognises its reply. */
 @SuppressWarnings("ArrayRecordComponent")
 public // never compared
 record EchoRequest(boolean v6, byte[] message) {

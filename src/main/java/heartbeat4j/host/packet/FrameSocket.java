@@ -32,9 +32,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends and hears the packets by which neighbours on one interface find each other: ARP, or the
- * neighbour messages of IPv6. Hears what others send only. Belongs to one thread; needs
- * CAP_NET_RAW.
+ * A packet socket for ARP or IPv6 neighbour discovery on one interface. Hears what others send
+ * only. Belongs to one thread; needs CAP_NET_RAW.
  */
 public final class FrameSocket implements AutoCloseable {
     private static final int AF_PACKET = 17;

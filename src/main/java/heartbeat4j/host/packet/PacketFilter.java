@@ -12,7 +12,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Programs for the kernel's packet filter, so that a busy interface costs a listener nothing. An
+ * Attaches classic BPF programs to sockets, so that the kernel discards irrelevant packets. An
  * instruction is code, jump if true, jump if false, operand; jumps count from the next instruction.
  * The packet begins with its IP header.
  */

@@ -11,9 +11,8 @@ import static heartbeat4j.host.packet.PacketFilter.LOAD_HALF_INDIRECT;
 import static heartbeat4j.host.packet.PacketFilter.RETURN;
 
 /**
- * A program for the kernel's packet filter, so that a busy interface costs an observer nothing: it
- * lets whole UDP packets to one port pass, over IPv4 and IPv6 without extension headers. The packet
- * begins with its IP header.
+ * A classic BPF program that passes only whole UDP packets to one port, over IPv4 and IPv6 without
+ * extension headers. The packet begins with its IP header.
  */
 final class UdpFilter {
     private static final int UDP = 17;

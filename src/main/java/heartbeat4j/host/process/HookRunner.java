@@ -17,8 +17,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
 /**
- * Runs the operator's rc.d scripts: one for each message without a built-in handler and for status
- * changes, one at a time, in the order of the messages. Their exit codes decide nothing.
+ * Runs the rc.d hook scripts for status changes and for messages without a built-in handler, one at
+ * a time and in message order. Their exit codes decide nothing.
  */
 public final class HookRunner {
     /** Messages that wait for their script; further ones are not handled, which is reported. */

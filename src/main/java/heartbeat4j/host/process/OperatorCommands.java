@@ -12,9 +12,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Runs the operator's own commands of ha.cf, that check something or want to be told something:
- * each as its user, in a process group of its own, with a time limit and the end of its output
- * kept.
+ * Runs the check and notify commands of ha.cf, each as its user and in its own process group, with
+ * a timeout and the tail of its output kept.
  */
 public final class OperatorCommands implements AutoCloseable {
     /** Of what a command said last; the rest is only in the debug log, if anywhere. */

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Ends the scripts that a killed daemon has left running: such a start may finish long after its
- * group was given to another node. What a script had started before it ended is not touched.
+ * Kills the scripts that a killed daemon left running: such a start could finish long after its
+ * group has moved to another node. What a script had started before it ended is not touched.
  */
 final class OrphanScriptReaper {
     private OrphanScriptReaper() {}

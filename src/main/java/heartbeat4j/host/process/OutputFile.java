@@ -12,9 +12,9 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * What one script run writes to one stream. It is a file and not a pipe, because a service that a
- * start script leaves behind often keeps its output open: with a pipe the runner would wait for
- * that service for ever, or the service would die of its next line once the pipe is closed.
+ * Captures one output stream of a script in a file. It is a file and not a pipe, because a service
+ * that a start script leaves behind often keeps its output open: with a pipe the runner would wait
+ * for that service for ever, or the service would die of its next line once the pipe is closed.
  */
 final class OutputFile {
     /** What is kept for the result; older output is only in the debug log. */

@@ -15,8 +15,8 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
 /**
- * Looks after the output files of finished script runs: removes those that nobody writes to any
- * more, and keeps those of still running services copied to the debug log and small.
+ * Cleans up the output files of finished scripts: removes unused ones, and copies those of running
+ * services to the debug log and keeps them small.
  */
 final class OutputFileCleaner {
     /** At the bound a file is removed at once; a service that still writes to it is not heard. */

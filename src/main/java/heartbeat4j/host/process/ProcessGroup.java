@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** A program and all that it has started: tells whether anything of it lives, and ends it. */
+/** A program and its descendants, which can be tested for liveness and killed together. */
 final class ProcessGroup {
     /** After KILL only the kernel itself can hold a process (a dead disk, a lost file server). */
     private static final Duration AFTER_KILL_MAX = Duration.ofSeconds(5);

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Runs a program that redirects its streams itself, and hands out its process at its start. */
+/**
+ * Launches a program that redirects its own streams, and exposes its process as soon as it starts.
+ */
 public final class ProcessLauncher {
     /** Drops the daemon's protection from the OOM killer, which a service would inherit. */
     private static final String RESET_OOM_SCORE =

@@ -10,9 +10,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A file that says which process group runs a script, there only while the script runs. The
- * script's own shell writes it before anything else, so that no moment of the script goes
- * unrecorded however the daemon ends.
+ * A file that names the process group of a script while it runs. The script's own shell writes it
+ * before anything else, so that no moment of the script goes unrecorded however the daemon ends.
  */
 public record RunRecord(Path file, String boot, long group, long startTicks, String script) {
     static final String SUFFIX = ".run";

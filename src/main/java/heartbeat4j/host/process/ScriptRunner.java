@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Runs scripts side by side, each on a thread of its own, with a time limit and its output kept. At
- * the limit, and on request, the script's whole process group is killed.
+ * Runs scripts in parallel, each on its own thread, with a timeout and captured output. At the
+ * limit, and on request, the script's whole process group is killed.
  */
 public final class ScriptRunner {
     /** Scripts that run at the same time; a further one waits, its time limit not yet running. */

@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * Lets scripts begin no faster than the machine can run them: a node that takes over a hundred
- * addresses would otherwise have no processor left for what keeps them. What is at work for a while
- * mostly waits for something, and lets the next one begin.
+ * Limits how many scripts start at once, so that taking over a hundred virtual IPs leaves CPU time
+ * for heartbeats and lease renewal. What is at work for a while mostly waits for something, and
+ * lets the next one begin.
  */
 final class ScriptThrottle {
     /** So many begin at once for each processor. */

@@ -6,8 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Remembers commands that the kernel holds even after a KILL: on a dead disk each further run of
- * the same would hang too, and nothing could end them.
+ * Tracks commands that survive SIGKILL, as on a dead disk, where every further run would hang too.
  */
 final class UnkillableCommands {
     // One entry for each resource and each command of ha.cf at most.

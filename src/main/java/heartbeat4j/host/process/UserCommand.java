@@ -1,6 +1,6 @@
 package heartbeat4j.host.process;
 
-/** A command of ha.cf, path and arguments, that runs as the user who stands beside it. */
+/** A command of ha.cf, with its arguments and the user who runs it. */
 final class UserCommand {
     private static final String COMMAND = "set -- /bin/sh -c \"exec $c \\\"\\$@\\\"\" sh \"$@\"; ";
 

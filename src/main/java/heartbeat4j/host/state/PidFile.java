@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Makes sure that one daemon runs on this machine, a C Heartbeat included, and tells other programs
- * its process id: ten columns, right-justified, newline.
+ * Ensures that only one daemon runs on this host, Heartbeat 3 included, and publishes its process
+ * id: ten columns, right-justified, newline.
  */
 public final class PidFile implements AutoCloseable {
     private static final int ATTEMPTS_MAX = 3;

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Keeps the identity of this host (hb_uuid, 16 raw bytes); makes one where there is none. */
+/** Stores the UUID of this host (hb_uuid, 16 raw bytes), and creates one if there is none. */
 public final class UuidFile {
     private final Path file;
 

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Reads how keepalived looks at one real server. */
+/** Reads the health check of one real server. */
 final class CheckReader {
     private static final double SECONDS_MAX = 1_000_000;
 

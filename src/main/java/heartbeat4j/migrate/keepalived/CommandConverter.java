@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Takes commands over into ha.cf, where a number sign begins a comment. */
+/** Converts commands for ha.cf, where a number sign begins a comment. */
 final class CommandConverter {
     private CommandConverter() {}
 

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What global_defs of one host says; filled while it is read. */
+/** The global_defs block of one host; filled during parsing. */
 public final class GlobalDefs {
     public final List<String> mailTo = new ArrayList<>();
     public Optional<SourcePosition> mailPlace = Optional.empty();

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Everything that the keepalived.conf of one host says; filled while it is read. */
+/** The content of one host's keepalived.conf; filled during parsing. */
 public final class KeepalivedConfig {
     public final String node;
     public final String file;

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads what the keepalived.conf of one host says. */
+/** Reads the keepalived.conf of one host. */
 public final class KeepalivedConfigReader {
     private final KeepalivedConfig host;
     private final SyntaxProblems mistakes;

@@ -5,7 +5,7 @@ import heartbeat4j.migrate.syntax.SourcePosition;
 import java.util.Optional;
 
 /**
- * A command that is run when an instance or group changes.
+ * A command that keepalived runs when an instance or group changes state.
  *
  * @param word the keyword, from {@code notify} to {@code notify_stop}
  */

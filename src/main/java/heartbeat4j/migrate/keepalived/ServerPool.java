@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a virtual_server says, in ldirectord's words; filled while it is read. */
+/** The settings of a virtual_server, as ldirectord.cf directives; filled during parsing. */
 public final class ServerPool {
     /**
      * How one server is looked at: a setting of ldirectord.cf.

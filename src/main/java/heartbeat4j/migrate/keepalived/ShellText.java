@@ -7,7 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A command that keepalived splits at its blanks and starts without a shell, as a shell gets it.
+ * Converts a command that keepalived splits at spaces and runs without a shell into a shell
+ * command.
  *
  * @param line one program with its arguments, for {@code exec}
  * @param signs some of it was meant for a shell, and works only now

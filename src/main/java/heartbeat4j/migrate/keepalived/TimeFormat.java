@@ -1,6 +1,6 @@
 package heartbeat4j.migrate.keepalived;
 
-/** Times as ha.cf writes them. */
+/** Formats times for ha.cf. */
 public final class TimeFormat {
     private TimeFormat() {}
 

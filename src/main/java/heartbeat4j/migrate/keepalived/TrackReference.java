@@ -5,7 +5,7 @@ import heartbeat4j.migrate.syntax.SourcePosition;
 import java.util.Optional;
 
 /**
- * That an instance depends on something watched.
+ * An instance's reference to a tracked script, process, file or interface.
  *
  * @param weight in place of its own; absent: its own
  */

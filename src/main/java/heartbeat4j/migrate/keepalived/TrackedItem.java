@@ -6,7 +6,7 @@ import heartbeat4j.migrate.syntax.Statement;
 import java.util.Optional;
 
 /**
- * Something that keepalived watches and instances refer to by name.
+ * A script, process, file or interface that keepalived tracks and instances refer to by name.
  *
  * @param block what says it; an interface has none
  * @param target the command, program or file

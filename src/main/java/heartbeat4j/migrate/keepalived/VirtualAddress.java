@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An address that moves between the hosts.
+ * A virtual IP of a VRRP instance.
  *
  * @param place where the file says it
  * @param device where it is put

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a virtual_server answers on: an address and a port, or a firewall mark.
+ * The address and port, or the firewall mark, of a virtual_server.
  *
  * @param title as ldirectord writes it
  * @param forScript as ldirectord tells it to a command

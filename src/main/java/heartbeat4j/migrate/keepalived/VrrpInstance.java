@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What a vrrp_instance or a vrrp_sync_group of one host says; filled while it is read. */
+/** A vrrp_instance or vrrp_sync_group of one host; filled during parsing. */
 public final class VrrpInstance {
     /** keepalived's own default, also where the other host's file is not at hand. */
     public static final int PRIORITY = 100;

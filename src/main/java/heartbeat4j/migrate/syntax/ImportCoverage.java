@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Keeps the books of an import, so that no word is lost in silence: each is used, or its line is
- * named in a remark, or it is mere structure. What is none of these gets a remark at the end.
+ * Tracks every word of the input, so that none is dropped silently: each is used, named in a
+ * remark, or mere structure. What is none of these gets a remark at the end.
  */
 public final class ImportCoverage {
     /** What became of a word, the worst first. */

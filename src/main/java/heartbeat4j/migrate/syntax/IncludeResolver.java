@@ -3,7 +3,7 @@ package heartbeat4j.migrate.syntax;
 import java.util.List;
 import java.util.Optional;
 
-/** Where the text of included files comes from. */
+/** Supplies the text of included files. */
 public interface IncludeResolver {
     /** Nothing is included. */
     IncludeResolver NONE = (_, _) -> List.of();

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Which words keepalived knows in which block, and why some of them are left out. The one place
+ * The keywords that keepalived accepts in each block, and why some are not imported. The one place
  * that says it; the page about the way from keepalived shows the same reasons.
  */
 public final class KnownKeywords {

@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Does to the lines of a keepalived.conf what keepalived does before it reads blocks: takes
- * comments away, includes files, and works off definitions, conditions and sequences.
+ * Preprocesses keepalived.conf as keepalived does: strips comments, includes files, and expands
+ * definitions, conditions and sequences.
  */
 public final class Preprocessor {
     /** A definition that contains itself would go on for ever. */

@@ -1,7 +1,7 @@
 package heartbeat4j.migrate.syntax;
 
 /**
- * A line to be read, or what has become of one.
+ * A line of input, before or after preprocessing.
  *
  * @param column where its text begins in the file
  * @param changed its text is not that of the file any more, so that only its beginning has a place

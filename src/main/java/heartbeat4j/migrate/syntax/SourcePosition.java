@@ -4,7 +4,7 @@ import static heartbeat4j.core.Invariants.check;
 
 import java.util.Comparator;
 
-/** A spot in a file that is imported; lines and columns count from 1. */
+/** A position in an input file; lines and columns count from 1. */
 public record SourcePosition(String file, int line, int column)
         implements Comparable<SourcePosition> {
     private static final Comparator<SourcePosition> ORDER =

@@ -4,7 +4,7 @@ import heartbeat4j.config.model.ConfigText;
 
 import java.util.Optional;
 
-/** Reads the values of statements; what cannot be one is a mistake. */
+/** Parses the values of statements, and reports invalid ones. */
 public final class StatementValues {
     private final SyntaxProblems mistakes;
 

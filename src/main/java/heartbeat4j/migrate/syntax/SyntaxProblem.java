@@ -2,7 +2,7 @@ package heartbeat4j.migrate.syntax;
 
 import java.util.Comparator;
 
-/** Something in a file that cannot be read: what was expected there, and what was found. */
+/** An error in an input file: what was expected, and what was found. */
 public record SyntaxProblem(SourcePosition place, String text)
         implements Comparable<SyntaxProblem> {
     private static final Comparator<SyntaxProblem> ORDER =

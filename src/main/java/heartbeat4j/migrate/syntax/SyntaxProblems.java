@@ -6,7 +6,7 @@ import com.google.errorprone.annotations.FormatString;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects what makes a file unreadable; nothing is written when there is one. */
+/** Collects the errors in the input files; nothing is written if there is one. */
 public final class SyntaxProblems {
     /** Further ones are only counted; they mostly follow from the first. */
     static final int MISTAKES_MAX = 50;

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Undoes what editors, Windows and copying from a web page do to a text, so that the readers see
- * plain lines. As in all configuration files, characters stand for single bytes.
+ * Normalises text saved on Windows or pasted from a web page into plain lines. As in all
+ * configuration files, characters stand for single bytes.
  */
 public final class TextNormalizer {
     private static final String NO_BREAK_SPACE = "\u00c2\u00a0";

@@ -1,6 +1,6 @@
 package heartbeat4j.migrate.syntax;
 
-/** The smallest parts of a keepalived.conf. */
+/** A lexical token of keepalived.conf. */
 sealed interface Token {
     SourcePosition place();
 
