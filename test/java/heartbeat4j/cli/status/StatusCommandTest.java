@@ -153,7 +153,10 @@ class StatusCommandTest {
                                         + "[\"198.51.100.100:80 tcp\"]},\"overlaps\":");
         var read = assertInstanceOf(StatusJson.Read.Understood.class, StatusJson.read(json));
 
-        assertEquals(json, StatusJson.write(read.document()));
+        // A document without "problems" and "notes" is read, and written with both empty.
+        assertEquals(
+                json.replace("tcp\"]}", "tcp\"],\"problems\":[],\"notes\":[]}"),
+                StatusJson.write(read.document()));
         assertEquals(ExitCode.DEGRADED, show(read.document(), false));
         assertTrue(
                 out.toString().contains("LOAD BALANCER  3 services, 1 without a server"), "" + out);

@@ -125,8 +125,10 @@ class NftTableIT {
                         "\n",
                         ruleset(
                                 table(file).make(allGood(file)),
-                                "add element inet heartbeat4j s2_stay { 203.0.113.0 : 1 }\n"
-                                        + "add rule inet heartbeat4j input tcp dport 4711 drop\n",
+                                """
+                                add element inet heartbeat4j s2_stay { 203.0.113.0 : 1 }
+                                add rule inet heartbeat4j input tcp dport 4711 drop
+                                """,
                                 afterIpvs.make(allGood(file))));
 
         assertTrue(rules.contains("203.0.113.0"), rules);

@@ -19,8 +19,12 @@ import java.util.List;
 class ServerMarksTest {
     private static final String WEB = "virtual6 = [2001:db8::1]:80\n\treal6 = [2001:db8::2] masq\n";
     private static final String DNS =
-            "virtual = 192.0.2.1:53\n\tprotocol = udp\n\tchecktype = on\n"
-                    + "\treal = 192.0.2.18 masq\n";
+            """
+            virtual = 192.0.2.1:53
+            \tprotocol = udp
+            \tchecktype = on
+            \treal = 192.0.2.18 masq
+            """;
 
     @TempDir private Path directory;
 

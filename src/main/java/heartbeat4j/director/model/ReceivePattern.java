@@ -33,8 +33,6 @@ public final class ReceivePattern {
     /** A search of a block pauses after reading so many characters. */
     private static final int SLICE_READS = 1 << 20;
 
-    private static final Runnable NO_PAUSE = () -> {};
-
     /** The cache is emptied when it is full. */
     private static final int CACHED_MAX = 2000;
 
@@ -141,7 +139,7 @@ public final class ReceivePattern {
             if (!differs(reading, bytes, length)) {
                 continue;
             }
-            Matcher matcher = matcher(reading, false, bytes, from, length, NO_PAUSE);
+            Matcher matcher = matcher(reading, false, bytes, from, length, () -> {});
             boolean truncated = reading.text() && length > TEXT_BYTES_MAX;
             if (matcher.find() && !(truncated && matcher.hitEnd())) {
                 return true;
@@ -155,7 +153,7 @@ public final class ReceivePattern {
         if (literal) {
             return find(bytes, from, length) ? Start.YES : Start.NO;
         }
-        Subject block = new Subject(bytes, "", length, false, NO_PAUSE);
+        Subject block = new Subject(bytes, "", length, false, () -> {});
         boolean possible = prefix.isEmpty() || prefix.get().matcher(block).find(from);
         return possible ? Start.UNDECIDED : Start.NO;
     }
