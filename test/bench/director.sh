@@ -4,7 +4,7 @@
 # gets connections, how long 1,000 services with 10,000 servers take to load, and requests per second
 # compared with HAProxy in TCP mode.
 #
-#   usage: director.sh              everything: about eight minutes, as root
+#   usage: director.sh              everything: about six minutes, as root
 #          director.sh scale        only loads the many services
 #          director.sh throughput   only requests per second: about 90 seconds
 #
