@@ -5,7 +5,7 @@
 #   vm.sh up                     create the network and the BMCs, and power on both with new disks
 #   vm.sh down                   power off both, remove their disks and the network
 #   vm.sh run HOST COMMAND       run a shell command as root; standard input is passed on
-#   vm.sh put HOST FILE          copy a file to /root
+#   vm.sh put HOST FILE          copy a file to the guest's home directory
 #   vm.sh client COMMAND...      run a program on the network, as 198.51.100.1
 #   vm.sh farm                   add the real servers w1 and w2, and the client cl behind a router
 #   vm.sh in w1|w2|cl COMMAND... run a program there
@@ -93,7 +93,7 @@ install_debian() {
 }
 
 build() {
-    local root=$dir/root recipe host n
+    local root=$dir/root recipe host n home
     recipe=$({ echo "$packages" && declare -f install_debian build; } | cksum)
     [ "$(cat "$dir/recipe" 2>/dev/null)" != "$recipe" ] || return 0
     mkdir -p "$dir"
@@ -102,9 +102,10 @@ build() {
     echo '/dev/vda / ext4 defaults 0 1' >"$root/etc/fstab"
     printf '127.0.0.1 localhost\n198.51.100.5 alice\n198.51.100.6 bob\n' >"$root/etc/hosts"
     ssh-keygen -q -t ed25519 -N '' -C lab -f "$dir/key"
-    install -Dm600 "$dir/key.pub" "$root/root/.ssh/authorized_keys"
-    install -m600 "$dir/key" "$root/root/.ssh/id_ed25519"
-    echo 'StrictHostKeyChecking accept-new' >"$root/root/.ssh/config"
+    home=$root$(chroot "$root" sh -c 'echo ~root')
+    install -Dm600 "$dir/key.pub" "$home/.ssh/authorized_keys"
+    install -m600 "$dir/key" "$home/.ssh/id_ed25519"
+    echo 'StrictHostKeyChecking accept-new' >"$home/.ssh/config"
     cp -L "$root/vmlinuz" "$root/initrd.img" "$dir"
     for host in alice bob; do
         n=$(number $host)
@@ -262,7 +263,7 @@ case $#:${1:-} in
         "$1"
         ;;
     3:run) run "$2" "$3" ;;
-    3:put) run "$2" "cat >'/root/${3##*/}'" <"$3" ;;
+    3:put) run "$2" "cat >'${3##*/}'" <"$3" ;;
     *:client) exec ip netns exec "$namespace" "${@:2}" ;;
     *:in) exec ip netns exec "$namespace-$2" "${@:3}" ;;
     2:on) power_on "$2" ;;

@@ -39,7 +39,7 @@ final class DirectorCluster {
             ip route add 192.0.2.0/24 via 198.51.100.1
             case $(hostname) in alice) n=5 ;; bob) n=6 ;; esac
             ip address add 2001:db8::$n/64 dev eth0 nodad
-            systemd-run -q python3 /root/traffic.py serve $(hostname) /root
+            systemd-run -q python3 ~/traffic.py serve $(hostname) ~
             cd /etc/ha.d
             printf '%s\\n' 'node alice bob' 'ucast eth1 203.0.113.5' 'ucast eth1 203.0.113.6' \\
                 'keepalive 1' 'deadtime 30' 'initdead 240' 'auto_failback off' \\

@@ -319,8 +319,8 @@ class IpvsIT {
                 """
                 ip netns add original
                 ip -n original link set lo up
-                systemd-run -q -u original ip netns exec original sh -c \\
-                    'exec ldirectord -d /etc/ha.d/ldirectord.cf start >/root/original.log 2>&1'
+                systemd-run -q --same-dir -u original ip netns exec original sh -c \\
+                    'exec ldirectord -d /etc/ha.d/ldirectord.cf start >original.log 2>&1'
                 """);
         try {
             // One round logs this line at most 14 times.
