@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which groups this node owns. After every event what it should hold is derived anew from
- * what is known, so that nothing depends on one message having arrived.
+ * Decides which groups this node owns. The desired ownership is recomputed from the current state
+ * after every event, so that nothing depends on one message having arrived.
  */
 public interface OwnershipProtocol {
     /**

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * @param settings where the kernel's former settings are kept
  * @param orders where operators' orders are kept
  * @param others tells other nodes what operators have said here
- * @param reread has the file of that name read anew if it has changed
+ * @param reread reloads the named file if it has changed
  */
 public record DirectorContext(
         String name,

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * The kernel lifetime of an address ({@code valid_lft}). It counts whole seconds of its own running
- * time: the count stands still while the machine is suspended or, as a virtual machine, paused.
+ * time: the count stops while the machine is suspended or, as a virtual machine, paused.
  *
  * <p>The address goes late. The kernel looks at its addresses when one is added or refreshed and
  * when one is due, but, unless one is added or refreshed, not again within a second of its last
