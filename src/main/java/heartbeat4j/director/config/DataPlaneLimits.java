@@ -136,7 +136,7 @@ final class DataPlaneLimits {
                 service.clients().isPresent() && service.persistentSeconds().isEmpty(),
                 "netmask has no effect without persistent");
         warn(
-                service.onePacket() && !IpvsService.isUdp(service.virtual()),
+                service.onePacket() && !service.virtual().isUdp(),
                 "ops has no effect: it applies only to services with protocol = udp");
         note(
                 service.schedulerFlags().isPresent() && !isSourceHash(service),
@@ -181,12 +181,12 @@ final class DataPlaneLimits {
                         + " the real server, so large replies stall on a path with a small MTU"
                         + USE_IPVS);
         warn(
-                service.onePacket() && IpvsService.isUdp(service.virtual()),
+                service.onePacket() && service.virtual().isUdp(),
                 "ops: on nftables the packets from one client port go to one server until the flow"
                         + " is idle"
                         + USE_IPVS);
         warn(
-                service.passive() && (IpvsService.isUdp(service.virtual()) || hasGate(service)),
+                service.passive() && (service.virtual().isUdp() || hasGate(service)),
                 "passive has no effect on UDP services and gate servers: it needs the TCP replies"
                         + " of masq servers");
         warn(

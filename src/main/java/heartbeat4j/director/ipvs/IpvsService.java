@@ -158,15 +158,10 @@ public record IpvsService(String options, Map<Endpoint, Server> servers) {
             options.append(" -p ").append(Math.min(seconds, PERSISTENT_SECONDS_MAX));
             service.clients().flatMap(IpvsService::mask).ifPresent(m -> options.append(" -M " + m));
         }
-        if (service.onePacket() && isUdp(service.virtual())) {
+        if (service.onePacket() && service.virtual().isUdp()) {
             options.append(" -o");
         }
         return options + (flags.isEmpty() ? "" : " -b " + flags);
-    }
-
-    public static boolean isUdp(ServiceAddress virtual) {
-        return virtual instanceof ServiceAddress.Address address
-                && address.protocol() == ServiceAddress.Protocol.UDP;
     }
 
     private static Optional<String> mask(InetAddress mask) {

@@ -8,6 +8,11 @@ import java.util.Locale;
 public sealed interface ServiceAddress {
     boolean v6();
 
+    /** False for a firewall mark, which can cover any protocol. */
+    default boolean isUdp() {
+        return this instanceof Address address && address.protocol() == Protocol.UDP;
+    }
+
     /** An address and a port. */
     record Address(Protocol protocol, Endpoint endpoint) implements ServiceAddress {
         public Address {

@@ -335,7 +335,7 @@ public final class NftDataPlane implements DataPlane {
         Set<Endpoint> services =
                 file.services().stream()
                         .map(VirtualService::virtual)
-                        .filter(it -> SharedServers.isUdp(it) && ownership.isActive(it))
+                        .filter(it -> it.isUdp() && ownership.isActive(it))
                         .map(it -> ((ServiceAddress.Address) it).endpoint())
                         .collect(Collectors.toSet());
         if (!services.isEmpty() && udpToSweep.getAndSet(services).isEmpty()) {

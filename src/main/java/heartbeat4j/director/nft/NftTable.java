@@ -305,7 +305,7 @@ public final class NftTable {
         Set<Integer> dead = new HashSet<>();
         for (TrafficDistribution share : shares) {
             VirtualService service = share.service();
-            boolean udp = SharedServers.isUdp(service.virtual());
+            boolean udp = service.virtual().isUdp();
             if (udp || share.members().size() < service.servers().size()) {
                 Map<Endpoint, Integer> out = new HashMap<>(marks.of(service.virtual()));
                 share.members().forEach(member -> out.remove(member.endpoint()));
@@ -350,9 +350,7 @@ public final class NftTable {
     private Set<String> bypassedTcp(boolean v6) {
         Set<String> all = new TreeSet<>();
         for (ServiceAddress virtual : bypassed) {
-            if (virtual instanceof ServiceAddress.Address a
-                    && a.v6() == v6
-                    && !SharedServers.isUdp(a)) {
+            if (virtual instanceof ServiceAddress.Address a && a.v6() == v6 && !a.isUdp()) {
                 all.add(bare(a.endpoint().address()) + " . " + a.endpoint().port());
             }
         }

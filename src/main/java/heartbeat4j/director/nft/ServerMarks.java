@@ -77,7 +77,7 @@ final class ServerMarks {
             Map<Endpoint, Integer> own = new LinkedHashMap<>();
             service.servers().forEach(s -> keep(own, before, s.endpoint(), rows));
             service.fallback().ifPresent(f -> keep(own, before, f.endpoint(), rows));
-            boolean udp = SharedServers.isUdp(service.virtual());
+            boolean udp = service.virtual().isUdp();
             next.put(service.virtual().toString(), new Service(number, udp, own));
         }
         next.forEach((name, service) -> complete(name, service.marks(), rows));

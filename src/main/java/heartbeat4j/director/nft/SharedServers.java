@@ -26,7 +26,7 @@ public final class SharedServers {
 
     public SharedServers(DirectorFile file) {
         for (VirtualService service : file.services()) {
-            if (!isUdp(service.virtual())) {
+            if (!service.virtual().isUdp()) {
                 service.servers().stream()
                         .filter(server -> server.forward() == ForwardingMethod.MASQ)
                         .map(RealServer::endpoint)
@@ -38,11 +38,6 @@ public final class SharedServers {
             }
         }
         services.values().removeIf(all -> all.size() == 1);
-    }
-
-    static boolean isUdp(ServiceAddress virtual) {
-        return virtual instanceof ServiceAddress.Address(var protocol, _)
-                && protocol == ServiceAddress.Protocol.UDP;
     }
 
     boolean contains(Endpoint server) {
