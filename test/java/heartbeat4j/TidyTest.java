@@ -82,42 +82,46 @@ class TidyTest {
             host.netlink        core.* host
             host.packet         core.* host host.netlink
             host.address        core.* host host.netlink host.packet
-            config.model        core.*
-            config.syntax       core.* config.*
-            config.host         core.* config.*
-            config.explain      core.* config.*
-            config.hacf         core.* config.*
-            config.haresources  core.* config.*
-            config              core.* config.*
+            diagnostics         core
+            config.model        core.* diagnostics
+            config.syntax       core.* diagnostics config.*
+            config.host         core.* diagnostics config.*
+            config.explain      core.* diagnostics config.*
+            config.hacf         core.* diagnostics config.*
+            config.haresources  core.* diagnostics config.*
+            config              core.* diagnostics config.*
             control             core.*
             control.status      core.*
             control.clientapi   core.* wire control.*
-            director.model      core
+            director.model      core diagnostics
             director.runtime    core director.model
             director.probe      core director.model director.runtime
             director.health     core director.model director.runtime
             director.dataplane  core director.model director.runtime
             director.nft        core director.model director.runtime director.dataplane
             director.ipvs       core director.model director.runtime director.dataplane
-            director.config     core director.model director.nft director.ipvs
-            director            core director.*
-            migrate.syntax      core.* config.*
-            migrate.keepalived  core.* config.* migrate.*
-            migrate             core.* config.* director.model director.config migrate.*
+            director.config     core diagnostics director.model director.nft director.ipvs
+            director            core diagnostics director.*
+            migrate.syntax      core.* diagnostics config.*
+            migrate.keepalived  core.* diagnostics config.* migrate.*
+            migrate             core.* diagnostics config.* director.model director.config \
+                                migrate.*
             runtime             core.* config.model control.* engine host.* log
             vip                 core.* config.model control.* engine host.* runtime
             fencing             core.* config.model control.* host.* runtime
             health              core.* config.model control.* engine host.* runtime vip
-            daemon.config       core.* auth config.* director.* engine host.* link log wire
+            daemon.config       core.* diagnostics auth config.* director.* engine host.* link log \
+                                wire
             daemon.resource     core.* config.* control.* director.* engine host.* runtime vip \
                                 daemon.config
             daemon              core.* config.* control.* engine fencing health host.* link log \
-                                runtime vip wire daemon.*
-            daemon.observer     core.* config.* control.* engine host.* link log runtime daemon.*
+                                runtime vip wire diagnostics daemon.*
+            daemon.observer     core.* config.* control.* engine host.* link log runtime \
+                                diagnostics daemon.*
             cli.common          config.* control.* daemon.config
             cli.admin           control.* cli.common
             cli.status          control.* cli.common
-            cli.config          config.* control.* daemon.config migrate.* cli.common
+            cli.config          diagnostics config.* control.* daemon.config migrate.* cli.common
             cli.decode          core.message auth wire
             cli.demo
             cli                 control.* daemon.* runtime cli.*

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.config.model.Severity;
 import heartbeat4j.config.syntax.PlainText;
+import heartbeat4j.diagnostics.Severity;
 import heartbeat4j.director.config.DirectorFileParser;
 import heartbeat4j.director.config.HostResolver;
 import heartbeat4j.director.model.DirectorFile;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import heartbeat4j.config.ConfigFiles;
-import heartbeat4j.config.model.Severity;
+import heartbeat4j.diagnostics.Severity;
 import heartbeat4j.director.config.DirectorDirective;
 import heartbeat4j.migrate.SourceFiles.Word;
 import heartbeat4j.migrate.syntax.ImportCoverage;

@@ -4,10 +4,10 @@ import heartbeat4j.config.model.AuthKeys;
 import heartbeat4j.config.model.AuthKeys.Method;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.ConfigText.Piece;
-import heartbeat4j.config.model.Problems;
-import heartbeat4j.config.model.Problems.Place;
 import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.config.syntax.ValueParser.Int;
+import heartbeat4j.diagnostics.Problems;
+import heartbeat4j.diagnostics.Problems.Place;
 
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,8 +3,8 @@ package heartbeat4j.config;
 import static heartbeat4j.core.Invariants.check;
 
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.config.model.Problem;
-import heartbeat4j.config.model.Severity;
+import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.diagnostics.Severity;
 
 import java.util.List;
 

@@ -2,14 +2,14 @@ package heartbeat4j.daemon;
 
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.config.model.Problem;
-import heartbeat4j.config.model.Severity;
 import heartbeat4j.control.ControlAnswer;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.Notice;
 import heartbeat4j.daemon.config.ConfigMapper;
 import heartbeat4j.daemon.config.ConfigProblemLog;
 import heartbeat4j.daemon.config.ConfigReader;
+import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.diagnostics.Severity;
 import heartbeat4j.engine.Engine;
 import heartbeat4j.link.LinkSet;
 import heartbeat4j.runtime.DaemonContext;

@@ -2,10 +2,10 @@ package heartbeat4j.daemon;
 
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.config.model.Problem;
-import heartbeat4j.config.model.Severity;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.daemon.config.ConfigReader;
+import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.diagnostics.Severity;
 import heartbeat4j.runtime.DaemonContext;
 
 import java.util.List;

@@ -2,7 +2,7 @@ package heartbeat4j.migrate;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.config.model.Problem;
+import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.migrate.keepalived.KeepalivedConfig;
 import heartbeat4j.migrate.keepalived.TimeFormat;
 import heartbeat4j.migrate.keepalived.VrrpInstance;

@@ -1,6 +1,6 @@
 package heartbeat4j.migrate;
 
-import heartbeat4j.config.model.Problem;
+import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.migrate.syntax.Remark;
 import heartbeat4j.migrate.syntax.SyntaxProblem;
 

@@ -4,9 +4,9 @@ import static heartbeat4j.core.Invariants.check;
 
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.config.model.Problem;
-import heartbeat4j.config.model.Severity;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.diagnostics.Severity;
 import heartbeat4j.migrate.keepalived.KeepalivedConfig;
 import heartbeat4j.migrate.keepalived.KeepalivedConfigReader;
 import heartbeat4j.migrate.keepalived.VrrpInstance;

@@ -9,7 +9,7 @@ import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.FakeSurroundings;
 import heartbeat4j.config.Judged;
 import heartbeat4j.config.model.HostFacts.FileKind;
-import heartbeat4j.config.model.Problem;
+import heartbeat4j.diagnostics.Problem;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -7,7 +7,7 @@ import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.FakeSurroundings;
 import heartbeat4j.config.Judged;
 import heartbeat4j.config.model.HealthConfig;
-import heartbeat4j.config.model.Problem;
+import heartbeat4j.diagnostics.Problem;
 
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;

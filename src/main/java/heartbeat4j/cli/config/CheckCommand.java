@@ -6,8 +6,6 @@ import com.google.gson.GsonBuilder;
 import heartbeat4j.cli.common.CompletionPlaceholders;
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.explain.Explanation;
-import heartbeat4j.config.model.Problem;
-import heartbeat4j.config.model.Severity;
 import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ControlResult;
@@ -17,6 +15,8 @@ import heartbeat4j.control.status.StatusJson;
 import heartbeat4j.daemon.config.ConfigReader;
 import heartbeat4j.daemon.config.DirectorFiles;
 import heartbeat4j.daemon.config.DirectorFiles.Verdict;
+import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.diagnostics.Severity;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

@@ -3,10 +3,10 @@ package heartbeat4j.config.hacf;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration.Client;
 import heartbeat4j.config.model.MediumConfig;
-import heartbeat4j.config.model.Problems.Place;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.AddressLease;
 import heartbeat4j.core.policy.Failback;
+import heartbeat4j.diagnostics.Problems.Place;
 
 import java.time.Duration;
 import java.util.List;

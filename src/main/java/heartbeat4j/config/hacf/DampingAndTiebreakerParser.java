@@ -1,11 +1,11 @@
 package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.config.model.Problems.Place;
 import heartbeat4j.config.syntax.IpParser;
 import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.FlapLimit;
+import heartbeat4j.diagnostics.Problems.Place;
 
 import java.time.Duration;
 import java.util.List;

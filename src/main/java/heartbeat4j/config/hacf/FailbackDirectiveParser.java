@@ -2,8 +2,8 @@ package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.HealthConfig.Window;
-import heartbeat4j.config.model.Problems.Place;
 import heartbeat4j.config.syntax.ValueParser;
+import heartbeat4j.diagnostics.Problems.Place;
 
 import java.time.Duration;
 import java.time.LocalTime;

@@ -5,9 +5,9 @@ import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.FenceMethod;
 import heartbeat4j.config.model.FenceMethod.AgentCall;
 import heartbeat4j.config.model.HostFacts;
-import heartbeat4j.config.model.Problems.Place;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.NodeName;
+import heartbeat4j.diagnostics.Problems.Place;
 
 import java.time.Duration;
 import java.util.ArrayList;

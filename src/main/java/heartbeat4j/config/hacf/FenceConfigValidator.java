@@ -3,7 +3,7 @@ package heartbeat4j.config.hacf;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.FenceConfig;
 import heartbeat4j.config.model.HostFacts;
-import heartbeat4j.config.model.Problems.Place;
+import heartbeat4j.diagnostics.Problems.Place;
 
 import java.util.List;
 

@@ -4,9 +4,9 @@ import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.ConfigText.Piece;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.Directive.Effect;
-import heartbeat4j.config.model.Problems.Place;
 import heartbeat4j.config.syntax.Typography;
 import heartbeat4j.config.syntax.ValueParser;
+import heartbeat4j.diagnostics.Problems.Place;
 
 import java.util.HashSet;
 import java.util.List;

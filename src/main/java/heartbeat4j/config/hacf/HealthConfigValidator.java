@@ -6,11 +6,11 @@ import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.HostFacts;
 import heartbeat4j.config.model.HostFacts.FileKind;
 import heartbeat4j.config.model.Probe;
-import heartbeat4j.config.model.Problems.Place;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Resource;
+import heartbeat4j.diagnostics.Problems.Place;
 
 import java.time.Duration;
 import java.util.List;

@@ -5,10 +5,10 @@ import heartbeat4j.config.hacf.HealthDraft.Told;
 import heartbeat4j.config.hacf.HealthDraft.Tracked;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Probe;
-import heartbeat4j.config.model.Problems.Place;
 import heartbeat4j.core.CheckName;
 import heartbeat4j.core.policy.Check;
 import heartbeat4j.core.step.Role;
+import heartbeat4j.diagnostics.Problems.Place;
 
 import java.time.Duration;
 import java.util.List;

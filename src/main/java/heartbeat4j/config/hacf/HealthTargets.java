@@ -7,13 +7,13 @@ import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.HealthConfig;
 import heartbeat4j.config.model.HealthConfig.Notify;
 import heartbeat4j.config.model.HealthConfig.Watch;
-import heartbeat4j.config.model.Problems.Place;
 import heartbeat4j.core.CheckName;
 import heartbeat4j.core.policy.Check;
 import heartbeat4j.core.policy.Monitor;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
+import heartbeat4j.diagnostics.Problems.Place;
 
 import java.time.Duration;
 import java.util.ArrayList;

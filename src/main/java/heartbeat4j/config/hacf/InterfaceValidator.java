@@ -2,7 +2,7 @@ package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.HostFacts.NetworkInterface;
-import heartbeat4j.config.model.Problems.Place;
+import heartbeat4j.diagnostics.Problems.Place;
 
 import java.util.Optional;
 

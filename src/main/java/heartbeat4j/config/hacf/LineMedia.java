@@ -3,10 +3,10 @@ package heartbeat4j.config.hacf;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Directive;
 import heartbeat4j.config.model.MediumConfig;
-import heartbeat4j.config.model.Problems.Place;
 import heartbeat4j.config.syntax.IpParser;
 import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.config.syntax.ValueParser.Int;
+import heartbeat4j.diagnostics.Problems.Place;
 
 import java.net.Inet4Address;
 import java.net.Inet6Address;

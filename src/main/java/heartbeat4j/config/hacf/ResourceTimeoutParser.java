@@ -2,12 +2,12 @@ package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.hacf.HealthTargets.Target;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.config.model.Problems.Place;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.policy.ResourceTimeout;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceKey;
 import heartbeat4j.core.resource.Verb;
+import heartbeat4j.diagnostics.Problems.Place;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.model.AddressRules;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.config.model.Problems.Place;
 import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.config.syntax.ValueParser.Int;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.AddressLease;
 import heartbeat4j.core.policy.Failback;
+import heartbeat4j.diagnostics.Problems.Place;
 
 import java.util.List;
 import java.util.Optional;

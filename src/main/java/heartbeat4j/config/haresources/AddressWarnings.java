@@ -3,11 +3,11 @@ package heartbeat4j.config.haresources;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.HostAddress;
 import heartbeat4j.config.model.HostFacts;
-import heartbeat4j.config.model.Problems.Place;
 import heartbeat4j.config.syntax.IpParser;
 import heartbeat4j.config.syntax.Netmasks;
 import heartbeat4j.core.resource.AddressArgument;
 import heartbeat4j.core.resource.Resource;
+import heartbeat4j.diagnostics.Problems.Place;
 
 import java.net.Inet4Address;
 import java.net.InetAddress;

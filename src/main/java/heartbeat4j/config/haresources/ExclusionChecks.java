@@ -2,12 +2,12 @@ package heartbeat4j.config.haresources;
 
 import heartbeat4j.config.hacf.ConfigDraft;
 import heartbeat4j.config.model.ConfigText;
-import heartbeat4j.config.model.Problems.Place;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.ResourceIdentity;
 import heartbeat4j.core.resource.ResourceIdentity.Kind;
+import heartbeat4j.diagnostics.Problems.Place;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;

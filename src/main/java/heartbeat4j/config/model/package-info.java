@@ -1,2 +1,2 @@
-/** The validated configuration, the table of directives, and diagnostics. */
+/** The validated configuration and the table of directives. */
 package heartbeat4j.config.model;

@@ -1,9 +1,9 @@
 package heartbeat4j.daemon.config;
 
 import heartbeat4j.config.ConfigResult;
-import heartbeat4j.config.model.Problem;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.policy.Failback;
+import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.log.Journal;
 
 /** Writes the problems of a configuration to the log. */

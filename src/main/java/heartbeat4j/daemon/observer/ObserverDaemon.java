@@ -6,7 +6,6 @@ import static heartbeat4j.core.Notice.Level.WARN;
 
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.model.Configuration;
-import heartbeat4j.config.model.Problem;
 import heartbeat4j.control.ControlServer;
 import heartbeat4j.control.RuntimePaths;
 import heartbeat4j.control.Version;
@@ -22,6 +21,7 @@ import heartbeat4j.daemon.StartRefusal;
 import heartbeat4j.daemon.config.ConfigMapper;
 import heartbeat4j.daemon.config.ConfigProblemLog;
 import heartbeat4j.daemon.config.LocalHostFacts;
+import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.engine.DropReason;
 import heartbeat4j.engine.EngineConfig;
 import heartbeat4j.engine.EventLoop;

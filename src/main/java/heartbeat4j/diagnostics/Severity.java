@@ -1,4 +1,4 @@
-package heartbeat4j.config.model;
+package heartbeat4j.diagnostics;
 
 import java.util.Locale;
 

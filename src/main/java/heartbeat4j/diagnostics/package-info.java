@@ -1,0 +1,2 @@
+/** Errors, warnings and notes about configuration files. */
+package heartbeat4j.diagnostics;
