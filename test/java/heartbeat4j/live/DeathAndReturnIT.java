@@ -102,7 +102,7 @@ class DeathAndReturnIT {
         Shell.Output answer = rows.primary.command("hb_standby", "all");
         if (rows.primary.program() == Program.JAVA) {
             assertNotEquals(0, answer.exit());
-            assertTrue(answer.text().contains("secondary is not there"), answer::text);
+            assertTrue(answer.text().contains("secondary is not available"), answer::text);
         } else {
             rows.awaitLog(rows.primary, "No reply to standby request");
         }

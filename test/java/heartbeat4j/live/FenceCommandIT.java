@@ -66,10 +66,10 @@ class FenceCommandIT {
             LabHost secondary = cluster.secondary;
             String dry = secondary.command("ha", "fence", "--dry-run", "primary").text();
             assertTrue(dry.contains("would run   " + PowerSwitch.PATH + " primary"), dry);
-            assertTrue(dry.contains("no: it is heard"), dry);
+            assertTrue(dry.contains("no: it is alive"), dry);
             assertNotEquals(0, secondary.command("ha", "fence", "primary").exit());
             Shell.Output own = secondary.command("ha", "fence", "--yes", "secondary");
-            assertTrue(own.text().contains("does not reset itself"), own.text());
+            assertTrue(own.text().contains("cannot fence itself"), own.text());
             assertEquals(List.of(), power.cut());
 
             secondary.command("ha", "fence", "--yes", "primary").mustSucceed();

@@ -114,7 +114,7 @@ class PartitionIT {
 
                     rows.secondary.join(rows.primary);
 
-                    rows.awaitLog(rows.primary, "The cancelled hand-over is ended for secondary");
+                    rows.awaitLog(rows.primary, "Closing the cancelled handover with secondary");
                     rows.await("each group runs once, both agree", () -> oneOwnerEach(rows));
                     rows.primary.command("hb_standby", "all").mustSucceed();
                     rows.awaitHoldings("none", "all");

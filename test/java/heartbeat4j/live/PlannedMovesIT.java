@@ -126,7 +126,7 @@ class PlannedMovesIT {
         Shell.Output again = rows.primary.command("hb_standby", "local");
 
         if (rows.primary.program() == Program.JAVA) {
-            assertTrue(again.text().contains("a hand-over is going on"), again::text);
+            assertTrue(again.text().contains("a handover is in progress"), again::text);
             rows.record(16, "ok, better: hb_standby itself says that it is refused, and why");
         } else {
             rows.awaitLog(rows.primary, "Standby in progress- new request from primary ignored");

@@ -22,7 +22,7 @@ class PrudenceIT {
             watch.awaitOwners("primary");
             cluster.lab.await(
                     "the tie-breaker answers",
-                    () -> shows(cluster.primary, "1 of 1 tie-breakers answer here"));
+                    () -> shows(cluster.primary, "1 of 1 tie-breakers reachable"));
 
             cluster.primary.cut("eth0", "both");
 
@@ -46,7 +46,7 @@ class PrudenceIT {
                     () ->
                             cluster.secondary
                                     .log("ha-log")
-                                    .contains("Groups of primary are not taken"));
+                                    .contains("Takeover from primary is delayed"));
 
             answerPings(cluster, true);
 

@@ -58,7 +58,7 @@ class ScriptResultsIT {
             cluster.lab.await(
                     "the hand-over ends",
                     () ->
-                            primary.log("ha-log").contains("kept here")
+                            primary.log("ha-log").contains("kept on this node")
                                     || cluster.secondary.serves("p"));
             Safety.check(() -> assertFalse(cluster.secondary.serves("p")));
         }

@@ -64,7 +64,8 @@ class StopFailureIT {
         if (rows.primary.program() == Program.JAVA) {
             rows.awaitLog(rows.primary, "Resource STOP failure");
             rows.await(
-                    "primary keeps it", () -> rows.primary.log("ha-log").contains("does not stop"));
+                    "primary keeps it",
+                    () -> rows.primary.log("ha-log").contains("a resource failed to stop"));
             assertEquals("on", rows.primary.power());
             assertTrue(rows.primary.serves("p1") && rows.primary.serves("p2"));
             rows.awaitHoldings("local", "local");

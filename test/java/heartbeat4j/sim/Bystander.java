@@ -58,7 +58,7 @@ final class Bystander {
     static long failedStarts(Machine machine) {
         return machine.status().stream()
                 .flatMap(status -> status.groups().stream())
-                .filter(group -> group.reason().contains("it did not start here"))
+                .filter(group -> group.reason().contains("recently failed to start on this node"))
                 .count();
     }
 

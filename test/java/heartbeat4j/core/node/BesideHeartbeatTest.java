@@ -219,7 +219,7 @@ class BesideHeartbeatTest {
 
         bobIsBackWith(Holdings.NONE);
         standby(Holdings.ALL);
-        assertEquals("node bob is in flux", reply);
+        assertEquals("node bob is in transition", reply);
         assertSaid(OVER, OVER);
 
         bobSays(new Body.Ack(lastSent));

@@ -96,7 +96,7 @@ class TwoNodesTest {
         step(new Event.TimePassed());
         hears(THEIRS, 1, Peer.UP, ConfigDigest.NONE);
         assertEquals(List.of(OLD), said());
-        assertTrue(refusal().orElseThrow().contains("move together here: bob runs"), "refused");
+        assertTrue(refusal().orElseThrow().contains("move together: bob runs"), "refused");
 
         hears(new Generation(THEIRS.number() + 1), 1, Peer.UP, SPEAKS);
         assertEquals(List.of(OLD, ALONE), said());

@@ -44,17 +44,17 @@ class ElectorateTest {
     void theReasonIsWhatSpeaksAgainstItsOwnNode() {
         chamber.says(CAROL, word(MAIL, Stance.OWNING, CAROL));
         chamber.says(BOB, HealthPenalty.UNFIT);
-        assertEquals("carol: bob is unfit for it", verdict());
+        assertEquals("carol: preferred node bob is unhealthy", verdict());
 
         chamber.says(BOB, word(MAIL, Stance.UNFIT, CAROL));
-        assertEquals("carol: bob could not start it lately", verdict());
+        assertEquals("carol: preferred node bob recently failed to start it", verdict());
 
         chamber.pass(seconds(5));
         chamber.says(CAROL, word(MAIL, Stance.OWNING, CAROL));
-        assertEquals("carol: bob is dead", verdict());
+        assertEquals("carol: preferred node bob is dead", verdict());
 
         chamber.says(BOB);
-        assertEquals("bob: auto_failback on: bob is back", verdict());
+        assertEquals("bob: auto_failback on: preferred node bob is available again", verdict());
     }
 
     @Test

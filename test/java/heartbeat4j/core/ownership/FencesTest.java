@@ -250,7 +250,7 @@ class FencesTest {
                 fences.view(chamber.now)
                         .getFirst()
                         .waitsFor()
-                        .contains("the other node goes first"));
+                        .contains("the peer may fence first"));
         chamber.now = chamber.now.plus(seconds(5));
         assertEquals(chamber.now, fences.wakeAt());
         assertEquals(List.of(fence(1)), settle());
@@ -277,11 +277,7 @@ class FencesTest {
 
         assertEquals(List.of(), settle());
         assertEquals(chamber.now.plus(seconds(5)), fences.wakeAt());
-        assertTrue(
-                fences.view(chamber.now)
-                        .getFirst()
-                        .waitsFor()
-                        .contains("this node was late itself"));
+        assertTrue(fences.view(chamber.now).getFirst().waitsFor().contains("this node stalled"));
         // Late once more.
         late();
         assertEquals(List.of(), settle());

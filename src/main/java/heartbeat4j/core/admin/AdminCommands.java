@@ -38,10 +38,11 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
         if (refusal.isPresent()) {
             return new Answer(false, refusal.get());
         }
-        // Also where it is off already: a node that is down may have it on.
+        // Store "off" even if it is already off here: a node that is down may have it on.
         admin.set(now, key.get(), command.on(), command.user(), command.setAt(), command.time());
         if (!command.on() && sameFiles) {
-            // What a reload has renamed or removed would otherwise be listed for ever.
+            // Settings of groups that a reload renamed or removed would otherwise be listed
+            // forever.
             for (SettingKey orphan : orphans(now, command.kind())) {
                 admin.set(now, orphan, false, command.user(), command.setAt(), Optional.empty());
             }
@@ -92,10 +93,10 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
 
     private String unknownTarget(Administer command) {
         if (command.kind() == Kind.STANDBY) {
-            return "there is no node %s; ha.cf has %s".formatted(command.target(), policy.nodes());
+            return "unknown node %s; ha.cf lists %s".formatted(command.target(), policy.nodes());
         }
         return command.target().isEmpty()
-                ? "name a group"
+                ? "no group specified"
                 : GroupFinder.problem(policy.groups(), command.target());
     }
 
@@ -110,7 +111,7 @@ public record AdminCommands(Policy policy, boolean sameFiles, Administration adm
         boolean full = admin.store().active(now).size() >= SettingStore.ON_MAX;
         return full && !admin.store().isOn(key)
                 ? Optional.of(
-                        "%d settings are in force, which is the limit; end one first"
+                        "the limit of %d active settings is reached; end one first"
                                 .formatted(SettingStore.ON_MAX))
                 : Optional.empty();
     }

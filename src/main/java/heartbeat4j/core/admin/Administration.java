@@ -40,7 +40,7 @@ import java.util.stream.Collectors;
  * agreeing on them.
  */
 public final class Administration {
-    /** All that the restrictions and the report depend on. */
+    /** The inputs of the restrictions and of the report. */
     private record Inputs(
             String digest, List<String> owned, List<String> others, SortedSet<String> anywhere) {}
 
@@ -67,7 +67,7 @@ public final class Administration {
         this.maintenance = new Maintenance(targets, resources);
     }
 
-    /** Takes the last {@link Action.StoreAdminState}; comes before the first step. */
+    /** Restores the last {@link Action.StoreAdminState}; called before the first step. */
     public void restore(Moment now, AdminState stored) {
         stored.unprobed().forEach(id -> maintenance.set(id, false));
         stored.settings().forEach(it -> store.merge(now, it));
@@ -102,7 +102,7 @@ public final class Administration {
         }
     }
 
-    /** A new command on this node. */
+    /** Applies a command given on this node. */
     void set(
             Moment now,
             SettingKey key,
@@ -114,7 +114,7 @@ public final class Administration {
         merge(now, new AdminSetting(key, on, version, policy.self(), user, setAt, left));
     }
 
-    /** From the newest heartbeat of a member. */
+    /** Merges the settings from a peer's newest heartbeat. */
     public void heard(Moment now, AdminReport report) {
         report.settings().forEach(it -> merge(now, it));
     }
@@ -132,7 +132,7 @@ public final class Administration {
             outbox.decide(
                     INFO,
                     describe(setting.key(), setting.on()),
-                    expired ? "its time is over" : origin(setting));
+                    expired ? "the setting has expired" : origin(setting));
         }
     }
 
@@ -142,8 +142,7 @@ public final class Administration {
                         .map(it -> Duration.ofSeconds(Math.round(it.toMillis() / 1000.0)))
                         .map(it -> " for " + Formats.round(it))
                         .orElse("");
-        return "%s on %s has %s it%s"
-                .formatted(setting.user(), setting.node(), setting.on() ? "set" : "ended", time);
+        return "requested by %s on %s%s".formatted(setting.user(), setting.node(), time);
     }
 
     /** As in "Node bob is in standby". */
@@ -182,7 +181,7 @@ public final class Administration {
     }
 
     /**
-     * Comes before the groups are evaluated.
+     * Returns the current restrictions; called before the groups are evaluated.
      *
      * @param gone that peer runs nothing any more, so its probes are not waited for
      * @param leaving this node stops everything; its next generation probes
@@ -300,7 +299,7 @@ public final class Administration {
         return unsent;
     }
 
-    /** For a heartbeat that is sent now. */
+    /** The report for a heartbeat that is being sent now. */
     public AdminReport report(Moment now) {
         unsent = false;
         SortedMap<String, GroupState> transitions = new TreeMap<>();

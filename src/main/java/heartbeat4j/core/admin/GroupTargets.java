@@ -45,7 +45,7 @@ final class GroupTargets {
         return group.resources().getFirst().key().what();
     }
 
-    /** A target as its group's line may have spelled it. */
+    /** The target as written in the group's haresources line. */
     static String spelled(String target) {
         return target.replaceAll("^=|::$", "");
     }
@@ -80,7 +80,8 @@ final class GroupTargets {
     }
 
     /**
-     * What a target of the previous file has become: the same line, or new ones with its resources.
+     * The successors of a target in the previous file: the same line, or new lines with its
+     * resources.
      */
     List<Group> successors(GroupTargets before, String id) {
         Optional<Group> old = before.group(id);

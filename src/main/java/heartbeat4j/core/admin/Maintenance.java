@@ -58,7 +58,7 @@ final class Maintenance {
         restartProbes();
     }
 
-    /** Also for a target whose whole maintenance this node has missed. */
+    /** Switches maintenance on or off, even for a target whose maintenance this node has missed. */
     void set(String id, boolean on) {
         if (on || stages.containsKey(id) || stages.size() < AdminReport.ENTRIES_MAX / 4) {
             stages.put(id, on ? Stage.ON : Stage.ENDED);
@@ -66,7 +66,7 @@ final class Maintenance {
         restartProbes();
     }
 
-    /** A probe can lead to a stop, so none goes on for a group that is in maintenance again. */
+    /** A probe can lead to a stop, so none continues for a group that is in maintenance again. */
     void restartProbes() {
         stages.replaceAll((_, stage) -> stage == Stage.ON ? stage : Stage.ENDED);
         resources.cancelProbes();
@@ -112,7 +112,7 @@ final class Maintenance {
                 .anyMatch(it -> it.behind() || it.report().unprobedOwned().contains(id));
     }
 
-    /** A further step would advance, whatever it is about. */
+    /** Whether another step would advance a stage, whatever its event. */
     boolean due(List<PeerReport> peers) {
         return ids(it -> it == Stage.AWAITING_OWNERS).stream()
                 .anyMatch(id -> !awaitsOwners(id, peers));

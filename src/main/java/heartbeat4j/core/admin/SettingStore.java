@@ -20,7 +20,9 @@ import java.util.stream.Collectors;
  * copies converge, in whichever order the nodes exchange them.
  */
 final class SettingStore {
-    /** A further command is refused. Merged partitions may hold more. */
+    /**
+     * The limit of active settings; further commands are refused. Merged partitions may hold more.
+     */
     static final int ON_MAX = 32;
 
     /** The oldest settings that are off are forgotten beyond this. */
@@ -81,7 +83,7 @@ final class SettingStore {
                 .forEach(it -> entries.remove(it.key()));
     }
 
-    /** The settings whose time is over, switched off. */
+    /** The settings that have expired, switched off. */
     List<AdminSetting> expired(Moment now) {
         return entries.values().stream()
                 .filter(it -> now.reached(it.end()))
@@ -97,12 +99,12 @@ final class SettingStore {
         return wake;
     }
 
-    /** With the time that is left now. */
+    /** All settings, each with its remaining time. */
     List<AdminSetting> all(Moment now) {
         return entries.values().stream().map(it -> it.setting().withLeft(left(now, it))).toList();
     }
 
-    /** Those that are on, oldest first. */
+    /** The settings that are on, oldest first. */
     List<AdminSetting> active(Moment now) {
         return all(now).stream()
                 .filter(AdminSetting::on)

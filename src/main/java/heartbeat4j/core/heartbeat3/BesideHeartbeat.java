@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What this node does otherwise while the other node of the pair runs Heartbeat 3.0.6, which tells
- * what it holds only when asked, takes from whom it believes dead, or speaks of single groups only.
+ * Special behaviour for a peer that runs Heartbeat 3.0.6. Such a peer reports its resources only on
+ * request, takes over from a node that it believes dead, and in legacy mode negotiates only single
+ * groups.
  */
 final class BesideHeartbeat {
     private final PeerSides other;
@@ -47,7 +48,7 @@ final class BesideHeartbeat {
         return policy.failback() == Failback.LEGACY;
     }
 
-    // ---- what happened ----
+    // ---- events ----
 
     void forget() {
         query.forget();
@@ -59,7 +60,7 @@ final class BesideHeartbeat {
         groups.askAgain();
     }
 
-    /** A C node that starts may have been told nothing, since it heard nothing before. */
+    /** A starting Heartbeat 3 peer may have missed the earlier query. */
     void otherStarts(Phase phase) {
         if (phase instanceof Phase.Starting && !legacy() && !other.informed()) {
             query.askAgain();
@@ -75,7 +76,7 @@ final class BesideHeartbeat {
         query.returned(now, other);
     }
 
-    /** A C node tells whom it has declared dead. */
+    /** Heartbeat 3 reports which node it has declared dead in its fencing result. */
     void fenced(Moment now, String node) {
         if (other.plain() && policy.self().text().equals(node)) {
             query.takenForDead(now, other, legacy());
@@ -94,21 +95,22 @@ final class BesideHeartbeat {
         }
     }
 
-    // ---- what follows ----
+    // ---- evaluation ----
 
-    /** Groups are asked for one by one, and nobody tells what it holds. */
+    /** Whether groups are requested individually, with no resource reports. */
     boolean groupwise() {
         boolean mute = legacy() || groups.spoken() || query.unanswered();
         return other.plain() && !other.negotiates() && mute;
     }
 
-    /** Whether the other node wants to be told what we hold. */
+    /** Whether the peer expects this node's resource reports. */
     boolean tells() {
         return !legacy() || other.claims() || other.negotiates();
     }
 
     /**
-     * What a node that joins keeps: the other, if it was active before, has not asked for its own.
+     * The sets that a joining node keeps. A peer that was already active will not request its local
+     * groups, so they are released.
      */
     Holdings firstHoldings(Holdings found) {
         boolean before = other.peer().state().equals(Peer.ACTIVE);
@@ -118,7 +120,7 @@ final class BesideHeartbeat {
         return before ? found.minus(Holdings.FOREIGN) : found;
     }
 
-    /** What this node should hold while groups are asked for one by one. */
+    /** The sets that this node should hold while groups are requested individually. */
     Holdings holdings(Holdings mine) {
         boolean theirs = groups.spoken() || query.undisturbed();
         Holdings kept = theirs ? mine.minus(Holdings.FOREIGN) : mine;
@@ -128,7 +130,7 @@ final class BesideHeartbeat {
         return kept.plus(Holdings.LOCAL);
     }
 
-    /** Groups of ours that the other node may still run. */
+    /** The local groups that the peer may still be running. */
     Set<GroupName> awaited() {
         return groupwise() ? groups.awaited() : Collections.emptySet();
     }
@@ -137,7 +139,7 @@ final class BesideHeartbeat {
         return groupwise() && groups.awaited().isEmpty() && !groups.owes() && !other.doubted();
     }
 
-    /** Returns why this node must give up everything and ask afterwards, if it must. */
+    /** Returns the reason if this node must release everything and rejoin. */
     Optional<String> settle(Moment now, Phase phase, Holdings mine) {
         if (phase.rejoins()) {
             groups.rest();

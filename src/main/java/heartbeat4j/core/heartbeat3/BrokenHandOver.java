@@ -9,18 +9,20 @@ import heartbeat4j.core.message.Body.AskResources.Step;
 import heartbeat4j.core.step.Outbox;
 
 /**
- * Ends a hand-over with a Heartbeat that was cancelled here. That knows no word for it: it would
- * wait for an hour, and neither stop nor take part in another one.
+ * Closes a handover with Heartbeat 3 that this node has cancelled. That protocol has no cancel
+ * message: the peer would wait for an hour, and neither shut down nor start another handover.
  *
  * <pre>
- * NONE --cancelled--> OPEN --it has heard all; we say done--> CLOSED --> HEARD --the next--> NONE
+ * NONE --cancelled--> OPEN --acked, send done--> CLOSED --acked--> HEARD --next handover--> NONE
  * </pre>
  */
 final class BrokenHandOver {
-    /** A Heartbeat acknowledges every tenth message; after so many it will not any more. */
+    /**
+     * Heartbeat 3 acknowledges every tenth message; after this many, no acknowledgement will come.
+     */
     private static final int UNACKNOWLEDGED_MAX = 50;
 
-    /** It may wait (OPEN), was told that it is over (CLOSED), and has acknowledged that (HEARD). */
+    /** The peer may be waiting (OPEN), was sent "done" (CLOSED), or has acknowledged it (HEARD). */
     private enum State {
         NONE,
         OPEN,
@@ -33,7 +35,7 @@ final class BrokenHandOver {
     private final Outbox outbox;
     private State state = State.NONE;
 
-    /** The last message of ours that it has to hear before the next step. */
+    /** The last message that the peer must acknowledge before the next step. */
     private long said;
 
     BrokenHandOver(PeerSides other, Transmitter transmitter, Outbox outbox) {
@@ -43,12 +45,14 @@ final class BrokenHandOver {
         this.outbox = outbox;
     }
 
-    /** No other one may begin: a word of this one that comes late would pass for one of that. */
+    /**
+     * While true no handover may begin: a late message of this one would be mistaken for its own.
+     */
     boolean pending() {
         return state == State.OPEN || state == State.CLOSED;
     }
 
-    /** One of ours sees in the heartbeats that it is off. */
+    /** Records a cancellation. A heartbeat4j peer sees it in the heartbeats and needs nothing. */
     void calledOff() {
         if (other.plain()) {
             enter(State.OPEN);
@@ -59,19 +63,19 @@ final class BrokenHandOver {
         enter(state);
     }
 
-    /** It has begun a new life, or is in another hand-over: it waits for none before that. */
+    /** The peer has restarted or is in another handover, so it waits for no earlier one. */
     void forget() {
         enter(State.NONE);
     }
 
-    /** A word that has moved nothing here: it has agreed too late, or was stopping until now. */
+    /** Handles a step that had no effect here: the peer agreed late, or has only now stopped. */
     void inVain(Body.AskResources words) {
         if (words.step() == Step.OTHER || (words.step() == Step.DONE && state != State.NONE)) {
             calledOff();
         }
     }
 
-    /** Called while this node is stable, and in no hand-over. */
+    /** Called while this node is stable and no handover is in progress. */
     void settle() {
         boolean heard =
                 other.peer().acknowledged() >= said
@@ -88,10 +92,11 @@ final class BrokenHandOver {
     private void close() {
         outbox.decide(
                 INFO,
-                "The cancelled hand-over is ended for " + other.name(),
-                "it may still wait for it");
+                "Closing the cancelled handover with " + other.name(),
+                "the peer may still be waiting for it to complete");
         other.followed(other.peer().window().highest());
-        // A taker fails to take "none", and then waits as a giver does: for the second word.
+        // A receiving peer fails to take "none", and then waits for a second "done" as a releasing
+        // peer does.
         transmitter.send(new Body.AskResources(Holdings.NONE, Step.DONE));
         transmitter.send(new Body.AskResources(Holdings.NONE, Step.DONE));
         enter(State.CLOSED);

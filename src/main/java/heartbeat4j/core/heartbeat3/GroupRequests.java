@@ -18,8 +18,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Heartbeat 1's failback ({@code auto_failback legacy}) with a C node: the preferred owner asks for
- * its groups one by one, whoever has one stops it and says so. Nobody tells what it holds.
+ * Heartbeat 1's failback ({@code auto_failback legacy}) with a Heartbeat 3 peer. The preferred node
+ * requests its groups individually; the holder stops each one and responds. There are no resource
+ * reports.
  *
  * <pre>
  * asker:  ip-request ipaddr=GROUP --> waits --ip-request-resp--> starts it
@@ -27,14 +28,16 @@ import java.util.TreeSet;
  * </pre>
  */
 final class GroupRequests {
-    /** Before a group is asked for again; the other node may first have to stop it. */
+    /** The interval between requests for a group; the peer may first have to stop it. */
     static final Duration PAUSE = Duration.ofSeconds(30);
 
     private final Transmitter transmitter;
     private final ResourceTable resources;
     private final Outbox outbox;
 
-    /** A question, and the last number heard before it: what came earlier is no answer. */
+    /**
+     * A request, with the last sequence number received before it; older messages are no response.
+     */
     private record Question(Moment askAgainAt, long after) {
         static final Question NOT_ASKED = new Question(Moment.NEVER, Long.MAX_VALUE);
     }
@@ -50,26 +53,26 @@ final class GroupRequests {
         this.outbox = outbox;
     }
 
-    /** The other node is gone: nobody waits any more. */
+    /** The peer is gone: discards all pending requests. */
     void forget() {
         awaited.clear();
         owed.clear();
         spoken = false;
     }
 
-    /** The other node began a life, which has to be asked again. */
+    /** The peer has restarted, so all requests must be repeated. */
     void askAgain() {
         awaited.replaceAll((_, _) -> Question.NOT_ASKED);
         owed.clear();
         spoken = false;
     }
 
-    /** The other node has asked for a group in its present life. */
+    /** Whether the peer has requested a group in its current generation. */
     boolean spoken() {
         return spoken;
     }
 
-    /** The other node waits for a group of its own. */
+    /** Whether the peer is waiting for one of its groups. */
     boolean owes() {
         return !owed.isEmpty();
     }
@@ -80,8 +83,8 @@ final class GroupRequests {
     }
 
     /**
-     * Asks for every local group; one that a former daemon left running here too, since the other
-     * node may have taken it over meanwhile.
+     * Requests every local group, including any that a previous daemon left running here, since the
+     * peer may have taken it over meanwhile.
      */
     void askForLocal() {
         awaited.clear();
@@ -90,14 +93,14 @@ final class GroupRequests {
         }
     }
 
-    /** The other node asks for one of its groups. */
+    /** Handles the peer's request for one of its groups. */
     void asked(PeerSides other, String key) {
         spoken = true;
         GroupName group = new GroupName(key);
         if (resources.within(group, Holdings.LOCAL)) {
             outbox.announce(
                     WARN,
-                    "ip-request from %s for %s ignored: this node is its preferred owner"
+                    "ip-request from %s for %s ignored: this node is the preferred node"
                             .formatted(other.name(), key));
             return;
         }
@@ -106,7 +109,7 @@ final class GroupRequests {
         outbox.decide(
                 INFO,
                 "%s wants resource group %s".formatted(other.name(), key),
-                ours ? "it is its preferred owner" : "it does not run here");
+                ours ? "the peer is the preferred node" : "the group is not running on this node");
     }
 
     /** The other node has stopped a group, or does not run it. */
@@ -119,16 +122,16 @@ final class GroupRequests {
                     INFO,
                     "received ip-request-resp %s %s %s"
                             .formatted(answer.group(), answer.ok(), answer.weOwn()),
-                    other.name() + " does not run it any more");
+                    other.name() + " is no longer running the group");
         }
     }
 
-    /** Nothing is asked or answered by a node that starts itself again. */
+    /** A rejoining node sends no requests or responses. */
     void rest() {
         wake = Moment.NEVER;
     }
 
-    /** Asks and answers what is due. */
+    /** Sends the requests and responses that are due. */
     void settle(Moment now, PeerSides other) {
         wake = Moment.NEVER;
         if (awaited.isEmpty() && owed.isEmpty()) {

@@ -7,14 +7,14 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Why a node gives groups away, where the one that takes them must know: in an extra field of its
- * first word, which a Heartbeat 3 leaves unread.
+ * The reason for a handover, when the receiving node needs it. It is sent in an extra field of the
+ * first message, which Heartbeat 3 ignores.
  */
 enum HandOverWord {
-    /** It is no good place for them now: its own are to go home when it is well again. */
-    HEALTH("less speaks against this node"),
-    /** An operator wants it although the taker is the worse place: they are to stay there. */
-    ORDER("its operator wants them here, whatever speaks against this node");
+    /** The sender is less healthy; its groups fail back when it recovers. */
+    HEALTH("this node is healthier than the peer"),
+    /** An operator moves the groups to a less healthy node, where they must stay. */
+    ORDER("requested by an operator, although this node is less healthy");
 
     private static final String FIELD = "h4j_why";
 
@@ -24,7 +24,7 @@ enum HandOverWord {
         this.because = because;
     }
 
-    /** For the log of the taker. */
+    /** The reason for the receiving node's log. */
     String because() {
         return because;
     }

@@ -23,9 +23,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Begins the hand-overs that the rule book, an operator or the peer wants, when both nodes can. */
+/**
+ * Starts the handovers that the ownership protocol, an operator or a legacy peer requests, once
+ * both nodes are ready.
+ */
 final class HandOvers {
-    /** Between two offers of what runs here; the other node may refuse while it is in flux. */
+    /** The interval between offers; the peer may refuse while it is in transition. */
     private static final Duration OFFER_PAUSE = Duration.ofSeconds(1);
 
     private final RuleContext context;
@@ -60,7 +63,7 @@ final class HandOvers {
         policy = changed;
     }
 
-    /** See {@link Takeover#heedPings}. */
+    /** See {@link heartbeat4j.core.ownership.OwnershipProtocol#heedPings}. */
     void heedPings(boolean home, boolean away) {
         homeAllowed = home;
         awayAllowed = away;
@@ -70,32 +73,30 @@ final class HandOvers {
         return context.stage().phase();
     }
 
-    /**
-     * In legacy mode no operator hands over as a whole: as Heartbeat refuses it, and what to do.
-     */
+    /** Heartbeat's refusal of a manual handover in legacy mode, with the remedy. */
     Optional<String> legacyRefusal() {
         return Optional.of(
                         "Standby mode only implemented when nice_failback on:"
-                                + " auto_failback is legacy here, say on or off instead")
+                                + " auto_failback is legacy; set it to on or off")
                 .filter(_ -> policy.failback() == Failback.LEGACY);
     }
 
-    /** Returns why not, if not; the scope is from this node's viewpoint. */
+    /** Starts a handover; returns the refusal, if any. The scope is from this node's viewpoint. */
     Optional<String> begin(Moment now, Holdings scope, Motive motive, String because) {
         if (scope == Holdings.NONE) {
             return Optional.of(Moves.NOTHING);
         }
         if (other.absent()) {
-            return Optional.of("node %s is not there to take over".formatted(other.name()));
+            return Optional.of("node %s is not available to take over".formatted(other.name()));
         }
         if (!phase().stable()) {
             return Optional.of("this node is " + phase().word());
         }
         if (!standby.idle()) {
-            return Optional.of("a hand-over is going on: " + standby.word());
+            return Optional.of("a handover is in progress: " + standby.word());
         }
         if (!other.ready() || broken.pending()) {
-            return Optional.of("node %s is in flux".formatted(other.name()));
+            return Optional.of("node %s is in transition".formatted(other.name()));
         }
         standby.begin(now, scope, policy.self(), because, word(scope, motive));
         return Optional.empty();
@@ -111,7 +112,7 @@ final class HandOvers {
         };
     }
 
-    /** Returns why not, if not. */
+    /** Sends hb_takeover; returns the refusal, if any. */
     Optional<String> askForTakeover(String scope) {
         if (Holdings.asked(scope).isEmpty()) {
             return Moves.unknown(scope);
@@ -128,9 +129,9 @@ final class HandOvers {
         return Optional.empty();
     }
 
-    // ---- what the peer wants ----
+    // ---- peer requests ----
 
-    /** It asks us to hand over. */
+    /** Handles the peer's hb_takeover. */
     void otherWants(Moment now, String scope) {
         Outbox outbox = context.outbox();
         Optional<Holdings> theirs = Holdings.asked(scope);
@@ -139,39 +140,37 @@ final class HandOvers {
                     ERROR, "hb_takeover of unknown resources [%s] ignored".formatted(scope));
             return;
         }
-        String because = other.name() + " asked for them with hb_takeover";
+        String because = other.name() + " requested the handover with hb_takeover";
         begin(now, theirs.get().swapped(), Motive.ORDER, because)
                 .map(why -> "hb_takeover from %s ignored: %s".formatted(other.name(), why))
                 .ifPresent(line -> outbox.announce(WARN, line));
     }
 
-    /** When both nodes ask for a hand-over at once, the later one in ha.cf gives way. */
+    /** When both nodes request a handover at once, the later one in ha.cf yields. */
     boolean weYield() {
         return other.claims()
                 && policy.nodes().indexOf(policy.self()) > policy.nodes().indexOf(other.name());
     }
 
-    /**
-     * Of what it asks to give, what an operator wants here: all for which no other cause is seen.
-     */
+    /** The offered sets that count as moved by an operator: all that have no other known cause. */
     Holdings ordered(Holdings asMine, Message request) {
         Optional<HandOverWord> word = HandOverWord.of(request);
         if (word.isPresent()) {
             return word.get() == HandOverWord.ORDER ? asMine : Holdings.NONE;
         }
-        // By itself a Heartbeat gives back no more than our own groups.
+        // On its own, Heartbeat 3 hands over only this node's local groups.
         if (other.plain() && asMine.foreign() && !Ipfail.sent(request)) {
             return asMine;
         }
         return asMine.minus(sides.betterThere());
     }
 
-    // ---- what the rule book wants ----
+    // ---- automatic handovers ----
 
     /**
-     * Begins what is due; what cannot begin now is due again.
+     * Starts the handover that is due; one that cannot start now is retried.
      *
-     * @param heard the peer knows that this node takes part in nothing
+     * @param heard the peer knows that this node is stable
      */
     void settle(Moment now, boolean heard) {
         boolean well = !other.absent() && !sides.betterThere().local();
@@ -198,7 +197,7 @@ final class HandOvers {
         }
     }
 
-    /** A Heartbeat does not tell what it could not start either: that is offered seldom. */
+    /** Heartbeat 3 does not report its own start failures, so a failed group is offered rarely. */
     private boolean due(Moment now, Sides.Offer offer) {
         Moment from =
                 offer.motive() == Motive.FAILED_START
@@ -209,7 +208,7 @@ final class HandOvers {
         return now.reached(from) && context.resources().blocked(offer.scope()).isEmpty();
     }
 
-    /** Both sides go at once where this node is a worse place for both. */
+    /** Both sets move in one handover if this node is less healthy for both. */
     private void offer(Moment now, List<Sides.Offer> due) {
         Sides.Offer first = due.getFirst();
         boolean health = first.motive() == Motive.HEALTH;
@@ -226,9 +225,7 @@ final class HandOvers {
         }
     }
 
-    /**
-     * What this node gave to a Heartbeat while it was not well, that does not give back unasked.
-     */
+    /** Heartbeat 3 does not return groups that this node handed over while unhealthy. */
     private boolean wantsHome(Moment now) {
         return lent
                 && other.plain()

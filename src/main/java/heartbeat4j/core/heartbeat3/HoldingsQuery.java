@@ -9,26 +9,24 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Asks a C node what it holds, until it tells, since it tells only when asked; and waits while it
- * may be about to start itself again.
+ * Queries a Heartbeat 3 peer for its resources until it responds, since it reports only on request,
+ * and waits while the peer may be about to restart.
  *
- * <p>A C node that hears a node which it had declared dead gives up everything and starts itself
- * again two seconds later. Whoever yielded to it before would leave the groups without an owner.
- * One that goes on has taken what we hold and will never yield: then we do.
+ * <p>When Heartbeat 3 receives a heartbeat from a node that it had declared dead, it releases
+ * everything and restarts two seconds later. Yielding to it earlier would leave the groups without
+ * an owner. A peer that does not restart has taken over and will never yield, so this node does.
  */
 final class HoldingsQuery {
-    /** Between two questions; a C node may take half a second to look at its input. */
+    /** The interval between queries; Heartbeat 3 may take half a second to read its input. */
     static final Duration PAUSE = Duration.ofSeconds(3);
 
-    /** For a C node's decision to start itself again: two seconds, its latency and its scripts. */
+    /** The wait for the peer's restart: two seconds, plus its latency and its scripts. */
     static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /** In legacy mode it does not tell that it stops, only that it has. */
+    /** In legacy mode the peer reports only the end of its shutdown, not the start. */
     static final Duration LEGACY_PATIENCE = Duration.ofSeconds(60);
 
-    /**
-     * After so many questions that it heard a C node that is active speaks Heartbeat 1's failback.
-     */
+    /** An active peer that acknowledges this many queries without responding is in legacy mode. */
     static final int QUESTIONS_MAX = 3;
 
     private final Transmitter transmitter;
@@ -47,7 +45,7 @@ final class HoldingsQuery {
         this.reports = reports;
     }
 
-    /** The other node's life began or ended. */
+    /** The peer has started or ended a generation. */
     void forget() {
         askAt = Moment.NEVER;
         doubtUntil = Moment.NEVER;
@@ -58,13 +56,13 @@ final class HoldingsQuery {
         lastQuestion = 0;
     }
 
-    /** It was dead to us and is heard again; if we were dead to it, it starts itself again. */
+    /** The peer is back from the dead; if it had declared this node dead too, it will restart. */
     void returned(Moment now, PeerSides other) {
         forget();
         doubt(now, other, PATIENCE);
     }
 
-    /** It told that it has declared us dead. */
+    /** The peer has reported that it declared this node dead. */
     void takenForDead(Moment now, PeerSides other, boolean legacy) {
         takenForDead = true;
         if (legacy || doubtUntil.equals(Moment.NEVER)) {
@@ -79,31 +77,31 @@ final class HoldingsQuery {
         }
     }
 
-    /** What was asked before may not have been heard. */
+    /** Repeats the query, which the peer may have missed. */
     void askAgain() {
         askAt = new Moment(0);
     }
 
-    /** It was dead to us, but we never were to it: it has gone on with its groups. */
+    /** Whether the peer was declared dead here but not the reverse, so it has kept its groups. */
     boolean undisturbed() {
         return undisturbed;
     }
 
-    /** It has heard the questions and answers none, so it speaks only of single groups. */
+    /** Whether the peer ignores the queries, and so negotiates only single groups. */
     boolean unanswered() {
         return unanswered >= QUESTIONS_MAX;
     }
 
-    /** Nothing is asked before this node has joined, and nothing when it leaves. */
+    /** No queries are sent before this node has joined, or while it shuts down. */
     void rest() {
         wake = Moment.NEVER;
     }
 
     /**
-     * Asks what has to be asked.
+     * Sends the query that is due.
      *
-     * @param asks false in legacy mode, where nobody asks
-     * @return why this node must give up everything and ask afterwards, if it must
+     * @param asks false in legacy mode, which has no queries
+     * @return the reason if this node must release everything and rejoin
      */
     Optional<String> settle(Moment now, PeerSides other, Holdings mine, boolean asks) {
         wake = Moment.NEVER;
@@ -138,7 +136,8 @@ final class HoldingsQuery {
         if (askAt.equals(Moment.NEVER)) {
             askAt = now.plus(PAUSE);
         } else if (now.reached(askAt)) {
-            // One by one: a node that hears us anew acknowledges what it has missed, too.
+            // Count each query separately: a returning peer also acknowledges messages that it
+            // missed.
             boolean heard = lastQuestion > 0 && other.peer().acknowledged() >= lastQuestion;
             unanswered += heard ? 1 : 0;
             transmitter.send(new Body.Starting());
@@ -158,7 +157,7 @@ final class HoldingsQuery {
         rivalSince = Moment.earlier(rivalSince, now);
         wake = Moment.earlier(wake, rivalSince.plus(PATIENCE));
         return now.reached(rivalSince.plus(PATIENCE))
-                ? Optional.of(other.name() + " has taken the groups of this node")
+                ? Optional.of(other.name() + " has taken over the groups of this node")
                 : Optional.empty();
     }
 

@@ -13,8 +13,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What the other node of a pair holds, as far as it told this life of ours. All holdings here are
- * from its viewpoint: its local groups are our foreign ones.
+ * The resource sets that a legacy peer has reported to this generation of this node. All holdings
+ * here are from the peer's viewpoint: its local groups are this node's foreign groups.
  */
 final class PeerSides implements OnlyPeer {
     private final Peer peer;
@@ -55,30 +55,30 @@ final class PeerSides implements OnlyPeer {
     }
 
     /**
-     * When it and we last heard each other, by its own word: what it said to a former life of ours
-     * may be a copy of long ago. A C node does not tell, so hearing it is enough.
+     * The time of the last two-way contact, by the peer's acknowledgements: a report to an earlier
+     * generation may be an old copy. Heartbeat 3 sends none, so its last heartbeat counts.
      */
     @Override
     public Moment inTouchAt() {
         return plain() ? peer.lastStatus() : inTouchAt;
     }
 
-    /** It told this life of ours what it holds; nothing may be concluded before. */
+    /** Whether the peer has reported to this generation; nothing may be concluded before that. */
     boolean informed() {
         return informed && !doubted;
     }
 
-    /** It takes part in no hand-over, as far as we know. */
+    /** Whether the peer is in no handover, as far as is known. */
     boolean stable() {
         return stable;
     }
 
-    /** It released everything and is leaving; its present life will not take anything again. */
+    /** Whether the peer has released everything and takes nothing more in its generation. */
     boolean gone() {
         return gone;
     }
 
-    /** It will not run anything until it starts anew: dead, or gone in peace. */
+    /** Whether the peer is dead or has shut down. */
     boolean absent() {
         return gone || peer.dead();
     }
@@ -98,58 +98,60 @@ final class PeerSides implements OnlyPeer {
         return claims;
     }
 
-    /** It is one of ours: it repeats what it holds in each heartbeat. */
+    /** Whether the peer runs heartbeat4j, which repeats its holdings in each heartbeat. */
     boolean claims() {
         return claims;
     }
 
-    /** It is a C node: it is told as C nodes tell each other. */
+    /** Whether the peer runs Heartbeat 3 and needs that protocol's reports. */
     @Override
     public boolean plain() {
         return plain && !claims;
     }
 
-    /** A C node that has told or asked what is held; one in legacy mode never does. */
+    /** Whether a Heartbeat 3 peer has sent a report or a query; in legacy mode it never does. */
     boolean negotiates() {
         return negotiates;
     }
 
     /**
-     * What it told is what it runs. A C node that has been active for longer than this life of ours
-     * and is not stable may be stopping: it tells that it holds nothing before it stops anything.
+     * Whether the peer's report matches what it runs. An unstable Heartbeat 3 that was active
+     * before this generation may be stopping: it reports no resources before it stops any.
      */
     boolean frank() {
         return claims || stable || starts;
     }
 
-    /** A C node tells a change once, and that may be among the messages that are missing. */
+    /**
+     * Heartbeat 3 reports a change only once, and that report may be among the missing messages.
+     */
     boolean outdated() {
         return plain() && peer.window().missesAfter(toldBy);
     }
 
     /**
-     * A C node whose mach_down ended while it gave our groups back counts them as its own again.
+     * If its mach_down ends during a failback, Heartbeat 3 counts the returned groups as its own.
      */
     boolean miscounts() {
         return miscounts && holdings.foreign();
     }
 
-    /** A C node that stops, but has not stopped yet. */
+    /** Whether a Heartbeat 3 peer is shutting down but has not finished. */
     boolean leaving() {
         return leaving;
     }
 
-    /** A C node that has released what it hands over, or is about to. */
+    /** Whether a Heartbeat 3 peer has released the groups of a handover, or is about to. */
     boolean releasing() {
         return releasing;
     }
 
-    /** It may be about to give up everything and to start itself again. */
+    /** Whether the peer may be about to release everything and restart. */
     boolean doubted() {
         return doubted;
     }
 
-    /** While in doubt nothing counts as told. */
+    /** While the peer is in doubt, its reports do not count. */
     void doubt(boolean inDoubt) {
         doubted = inDoubt;
     }
@@ -159,27 +161,27 @@ final class PeerSides implements OnlyPeer {
         return !gone && !(informed && stable && holdings == Holdings.NONE);
     }
 
-    /** It has died in the midst of a hand-over: nobody can tell what it holds. */
+    /** The peer has died during a handover, so its holdings are unknown. */
     void unsettle() {
         stable = false;
     }
 
-    /** It can take part in a hand-over. */
+    /** Whether the peer can take part in a handover. */
     boolean ready() {
         return !absent() && informed() && stable;
     }
 
     /**
-     * It was ready when it spoke its message with this number; what it told later, being in flux
-     * because of that very message, may have arrived first.
+     * Whether the peer was ready when it sent this message. A later report, unstable because of
+     * that very message, may have arrived first.
      */
     boolean wasReadyAt(long sequence) {
         return !absent() && informed() && (sequence > toldBy) == stable;
     }
 
     /**
-     * It has heard a heartbeat of ours that is younger than deadtime, so it has not taken us for
-     * dead meanwhile. A C node does not tell; it is trusted.
+     * Whether the peer has acknowledged a heartbeat younger than deadtime, and so has not declared
+     * this node dead. Heartbeat 3 does not report this and is trusted.
      */
     boolean hearsUs(Moment now, Duration deadtime) {
         Duration margin = Duration.ofNanos(deadtime.toNanos() / 16);
@@ -193,13 +195,13 @@ final class PeerSides implements OnlyPeer {
         return new PeerAcknowledgements(informed ? heardBeat : 0, hasty);
     }
 
-    /** A C node does not tell; it is trusted. */
+    /** Heartbeat 3 does not report this and is trusted. */
     @Override
     public boolean heardUsSince(Moment moment) {
         return !claims || (!heardUsSince.equals(Moment.NEVER) && heardUsSince.reached(moment));
     }
 
-    /** It told after that message of its that it holds all of these and takes part in nothing. */
+    /** Whether the peer has reported since that message that it is stable and holds these sets. */
     boolean holdsAsToldAfter(long sequence, Holdings scope) {
         return claims
                 && informed
@@ -208,17 +210,17 @@ final class PeerSides implements OnlyPeer {
                 && holdings.plus(scope) == holdings;
     }
 
-    /** The sequence number of the last message that told us something. */
+    /** The sequence number of the peer's last report. */
     long toldBy() {
         return toldBy;
     }
 
-    /** It is asked what it holds: what a C node told before that may be long past. */
+    /** Records a query; earlier reports of a Heartbeat 3 peer may be obsolete. */
     void asked() {
         askedAfter = peer.window().highest();
     }
 
-    /** Its life began or was interrupted: what it said before is void. */
+    /** Discards all reports after the peer has restarted or returned. */
     void forget() {
         holdings = Holdings.NONE;
         informed = false;
@@ -240,7 +242,7 @@ final class PeerSides implements OnlyPeer {
         deafClaim = Holdings.NONE;
     }
 
-    /** A claim is news only to the life that its sender has heard; older ones change nothing. */
+    /** A claim counts only for the generation that it acknowledges; older claims are ignored. */
     void claimed(Moment now, long sequence, Body.Claim claim, Transmitter we) {
         claims = true;
         plain = false;
@@ -272,8 +274,8 @@ final class PeerSides implements OnlyPeer {
     }
 
     /**
-     * A report of a C node. It names the reduced holdings before it stops anything, so those of a
-     * hand-over or a shutdown count only when it says that it is done.
+     * Applies a Heartbeat 3 report. The peer reports reduced holdings before it stops anything, so
+     * in a handover or shutdown they count only once it reports completion.
      */
     void reported(long sequence, Body.ResourceReport report) {
         if (sequence <= toldBy || gone) {
@@ -281,7 +283,7 @@ final class PeerSides implements OnlyPeer {
         }
         negotiates = true;
         plain = true;
-        // What a takeover script adds says nothing about the rest.
+        // A partial report from a takeover script says nothing about the other resources.
         if (!informed && (sequence <= askedAfter || !report.full())) {
             return;
         }
@@ -306,31 +308,31 @@ final class PeerSides implements OnlyPeer {
         }
     }
 
-    /** It is active and tells nothing in its heartbeats: a C node, whatever it was before. */
+    /** The peer is active and sends no claim, so it runs Heartbeat 3, whatever it ran before. */
     void heardPlain() {
         claims = false;
         plain = true;
     }
 
-    /** What it says was said to this life of ours, and not to a former one. */
+    /** Whether the message was addressed to this generation, and not to an earlier one. */
     boolean speaksToUs(long sequence) {
         return informed && sequence >= firstToldBy;
     }
 
     /**
-     * Whether a step of a hand-over is to be listened to: it is for this life of ours, and no later
-     * step was followed. Late copies of an earlier dialogue fit into a later one only too well.
+     * Whether to accept a handover step: it is for this generation, and no later step was accepted.
+     * Delayed copies from an earlier exchange would otherwise match a later one.
      */
     boolean nextWord(long sequence) {
         return speaksToUs(sequence) && sequence > lastWord;
     }
 
-    /** That step was followed. */
+    /** Records that the step was accepted. */
     void followed(long sequence) {
         lastWord = Math.max(lastWord, sequence);
     }
 
-    /** It asked what we hold, so it is only starting. */
+    /** The peer has queried this node's holdings, so it is starting. */
     void starting(long sequence) {
         boolean overtaken = plain && sequence <= toldBy;
         stable = stable && overtaken;
@@ -358,8 +360,8 @@ final class PeerSides implements OnlyPeer {
     }
 
     /**
-     * What it holds although it does not hear us, once that has lasted: then it has taken us for
-     * dead, and only we can end the double ownership.
+     * The sets that the peer holds while it has received no heartbeats for the given time. It has
+     * then declared this node dead, and only this node can end the dual ownership.
      */
     Holdings takenDeafly(Moment now, Duration patience) {
         return peer.deafFor(now, patience) ? deafClaim : Holdings.NONE;

@@ -10,11 +10,11 @@ import heartbeat4j.core.ownership.Phase;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Tells the other node what this one holds: in each heartbeat, and in reports of changes. */
+/** Reports this node's resources to a legacy peer, in each heartbeat and on each change. */
 final class Reports {
     /**
-     * To a Heartbeat the last report is said once more after so long, since it takes what arrives
-     * last for the latest news.
+     * The last report is repeated after this delay, because Heartbeat 3 treats the report that
+     * arrives last as the newest.
      */
     static final Duration SAY_AGAIN_AFTER = Duration.ofSeconds(1);
 
@@ -34,25 +34,24 @@ final class Reports {
         this.other = other;
     }
 
-    /** The other node needs to be told once more, although nothing has changed. */
+    /** Forces another report, even if nothing has changed. */
     void again() {
         last = Optional.empty();
     }
 
-    /** A report went out once more on request, and may arrive behind later ones. */
+    /** A report was retransmitted on request, and may arrive after newer ones. */
     void repeated(Moment now) {
         sayAgainAt = now.plus(SAY_AGAIN_AFTER);
     }
 
-    /** The other node was told that this node takes part in nothing. */
+    /** Whether the last report said that this node is stable. */
     boolean toldStable() {
         return last.flatMap(Body.ResourceReport::stable).orElse(false);
     }
 
     /**
-     * Tells what has changed. C nodes say nothing about themselves in mid-dialogue, and that they
-     * are stable after it; before they have told what they hold, nothing true can be said that
-     * would not pass for a claim to it.
+     * Reports changes. Heartbeat 3 sends no reports during a handover, and reports stable after it.
+     * Until such a peer has reported its resources, any report would be taken as a claim to them.
      */
     void settle(Moment now, Holdings mine, Phase phase, boolean idle) {
         if (idle && !wasIdle) {
@@ -71,7 +70,7 @@ final class Reports {
     }
 
     private void reportToPlain(Moment now, Holdings mine, Phase phase) {
-        // What it has missed before its first heartbeat of ours, it never asks for.
+        // The peer never requests messages from before the first heartbeat that it received.
         boolean heard = other.peer().acknowledged() > 0;
         if (heard && !wasHeard) {
             repeated(now);
@@ -89,7 +88,7 @@ final class Reports {
         reportsSeen = reports;
     }
 
-    /** Tells what we hold, unless it was told already and there is no further reason to. */
+    /** Reports the holdings, unless they are unchanged and {@code info} is empty. */
     void report(Holdings mine, Phase phase, boolean idle, String info) {
         Holdings said = info.isEmpty() && toPlain() ? saidToPlain(mine, phase) : mine;
         boolean stable = phase.stable() && idle;
@@ -112,8 +111,8 @@ final class Reports {
     }
 
     /**
-     * A C node acts on the report itself: what still stops here is not free yet, unless it holds
-     * that already.
+     * Heartbeat 3 acts on the report immediately, so groups that are still stopping are reported as
+     * held, unless the peer already holds them.
      */
     private Holdings saidToPlain(Holdings mine, Phase phase) {
         return phase instanceof Phase.Starting
@@ -122,8 +121,8 @@ final class Reports {
     }
 
     /**
-     * What this node holds or may still be running. Empty while the scripts have not been asked,
-     * since nothing true can be said; never empty in an active node, which would pass for a C node.
+     * What this node holds or may still be running. Empty until the resources have been probed;
+     * never empty on an active node, which would be mistaken for Heartbeat 3.
      */
     Optional<Body.Claim> claim(Holdings mine, Phase phase, boolean idle) {
         if (!phase.joined() && !resources.probed()) {
@@ -132,7 +131,7 @@ final class Reports {
         return Optional.of(other.peer().claim(mine.plus(resources.held()), phase.stable() && idle));
     }
 
-    /** While {@link #settle} is called. */
+    /** Valid only while {@link #settle} is being called. */
     Moment wakeAt() {
         return sayAgainAt;
     }

@@ -22,11 +22,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Votes in the name of a peer that knows only sides: for this node where that peer will not take a
- * side by its own rules, and for itself otherwise. All scopes are from this node's viewpoint.
+ * Votes on behalf of a peer that knows only local and foreign resource sets: for this node where
+ * the peer's own rules will not take a set, and for the peer otherwise. All scopes are from this
+ * node's viewpoint.
  */
 final class SideVotes implements Standby.Hands {
-    /** A C node that is stable without its own groups has lost them for good. */
+    /** A Heartbeat 3 peer that is stable this long without its local groups will not take them. */
     private static final Duration ORPHAN_PATIENCE = Duration.ofSeconds(10);
 
     private final Sides sides;
@@ -39,15 +40,15 @@ final class SideVotes implements Standby.Hands {
     private boolean punctual;
     private Moment lateAt;
 
-    /** It has been stable: that it is in flux now and then makes it no worse a place. */
+    /** The peer has been stable once; later transitions do not make it ineligible. */
     private boolean peerJoined;
 
     private Moment orphanedSince = Moment.NEVER;
 
-    /** Handed to this node, and not yet taken by the rule book. */
+    /** The sets handed over to this node that the ownership protocol has not yet acquired. */
     private Holdings given = Holdings.NONE;
 
-    /** Of what is handed over, what is to stay here. */
+    /** The sets in a handover that an operator has moved here. */
     private Holdings ordered = Holdings.NONE;
 
     SideVotes(
@@ -78,7 +79,7 @@ final class SideVotes implements Standby.Hands {
         lateAt = punctual ? lateAt : now;
     }
 
-    /** The peer's life began, ended or was interrupted. */
+    /** The peer has started, died or returned. */
     void forget() {
         peerJoined = false;
         given = Holdings.NONE;
@@ -86,7 +87,7 @@ final class SideVotes implements Standby.Hands {
         orphanedSince = Moment.NEVER;
     }
 
-    /** What the peer is about to hand over is to stay here, as far as it is among these. */
+    /** Marks the sets of the coming handover that must stay here. */
     void expect(Holdings toStay) {
         ordered = toStay;
     }
@@ -96,8 +97,8 @@ final class SideVotes implements Standby.Hands {
     }
 
     /**
-     * The peer told what it holds after it had heard us so lately that it cannot object, and again
-     * since we were last late.
+     * Whether the peer's report acknowledges a heartbeat that is too recent for a takeover, and was
+     * sent after this node's last stall.
      */
     private boolean current() {
         return punctual
@@ -106,15 +107,15 @@ final class SideVotes implements Standby.Hands {
                 && other.heardUsSince(lateAt);
     }
 
-    /** A node that joins may go by what it was told. */
+    /** Whether a joining node may rely on the peer's report. */
     boolean introduced() {
         return current() && other.frank() && !other.outdated();
     }
 
-    // ---- what the rule book hears ----
+    // ---- input to the ownership protocol ----
 
     /**
-     * What the peer would say now.
+     * The ownership report that the peer would send now.
      *
      * @param joins this node was not stable before this step
      */
@@ -137,7 +138,7 @@ final class SideVotes implements Standby.Hands {
             yieldUnstarted();
         }
         Holdings free = joins && introduced() ? sides.kept().plus(Holdings.LOCAL) : orphans(calm);
-        // One of ours that is not stable may be stopping what a former daemon left running.
+        // An unstable heartbeat4j peer may be stopping what a previous daemon left running.
         Stance has = other.claims() && !other.stable() ? Stance.FOUND : Stance.OWNING;
         boolean starts = phase.stable() && current() && (standby.moves() || !other.outdated());
         peerJoined |= other.ready() || !idle;
@@ -149,7 +150,7 @@ final class SideVotes implements Standby.Hands {
                 _ -> starts);
     }
 
-    /** It may run anything; what it holds although it does not hear us, it has taken over. */
+    /** The peer may run anything; sets that it holds without receiving this node are taken over. */
     private LegacyPeerReport untold(Phase phase) {
         Holdings taken =
                 other.takenDeafly(now, policy.timing().keepalives(Peer.DEAF_BEATS)).swapped();
@@ -162,7 +163,7 @@ final class SideVotes implements Standby.Hands {
                 _ -> false);
     }
 
-    /** It tells nothing of sides: each node has its own, and asks for them group by group. */
+    /** Without resource reports, each node owns its local groups and requests them individually. */
     private LegacyPeerReport groupwise(Phase phase) {
         if (!phase.stable()) {
             return untold(phase);
@@ -179,16 +180,16 @@ final class SideVotes implements Standby.Hands {
                 group -> known && !awaited.contains(group));
     }
 
-    /** The rest is the peer's by Heartbeat 1's failback. */
+    /** Releases all other sets to the peer, as Heartbeat 1's failback requires. */
     void keepOnly(Holdings kept) {
         sides.cede(
                 now,
                 Holdings.ALL.minus(kept),
                 false,
-                other.name() + " is back, and takes its own groups");
+                other.name() + " has returned and takes back its local groups");
     }
 
-    /** A Heartbeat never yields what it took from a node that it believed dead. */
+    /** Heartbeat 3 never yields what it took from a node that it believed dead. */
     private void yieldUnstarted() {
         if (other.plain()
                 && other.holdings().foreign()
@@ -198,11 +199,11 @@ final class SideVotes implements Standby.Hands {
                     now,
                     Holdings.LOCAL,
                     false,
-                    other.name() + " was first, and nothing of it was started here");
+                    other.name() + " took over first, and nothing has been started on this node");
         }
     }
 
-    /** A stable peer takes no side of ours unasked, and a C node not even its own. */
+    /** A stable peer does not take this node's set unasked, and Heartbeat 3 not even its own. */
     private Holdings orphans(boolean calm) {
         boolean lost = calm && other.plain() && !mine().foreign() && !other.holdings().local();
         orphanedSince = lost ? Moment.earlier(orphanedSince, now) : Moment.NEVER;
@@ -217,7 +218,7 @@ final class SideVotes implements Standby.Hands {
         List<OwnershipReport.Word> words = new ArrayList<>();
         for (Holdings side : List.of(Holdings.LOCAL, Holdings.FOREIGN)) {
             Stance lacks = side.disjoint(unfit) ? Stance.IDLE : Stance.UNFIT;
-            // That it gives a side away for a failed start, only its heartbeats tell.
+            // Only the peer's heartbeats show that it hands a set over because of a failed start.
             boolean stays = !side.disjoint(ordered.minus(unfit));
             Handing toUs = new Handing(policy.self(), stays, Duration.ZERO);
             words.add(
@@ -230,7 +231,7 @@ final class SideVotes implements Standby.Hands {
         return words;
     }
 
-    // ---- what a hand-over does ----
+    // ---- handover effects ----
 
     @Override
     public Holdings release(Holdings ofMine) {

@@ -21,31 +21,31 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The planned hand-over of groups from a releasing node to a taking node, in Heartbeat's words. The
- * scope is always from the releaser's viewpoint.
+ * Heartbeat's standby exchange: the planned handover of groups from a releasing node to a taking
+ * node. The scope is always from the releasing node's viewpoint.
  *
  * <pre>
  * releaser:  Idle --me--> Asked --other--> Releasing --all stopped, done--> Released --done--> Idle
  * taker:     Idle --me, we answer other--> Agreed --done--> Taking --all started, done--> Idle
  * </pre>
  *
- * Each side that closes the dialogue early says so by being stable again; the other then closes it
- * too, and the rule book gives each group an owner.
+ * A node that aborts the exchange signals this by reporting stable again; the peer then aborts too,
+ * and the ownership protocol gives each group an owner.
  */
 public final class Standby {
     /** How long the other node may take to answer, as in Heartbeat. */
     public static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
 
     /**
-     * How long a C node may take to say that it releases what it asked us to take. It may have
-     * cancelled before it heard us, which it does not tell.
+     * How long Heartbeat 3 may take to announce the release that it requested. It may have
+     * cancelled before it received the agreement, and does not report that.
      */
     static final Duration RELEASE_LIMIT = Duration.ofSeconds(30);
 
     /** How long each later step may take with a node that does not repeat its state. */
     public static final Duration STEP_LIMIT = Duration.ofHours(1);
 
-    /** Where in the dialogue this node is. */
+    /** This node's state in the exchange. */
     sealed interface Place {
         record Idle() implements Place {}
 
@@ -57,16 +57,16 @@ public final class Standby {
 
         record Released(Holdings scope, Moment deadline, long since) implements Place {}
 
-        /** Waiting for the other node to release, which a C node announces. */
+        /** Waiting for the peer to release, which Heartbeat 3 announces. */
         record Agreed(Holdings scope, Moment deadline, long since, boolean announced)
                 implements Place {}
 
         record Taking(Holdings scope, long since) implements Place {}
     }
 
-    /** What the dialogue does to ownership. */
+    /** The effects of the exchange on ownership. */
     interface Hands {
-        /** Returns what of it was held. */
+        /** Releases these sets; returns those that were held. */
         Holdings release(Holdings ofMine);
 
         void take(Holdings asMine);
@@ -75,10 +75,10 @@ public final class Standby {
 
         boolean settled(Holdings ofMine);
 
-        /** A group of these sides does not stop, so it cannot be given away. */
+        /** Whether a group in these sets fails to stop, and so cannot be handed over. */
         boolean blocked(Holdings ofMine);
 
-        /** Tells the other node what we hold now. */
+        /** Reports the current holdings to the peer. */
         void report(String info);
     }
 
@@ -88,13 +88,13 @@ public final class Standby {
     private final Outbox outbox;
     private Place place = new Place.Idle();
 
-    /** A request had no answer since the last hand-over; one may have been lost. */
+    /** A request has gone unanswered since the last handover; the answer may have been lost. */
     private boolean unanswered;
 
     /**
-     * Begins idle.
+     * Starts in the idle state.
      *
-     * @param calledOff this node cannot give what the other one waits for
+     * @param calledOff called when this node cannot release what the peer waits for
      */
     Standby(Hands hands, Runnable calledOff, Transmitter transmitter, Outbox outbox) {
         this.calledOff = calledOff;
@@ -108,8 +108,8 @@ public final class Standby {
     }
 
     /**
-     * A C node is in the midst of stopping or starting what is handed over, and would start it a
-     * second time if this node left now.
+     * Whether a Heartbeat 3 peer is stopping or starting the groups, and would start them a second
+     * time if this node shut down now.
      */
     boolean binds(PeerSides other) {
         boolean amidst =
@@ -120,7 +120,9 @@ public final class Standby {
         return amidst && other.plain();
     }
 
-    /** Both nodes are known to take part: groups stop or start for it here, or have. */
+    /**
+     * Whether both nodes have agreed, so that groups are stopping or starting here, or have been.
+     */
     boolean moves() {
         return switch (place) {
             case Place.Idle _, Place.Asked _, Place.Agreed _ -> false;
@@ -128,7 +130,7 @@ public final class Standby {
         };
     }
 
-    /** The other node may wait for a word that this one has not said. */
+    /** Whether the peer may be waiting for a step that this node has not sent. */
     boolean owesAWord() {
         return unanswered || !(idle() || place instanceof Place.Released);
     }
@@ -137,14 +139,14 @@ public final class Standby {
         outbox.decide(WARN, "Shutdown delayed until current resource activity finishes.", word());
     }
 
-    /** What the other node has still to stop before this one takes it. */
+    /** The sets that the peer has yet to stop before this node takes them. */
     Holdings coming() {
         return place instanceof Place.Agreed at ? at.scope().swapped() : Holdings.NONE;
     }
 
     String word() {
         return switch (place) {
-            case Place.Idle _ -> "no hand-over";
+            case Place.Idle _ -> "no handover";
             case Place.Asked(Holdings scope, _) -> "asked to release " + scope.word();
             case Place.Releasing(Holdings scope, _, _, _) -> "releasing " + scope.word();
             case Place.Released(Holdings scope, _, _) -> "released " + scope.word();
@@ -155,9 +157,9 @@ public final class Standby {
     }
 
     /**
-     * Begins as the releaser; the caller has checked that both nodes are ready.
+     * Starts as the releasing node; the caller has checked that both nodes are ready.
      *
-     * @param why what a node of ours should know of it, see {@link HandOverWord}
+     * @param why the reason for a heartbeat4j peer, see {@link HandOverWord}
      */
     void begin(
             Moment now, Holdings scope, NodeName self, String because, Optional<HandOverWord> why) {
@@ -171,12 +173,12 @@ public final class Standby {
     }
 
     /**
-     * A step of the other node.
+     * Handles a step from the peer.
      *
-     * @param mayAgree this node and the other are settled enough to begin as the taker
-     * @param weYield when both asked at once, this node is the one to give way
-     * @return false when the other node's wish was refused, so that an earlier word of its may
-     *     still come
+     * @param mayAgree both nodes are settled enough for this node to start taking over
+     * @param weYield this node yields if both nodes requested a handover at once
+     * @return false if the peer's request was refused, so an earlier step of the peer may still
+     *     arrive
      */
     boolean said(
             Moment now,
@@ -229,19 +231,19 @@ public final class Standby {
                 "%s wants to go standby [%s]".formatted(other.name(), scope.word()),
                 HandOverWord.of(message)
                         .map(HandOverWord::because)
-                        .orElse("its operator or its auto_failback asks us to take over"));
+                        .orElse("requested by an operator or by auto_failback on the peer"));
         transmitter.send(new Body.AskResources(scope, Step.OTHER));
         return true;
     }
 
-    /** A C node would not understand; it gives up by itself after {@link #ANSWER_LIMIT}. */
+    /** Heartbeat 3 knows no refusal; it times out after {@link #ANSWER_LIMIT}. */
     private void refuse(PeerSides other, Holdings scope) {
         if (other.claims()) {
             transmitter.sendTo(other.peer(), new Body.AskResources(scope, Step.NOT));
         }
     }
 
-    /** Words that were not for this life of ours, or come too late: who waits need not wait. */
+    /** Refuses a request that is late or for another generation, so that the peer need not wait. */
     void unheard(PeerSides other, Body.AskResources words) {
         if (words.step() == Step.ME) {
             refuse(other, words.scope());
@@ -250,7 +252,7 @@ public final class Standby {
 
     private void otherAgreed(
             Moment now, PeerSides other, long sequence, Body.AskResources words, boolean mayAgree) {
-        // A C node that has agreed waits for an hour, however late we hear of it.
+        // A Heartbeat 3 peer that has agreed waits for an hour, however late its answer arrives.
         boolean late = idle() && other.plain() && mayAgree;
         boolean asked = place instanceof Place.Asked(Holdings scope, _) && scope == words.scope();
         if (asked || late) {
@@ -266,7 +268,7 @@ public final class Standby {
             PeerSides other, long sequence, Body.AskResources words, boolean mayAgree) {
         Holdings scope = words.scope();
         boolean agreed = place instanceof Place.Agreed(Holdings was, _, _, _) && was == scope;
-        // A C node that has released waits for an hour, and runs nothing meanwhile.
+        // A Heartbeat 3 peer that has released waits for an hour, and runs nothing meanwhile.
         boolean late = idle() && other.plain() && other.releasing() && mayAgree;
         if (agreed || late) {
             other.released(sequence, scope);
@@ -282,8 +284,8 @@ public final class Standby {
         } else if (!idle()) {
             ignored("done", other);
         }
-        // A node of ours has told before that it holds them; its "done" was overtaken. A C node
-        // says it once more when it has taken over from a node that leaves.
+        // A "done" while idle is normal. A heartbeat4j peer's report may have overtaken it, and
+        // Heartbeat 3 repeats it after taking over from a node that shuts down.
     }
 
     private void completed(PeerSides other, Holdings scope) {
@@ -300,7 +302,7 @@ public final class Standby {
                         .formatted(word, other.name(), word()));
     }
 
-    /** Goes on where scripts have ended, and closes what the other node has given up. */
+    /** Advances when scripts have finished, and closes an exchange that the peer has abandoned. */
     void settle(Moment now, PeerSides other) {
         switch (place) {
             case Place.Idle _ -> {}
@@ -310,7 +312,7 @@ public final class Standby {
                     close(
                             WARN,
                             "No reply to standby request.  Standby request cancelled.",
-                            "%s did not answer in %s"
+                            "%s did not respond within %s"
                                     .formatted(other.name(), Formats.seconds(ANSWER_LIMIT)));
                 }
             }
@@ -331,7 +333,7 @@ public final class Standby {
         if (hands.settled(scope.swapped())) {
             enter(new Place.Idle());
             if (other.plain()) {
-                // In a C node's order, or its audit finds groups without an owner.
+                // Keep Heartbeat 3's message order, or its audit finds groups without an owner.
                 hands.report("");
             }
             outbox.announce(
@@ -341,7 +343,7 @@ public final class Standby {
             close(
                     WARN,
                     "Standby resource acquisition cancelled.",
-                    other.name() + " believed this node dead and has taken them back");
+                    other.name() + " declared this node dead and has taken the resources back");
         }
     }
 
@@ -363,7 +365,7 @@ public final class Standby {
                     INFO, "Local standby process completed [%s].".formatted(at.scope().word()));
             transmitter.send(new Body.AskResources(at.scope(), Step.DONE));
         } else if (hands.blocked(at.scope())) {
-            close(ERROR, "Standby request cancelled.", "a resource of ours does not stop");
+            close(ERROR, "Standby request cancelled.", "a resource failed to stop on this node");
             hands.take(at.given());
             calledOff.run();
         }
@@ -371,17 +373,17 @@ public final class Standby {
 
     private boolean closedByOther(Moment now, PeerSides other, Moment deadline, long since) {
         if (now.reached(deadline)) {
-            close(WARN, "Standby request cancelled.", "the other node does not go on with it");
+            close(WARN, "Standby request cancelled.", "timed out waiting for the peer");
             return true;
         }
         if (other.claims() && other.informed() && other.stable() && other.toldBy() > since) {
-            close(WARN, "Standby request cancelled.", other.name() + " has given it up");
+            close(WARN, "Standby request cancelled.", other.name() + " has abandoned the handover");
             return true;
         }
         return false;
     }
 
-    /** The other node died, left or started again, or this node stops. */
+    /** Cancels the exchange: the peer died, shut down or restarted, or this node is stopping. */
     void cancel(String because) {
         unanswered = false;
         if (!idle()) {
@@ -389,7 +391,7 @@ public final class Standby {
         }
     }
 
-    /** The one way in which the dialogue goes on; a C node's late word may open it halfway. */
+    /** The only place where the state changes; a late Heartbeat 3 step may enter it halfway. */
     private void enter(Place next) {
         boolean follows =
                 switch (next) {
@@ -401,7 +403,7 @@ public final class Standby {
                             idle() || place instanceof Place.Asked || place instanceof Place.Agreed;
                     case Place.Taking _ -> idle() || place instanceof Place.Agreed;
                 };
-        check(follows, "hand-over goes from %s to %s", place, next);
+        check(follows, "illegal handover transition from %s to %s", place, next);
         place = next;
         unanswered &= !moves();
     }

@@ -35,15 +35,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Stands between the rule book and a peer that knows only sides: a Heartbeat 3, or an earlier
- * release. What that peer says becomes the words and votes of a node of ours; what the rule book
- * decides is said in Heartbeat's reports and dialogues.
+ * Adapts the ownership protocol to a peer that knows only local and foreign resource sets:
+ * Heartbeat 3, or an earlier release. The peer's messages become ownership reports and votes, and
+ * local decisions become Heartbeat's resource reports and standby exchanges.
  */
 public final class Translator extends ForwardingOwnership {
     /** Joining, yielding, becoming stable and taking may follow from each other in one step. */
     private static final int ROUNDS_MAX = 5;
 
-    /** When this has changed, the peer may have something else to say. */
+    /** When this changes, the peer's translated report may change too. */
     private record Progress(Phase phase, Holdings kept, Holdings releasing) {}
 
     private final Transmitter transmitter;
@@ -101,11 +101,11 @@ public final class Translator extends ForwardingOwnership {
 
     @Override
     public boolean retire() {
-        standby.cancel("other rules hold from now on");
+        standby.cancel("the ownership protocol has changed");
         return rules.retire();
     }
 
-    // ---- what became of the peer ----
+    // ---- peer state changes ----
 
     @Override
     public void peerDied(Peer peer) {
@@ -126,7 +126,7 @@ public final class Translator extends ForwardingOwnership {
         switch (change) {
             case NONE -> {}
             case FIRST_HEARD, RESTARTED -> {
-                breakOff("started again");
+                breakOff("has restarted");
                 other.forget();
                 beside.otherBeganLife();
                 broken.forget();
@@ -151,7 +151,7 @@ public final class Translator extends ForwardingOwnership {
                 INFO,
                 "Received shutdown notice from '%s'.".formatted(other.name()),
                 "it has stopped all its resources");
-        ended("has left");
+        ended("has shut down");
     }
 
     private void ended(String how) {
@@ -160,7 +160,7 @@ public final class Translator extends ForwardingOwnership {
         beside.forget();
     }
 
-    // ---- what it says ----
+    // ---- peer messages ----
 
     @Override
     public void arrived(Message message) {
@@ -202,7 +202,7 @@ public final class Translator extends ForwardingOwnership {
                 }
             }
             case Body.Retransmit request -> {
-                // A C node takes what comes late for the latest news.
+                // Heartbeat 3 treats the report that arrives last as the newest.
                 if (other.plain() && transmitter.repeatsReport(request)) {
                     reports.repeated(now);
                 }
@@ -232,8 +232,8 @@ public final class Translator extends ForwardingOwnership {
         boolean wasStable = other.stable();
         other.reported(sequence, report);
         becameStable(wasStable);
-        // It may have been told something older after something newer, and wait for an answer. It
-        // answers an answer only if it did.
+        // The peer may have received reports out of order and be waiting for a response. It
+        // responds to a response only in that case.
         reports.again();
     }
 
@@ -248,7 +248,7 @@ public final class Translator extends ForwardingOwnership {
         long sequence = message.header().sequence();
         boolean done = words.step() == Step.DONE;
         boolean ready = phase().stable() && (done || other.wasReadyAt(sequence));
-        // A refusal is no step: it may overtake the last one.
+        // A refusal is not a step: it may overtake the previous step.
         boolean step = words.step() != Step.NOT;
         boolean heard = step ? other.nextWord(sequence) : other.speaksToUs(sequence);
 
@@ -270,7 +270,7 @@ public final class Translator extends ForwardingOwnership {
         }
     }
 
-    // ---- what operators want ----
+    // ---- operator commands ----
 
     @Override
     public Optional<String> begin(Holdings scope, Motive motive, String because) {
@@ -286,7 +286,7 @@ public final class Translator extends ForwardingOwnership {
     public Optional<String> move(Event.Order.Move order) {
         return Optional.of(
                 Moves.TOGETHER.formatted(
-                        other.name() + " runs Heartbeat 3, or an older heartbeat4j"));
+                        other.name() + " runs Heartbeat 3 or an earlier heartbeat4j"));
     }
 
     @Override
@@ -300,7 +300,7 @@ public final class Translator extends ForwardingOwnership {
             return;
         }
         leaveLater = Optional.empty();
-        standby.cancel("this node stops");
+        standby.cancel("this node is shutting down");
         rules.leave(why);
         report("shutdown");
     }
@@ -317,12 +317,12 @@ public final class Translator extends ForwardingOwnership {
         handOvers.heedPings(home, away);
     }
 
-    // ---- what follows ----
+    // ---- evaluation ----
 
     @Override
     public void settle(boolean communicationUp) {
         if (sides.peerOff() && !other.absent()) {
-            ended("was reset");
+            ended("has been fenced");
         }
         if (phase().stable() && standby.idle()) {
             broken.settle();
@@ -345,7 +345,7 @@ public final class Translator extends ForwardingOwnership {
             }
         }
         if (silent()) {
-            standby.cancel("this node gives up everything");
+            standby.cancel("this node is releasing all resources");
         }
         handOvers.settle(now, !other.plain() || reports.toldStable());
         if (reports()) {
@@ -357,10 +357,10 @@ public final class Translator extends ForwardingOwnership {
         return new Progress(phase(), sides.kept(), sides.releasing());
     }
 
-    /** Asks what the peer holds, and is stable once nothing of that is left running here. */
+    /** Queries the peer's resources, and becomes stable once none of them is left running here. */
     private void join(Phase before) {
         if (other.absent()) {
-            stage.enter(new Phase.Stable(), "there is no other node");
+            stage.enter(new Phase.Stable(), "no peer is available");
         } else if (before instanceof Phase.Init) {
             if (beside.tells()) {
                 transmitter.send(new Body.Starting());
@@ -368,16 +368,18 @@ public final class Translator extends ForwardingOwnership {
             }
         } else if (beside.groupwise()) {
             votes.keepOnly(beside.firstHoldings(mine()));
-            stage.enter(new Phase.Stable(), "the other node speaks of single groups only");
+            stage.enter(
+                    new Phase.Stable(),
+                    "the peer uses legacy failback and requests groups individually");
         } else if (votes.introduced()
                 && (sides.releasing() == Holdings.NONE || votes.blocked(sides.releasing()))) {
             if (other.holdings().foreign()) {
                 outbox.decide(
                         INFO,
                         "Local Resource acquisition completed. (none)",
-                        other.name() + " holds our groups");
+                        other.name() + " holds the local groups of this node");
             }
-            stage.enter(new Phase.Stable(), other.name() + " told what it holds");
+            stage.enter(new Phase.Stable(), other.name() + " has reported its resources");
         }
     }
 
@@ -388,8 +390,8 @@ public final class Translator extends ForwardingOwnership {
                 ? List.of(
                         Wait.atMostUntil(
                                 Moment.NEVER,
-                                "Groups are not taken",
-                                other.name() + " has not told this node what it holds"))
+                                "Groups are not acquired",
+                                other.name() + " has not reported its resources"))
                 : rules.waits();
     }
 
@@ -400,7 +402,7 @@ public final class Translator extends ForwardingOwnership {
         return reports() ? Moment.earlier(wake, reports.wakeAt()) : wake;
     }
 
-    // ---- what others may know ----
+    // ---- queries ----
 
     private void report(String info) {
         if (beside.tells()) {

@@ -5,11 +5,11 @@ import java.util.OptionalInt;
 /**
  * What a heartbeat reports about the sender's handling of virtual IPs.
  *
- * @param lease so many seconds its own live without a refresh; empty where they stay
- * @param asks it takes an address only when nobody answers for it any more, or when the lease of
- *     its last owner is over for certain
+ * @param lease the lifetime of its addresses in seconds; empty if they are permanent
+ * @param asks the sender adds an address only when no host answers its probes, or when the previous
+ *     owner's lease has certainly expired
  */
 public record AddressReport(OptionalInt lease, boolean asks) {
-    /** Of a node that says nothing. */
+    /** The value for a node that sends no such report. */
     public static final AddressReport NONE = new AddressReport(OptionalInt.empty(), false);
 }

@@ -16,19 +16,19 @@ import java.util.OptionalLong;
  */
 public sealed interface Body {
     /**
-     * {@code status}: the heartbeat.
+     * {@code status}: the heartbeat. Only heartbeat4j sends the fields from {@code claim} on.
      *
-     * @param state init, up or active; C nodes may send any text of up to 31 bytes
-     * @param deadtimeMillis after how much silence the sender wants to be judged dead
+     * @param state init, up or active; Heartbeat 3 may send any text of up to 31 bytes
+     * @param deadtimeMillis the silence after which the sender should be declared dead
      * @param protocol 1 unless the sender has switched flow control off
-     * @param claim ours only, in a pair: what the sender holds; C nodes ignore it
-     * @param voice ours only: how the sender stands to each group
-     * @param addresses ours only: how long the sender's stay, and how it takes those of others
-     * @param fitness ours only: what the sender says of itself to those who would give it a group
-     * @param fence ours only: what the sender says of resets
-     * @param files ours only: what its files say
-     * @param reception ours only: which packets the sender accepts
-     * @param admin ours only: its administrative settings
+     * @param claim in a pair, the resource sets that the sender holds; Heartbeat 3 ignores it
+     * @param voice the sender's claim and vote for each group
+     * @param addresses the sender's address lease and conflict detection
+     * @param fitness the sender's health
+     * @param fence the sender's fencing state
+     * @param files the sender's configuration checksums
+     * @param reception which packets the sender accepts
+     * @param admin the sender's administrative settings
      */
     record Status(
             String state,
@@ -43,7 +43,7 @@ public sealed interface Body {
             Optional<ReceptionReport> reception,
             Optional<AdminReport> admin)
             implements Body {
-        /** From a node that says nothing of itself. */
+        /** A heartbeat without health, fencing or configuration data. */
         public Status(
                 String state,
                 OptionalLong deadtimeMillis,
@@ -73,7 +73,7 @@ public sealed interface Body {
             this(state, deadtimeMillis, protocol, claim, Optional.empty());
         }
 
-        /** From a node whose addresses stay. */
+        /** A heartbeat from a node without address leases. */
         public Status(
                 String state,
                 OptionalLong deadtimeMillis,
@@ -83,7 +83,7 @@ public sealed interface Body {
             this(state, deadtimeMillis, protocol, claim, voice, AddressReport.NONE);
         }
 
-        /** The same with what the sender says of addresses. */
+        /** A copy with this address report. */
         public Status withAddresses(AddressReport words) {
             return new Status(
                     state,
@@ -99,7 +99,7 @@ public sealed interface Body {
                     admin);
         }
 
-        /** The same with what the sender says of itself. */
+        /** A copy with this health report. */
         public Status withFitness(HealthReport said) {
             return new Status(
                     state,
@@ -176,7 +176,7 @@ public sealed interface Body {
                     report);
         }
 
-        /** The same from a node that may be silent for so long, and wants to be waited for. */
+        /** A copy that asks the peers to tolerate a silence of this length. */
         public Status silentFor(Duration silence) {
             long millis = Math.max(silence.toMillis(), deadtimeMillis.orElse(0));
             return new Status(
@@ -193,7 +193,7 @@ public sealed interface Body {
                     admin);
         }
 
-        /** What the sender holds and wants is the same in both. */
+        /** Whether both report the same state, ignoring acknowledgements. */
         public boolean saysTheSame(Status other) {
             return fitness.equals(other.fitness)
                     && fence.equals(other.fence)
@@ -205,15 +205,15 @@ public sealed interface Body {
     }
 
     /**
-     * What a node of ours holds, repeated in every heartbeat so that nothing depends on one message
-     * having arrived.
+     * The resource sets that a heartbeat4j node holds, repeated in every heartbeat so that nothing
+     * depends on a single message.
      *
-     * @param heard the life of the receiver that the sender has heard; the claim is news only to
-     *     that life
-     * @param heardBeat sequence number of the receiver's newest heartbeat that the sender has heard
+     * @param heard the receiver's generation as the sender knows it; only that generation uses the
+     *     claim
+     * @param heardBeat the sequence number of the newest heartbeat received from the receiver
      */
     record Claim(Holdings holdings, boolean stable, Generation heard, long heardBeat) {
-        /** The echo of the other's heartbeats changes all the time and is no news. */
+        /** Drops the acknowledgement, which changes with every heartbeat. */
         Claim withoutEcho() {
             return new Claim(holdings, stable, heard, 0);
         }
@@ -231,7 +231,7 @@ public sealed interface Body {
     /** {@code NS_st}: a ping node answered. */
     record PingStatus(String state, String info) implements Body {}
 
-    /** {@code reqnodes}: tell me the node list. */
+    /** {@code reqnodes}: requests the node list. */
     record RequestNodes() implements Body {}
 
     /** {@code repnodes}: all normal nodes, and the deleted ones. */
@@ -242,7 +242,7 @@ public sealed interface Body {
         }
     }
 
-    /** {@code starting}: tell me what you hold. */
+    /** {@code starting}: requests a resource report. */
     record Starting() implements Body {}
 
     /**
@@ -251,7 +251,7 @@ public sealed interface Body {
      * @param full replaces what was known; otherwise it is added
      * @param stable absent leaves it unchanged
      * @param info why it is sent; may be empty
-     * @param claim ours only, as in {@link Status}
+     * @param claim sent only by heartbeat4j, as in {@link Status}
      */
     record ResourceReport(
             Holdings holdings,
@@ -262,10 +262,13 @@ public sealed interface Body {
             implements Body {}
 
     /**
-     * {@code ask_resources}: a step of a hand-over, {@code scope} from its releaser's viewpoint.
+     * {@code ask_resources}: a handover step; {@code scope} is from the releasing node's viewpoint.
      */
     record AskResources(Holdings scope, Step step) implements Body {
-        /** Who speaks: the releaser asks, the taker agrees, each says when it is done. */
+        /**
+         * The releasing node requests (ME), the peer agrees (OTHER) or refuses (NOT); each sends
+         * DONE.
+         */
         public enum Step {
             ME,
             OTHER,
@@ -274,21 +277,21 @@ public sealed interface Body {
         }
     }
 
-    /** {@code hb_takeover}: the sender wants these groups; the word failback is kept as given. */
+    /** {@code hb_takeover}: the sender requests these groups; "failback" is kept as given. */
     record TakeoverRequest(String scope) implements Body {}
 
     /**
-     * {@code h4j_move}, among nodes of ours: an operator wants a group elsewhere.
+     * {@code h4j_move}, heartbeat4j only: an operator's request to move a group.
      *
-     * @param left how long it should stay there; zero means for ever
+     * @param left how long the group should stay there; zero means indefinitely
      */
     record MoveRequest(GroupName group, NodeName to, Duration left, String reason)
             implements Body {}
 
-    /** {@code shutdone}: everything is released, the sender leaves. */
+    /** {@code shutdone}: the sender has released everything and is shutting down. */
     record ShutdownDone() implements Body {}
 
-    /** {@code stonith}: how the fencing of a node went. */
+    /** {@code stonith}: the result of fencing a node. */
     record FenceReport(String node, String result) implements Body {}
 
     /** {@code ip-request}: legacy failback, give me this group. */
@@ -307,14 +310,14 @@ public sealed interface Body {
     record Custom(String type) implements Body {}
 
     /**
-     * A type that the rules know, with fields that they cannot read: it counts in the sender's
-     * numbering, so that it is not asked for again, and nothing else follows from it.
+     * A known type with invalid fields. It counts in the sender's sequence, so that no
+     * retransmission is requested, and has no other effect.
      */
     record Unreadable(String type, String reason) implements Body {}
 
     /**
-     * Whether such messages are numbered, acknowledged and sent again when lost: all but those that
-     * serve the numbering itself and those of ping nodes, whose names begin with {@code NS_}.
+     * Whether such messages are numbered, acknowledged and retransmitted: all but the flow control
+     * and ping node messages, whose types begin with {@code NS_}.
      */
     default boolean numbered() {
         return switch (this) {

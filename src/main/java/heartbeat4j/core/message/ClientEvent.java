@@ -5,17 +5,16 @@ import heartbeat4j.core.NodeName;
 /** A cluster event for local client API programs, as Heartbeat delivers it. */
 public sealed interface ClientEvent {
     /**
-     * A numbered message of any node, this one included, that was not heard before, or that a ping
-     * node answers again.
+     * A new numbered message from any node, including this one, or the recovery of a ping node.
      *
-     * @param changed false for a heartbeat that says the same as the one before
+     * @param changed false for a heartbeat that repeats the previous one
      */
     record Heard(Message message, boolean changed) implements ClientEvent {}
 
     /**
-     * A node fell silent.
+     * A node was declared dead.
      *
-     * @param kind of a ping node; empty for a member
+     * @param kind the type of a ping node; empty for a member
      */
     record NodeDied(NodeName node, String kind) implements ClientEvent {}
 }

@@ -12,17 +12,17 @@ import java.util.TreeSet;
 /**
  * The configuration checksums in a heartbeat, by which peers detect that their files differ.
  *
- * @param sums of what must agree, by its name; empty from a node that says nothing
- * @param held said while the files differ, and while what runs is not yet as they say
+ * @param sums the checksum of each item that must match, by name; empty if the node sends none
+ * @param held sent while the files differ, and while the running resources do not yet match them
  */
 public record ConfigDigest(SortedMap<String, String> sums, Optional<Held> held) {
-    /** Of a node that says nothing. */
+    /** The value for a node that sends no checksums. */
     public static final ConfigDigest NONE = new ConfigDigest(new TreeMap<>(), Optional.empty());
 
-    /** The name of the sum over the groups. */
+    /** The name of the checksum of the groups. */
     public static final String GROUPS = "haresources";
 
-    /** The name of the sum over how groups move; an older program has none. */
+    /** The name of the checksum of how groups move; earlier releases send none. */
     public static final String MOVES = "groups_move";
 
     public ConfigDigest {
@@ -30,17 +30,17 @@ public record ConfigDigest(SortedMap<String, String> sums, Optional<Held> held) 
     }
 
     /**
-     * Resources, by their sums.
+     * The sender's resources, as checksums.
      *
-     * @param runs they may run there
-     * @param wants they would be started there
-     * @param lines the sums of its lines of haresources
+     * @param runs resources that may be running on the sender
+     * @param wants resources that the sender intends to start
+     * @param lines the sender's haresources lines
      */
     public record Held(SortedSet<String> runs, SortedSet<String> wants, SortedSet<String> lines) {
-        /** Of each; where there are more, {@link #MANY} stands for all that are left out. */
+        /** The limit per set; a larger set is replaced by {@link #MANY}. */
         public static final int SUMS_MAX = 500;
 
-        /** Any resource may be meant. */
+        /** Matches any resource. */
         public static final String MANY = "*";
 
         public Held {
@@ -50,7 +50,7 @@ public record ConfigDigest(SortedMap<String, String> sums, Optional<Held> held) 
         }
 
         private static SortedSet<String> bounded(SortedSet<String> all) {
-            check(!all.contains(""), "an empty sum in %s", all);
+            check(!all.contains(""), "empty checksum in %s", all);
             TreeSet<String> kept = new TreeSet<>(all);
             if (kept.size() > SUMS_MAX) {
                 kept.clear();

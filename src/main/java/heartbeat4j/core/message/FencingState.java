@@ -8,10 +8,10 @@ import java.util.List;
 /**
  * What a heartbeat reports about fencing; Heartbeat 3 ignores it.
  *
- * @param able it has a device by which it could reset others
- * @param me it wants to be reset itself: something of it does not stop
- * @param silent what it knows of members that it does not hear, among more than two
- * @param selfFence whether its own watchdog resets it
+ * @param able the sender has a fence device
+ * @param me the sender requests its own fencing because a resource failed to stop
+ * @param silent the state of the members that the sender does not reach
+ * @param selfFence whether the sender's watchdog resets it
  */
 public record FencingState(
         boolean able, boolean me, List<Silent> silent, SelfFenceState selfFence) {
@@ -21,21 +21,21 @@ public record FencingState(
         silent = List.copyOf(silent);
     }
 
-    /** Of a node without self-fencing. */
+    /** The state of a node without self-fencing. */
     public FencingState(boolean able, boolean me, List<Silent> silent) {
         this(able, me, silent, SelfFenceState.OFF);
     }
 
-    /** There is nothing to say. */
+    /** Whether there is nothing to report. */
     public boolean empty() {
         return !able && !me && silent.isEmpty() && selfFence == SelfFenceState.OFF;
     }
 
     /**
-     * A member that is not heard.
+     * A member that the sender does not reach.
      *
-     * @param generation of its last life that the sender has heard
-     * @param off it runs nothing for sure; otherwise its reset is waited for
+     * @param generation its newest generation that the sender knows
+     * @param off it certainly runs nothing; otherwise the sender waits for it to be fenced
      */
     public record Silent(NodeName node, Generation generation, boolean off) {}
 }

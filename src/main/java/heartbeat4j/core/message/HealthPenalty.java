@@ -11,17 +11,17 @@ import java.util.TreeMap;
 /**
  * A node's penalty for each group, from its failed weighted health checks.
  *
- * @param others for all groups that are not named
- * @param named for these it is worse still
+ * @param others the penalty for all groups that are not named
+ * @param named the groups with a higher penalty
  */
 public record HealthPenalty(int others, SortedMap<GroupName, Integer> named) {
-    /** The node is unfit, which is worse than every sum of weights. */
+    /** The node is unhealthy, which is worse than any sum of weights. */
     public static final int UNFIT = 1_000_000;
 
-    /** On reaching it the last groups, by name, count as the others do. */
+    /** Beyond this limit, the last groups by name get the general penalty. */
     public static final int NAMED_MAX = OwnershipReport.WORDS_MAX;
 
-    /** Nothing speaks against it. */
+    /** No penalty for any group. */
     public static final HealthPenalty NONE = new HealthPenalty(0, Collections.emptySortedMap());
 
     public HealthPenalty {
@@ -45,18 +45,20 @@ public record HealthPenalty(int others, SortedMap<GroupName, Integer> named) {
         return named.getOrDefault(group, others);
     }
 
-    /** Weights add up, but never to what makes a node unfit. */
+    /** Adds a weight; the sum never reaches {@link #UNFIT}. */
     public static int sum(int points, int weight) {
         return points == UNFIT ? UNFIT : Math.min(points + weight, UNFIT - 1);
     }
 
-    /** By how much the other node is the better place; all that are unfit are alike. */
+    /** How much lower the other node's penalty is; all unhealthy nodes are equal. */
     public static int lead(int here, int there) {
         return here == UNFIT && there < UNFIT ? UNFIT : here - there;
     }
 
-    /** For operators: how a node with so many points is. */
+    /** Describes a node with this penalty, as in "bob is healthy". */
     public static String words(int points) {
-        return points == 0 ? "fit" : points == UNFIT ? "unfit" : points + " points worse than fit";
+        return points == 0
+                ? "healthy"
+                : points == UNFIT ? "unhealthy" : "degraded (penalty " + points + ")";
     }
 }

@@ -11,12 +11,12 @@ import java.util.Optional;
 /**
  * What a heartbeat reports about the sender's health, for peers that might give it a group.
  *
- * @param health its own, 0 is well
- * @param unfit of these sides, seen from itself, a group did not start there lately
- * @param patience present with a tie-breaker: so long after its last heartbeat that was heard it
- *     has stopped its groups, if no tie-breaker answers it either
- * @param points how much worse it is for each group by what it watches
- * @param undecided that may be more in a moment: a check has begun to fail, or never answered yet
+ * @param health the local health score; 0 is healthy
+ * @param unfit the resource sets, from the sender's viewpoint, in which a start failed recently
+ * @param patience present with a tie-breaker: the time after its last received heartbeat by which
+ *     an isolated sender has stopped its groups
+ * @param points the sender's health check penalty for each group
+ * @param undecided the penalty may be about to rise: a check has begun to fail or has no result yet
  */
 public record HealthReport(
         int health,
@@ -24,25 +24,25 @@ public record HealthReport(
         Optional<Duration> patience,
         HealthPenalty points,
         boolean undecided) {
-    /** Of a node that says nothing, too. */
+    /** A healthy node; also the value for a node that sends no report. */
     public static final HealthReport WELL =
             new HealthReport(0, Holdings.NONE, Optional.empty(), HealthPenalty.NONE, false);
 
-    /** The worst that a node can say of its health. */
+    /** The worst local health score. */
     public static final int HEALTH_MAX = 4;
 
-    /** A node on which a group did not start is not offered it again for so long. */
+    /** How long a node is not offered a group that failed to start there. */
     public static final Duration UNFIT_FOR = Duration.ofMinutes(5);
 
-    /** Why a group that could as well stay where it is does not go to that node now. */
+    /** Why an optional move to this report's sender must wait. */
     public Optional<String> unsure(NodeName node) {
         return undecided
-                ? Optional.of("%s is about to find out how it is".formatted(node))
+                ? Optional.of("%s has health check results pending".formatted(node))
                 : Optional.empty();
     }
 
     public HealthReport {
         check(0 <= health && health <= HEALTH_MAX, "health %d", health);
-        check(patience.isEmpty() || patience.get().isPositive(), "patience %s", patience);
+        check(patience.isEmpty() || patience.get().isPositive(), "tie-breaker wait %s", patience);
     }
 }

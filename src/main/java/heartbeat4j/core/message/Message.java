@@ -31,13 +31,13 @@ public record Message(Header header, Body body, List<Text> extra) {
     public record Text(String name, String value) {}
 
     /**
-     * What every message carries.
+     * The fields that every message carries.
      *
      * @param sequence from 1 within one generation; 0 for the types that have none ("NS_...")
      * @param sentAt Unix seconds, informational; stamped when the message leaves
      * @param load first line of /proc/loadavg, informational; may be empty
-     * @param destination absent means "to everybody"
-     * @param destinationUuid decides over the name where known
+     * @param destination absent for a message to all nodes
+     * @param destinationUuid takes precedence over the name if known
      */
     public record Header(
             NodeName source,

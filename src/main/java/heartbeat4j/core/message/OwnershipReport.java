@@ -15,13 +15,14 @@ import java.util.Optional;
  * What a heartbeat reports about ownership: the sender's claim and vote for every group, and the
  * peer heartbeats that it has received.
  *
- * @param ready it takes groups: joined, not leaving, no witness
- * @param quorate a majority hears it and is heard by it; in a pair, false while it misses both the
- *     peer and the tie-breaker
- * @param patience so long after the last heartbeat that a voter has heard of it, it relies on no
- *     vote any more and has had half of that time to stop its groups; only then the vote is free
- * @param words one for each group of which there is anything to say
- * @param runs in place of the words, on the way to nodes that have the same list of groups
+ * @param ready the sender takes groups: it has joined, is not shutting down and is no witness
+ * @param quorate the sender has two-way contact with a majority; in a pair, false while it reaches
+ *     neither the peer nor the tie-breaker
+ * @param patience the vote timeout: this long after the last heartbeat that a voter received, the
+ *     sender no longer relies on the vote and has had half of that time to stop its groups; only
+ *     then is the vote free
+ * @param words one entry for each group with anything to report
+ * @param runs replaces the entries for peers that have the same group list
  * @param connectivity absent from earlier releases
  */
 public record OwnershipReport(
@@ -32,26 +33,26 @@ public record OwnershipReport(
         List<Word> words,
         Optional<Runs> runs,
         Optional<Connectivity> connectivity) {
-    /** On reaching it the rest is left unsaid, and unread. */
+    /** Further entries are neither sent nor read. */
     public static final int WORDS_MAX = 1000;
 
     public OwnershipReport {
         heard = List.copyOf(heard);
         words = List.copyOf(words);
-        check(patience.isPositive(), "patience %s", patience);
-        check(words.size() <= WORDS_MAX, "%d words", words.size());
+        check(patience.isPositive(), "vote timeout %s", patience);
+        check(words.size() <= WORDS_MAX, "%d group entries", words.size());
     }
 
-    /** With its words written out. */
+    /** A report with explicit entries. */
     public OwnershipReport(
             boolean ready, boolean quorate, Duration patience, List<Echo> heard, List<Word> words) {
         this(ready, quorate, patience, heard, words, Optional.empty(), Optional.empty());
     }
 
     /**
-     * A word for each group of a list, in its order.
+     * The run-length encoded entries for all groups of a list, in list order.
      *
-     * @param list the sum over it
+     * @param list the checksum of the list
      */
     public record Runs(String list, List<Run> all) {
         public Runs {
@@ -64,7 +65,7 @@ public record OwnershipReport(
         }
     }
 
-    /** The same {@link Word} for so many groups in a row. */
+    /** The same {@link Word} for a number of consecutive groups. */
     public record Run(
             int groups, Stance stance, Optional<NodeName> vote, Optional<Handing> handing) {
         public Run {
@@ -76,15 +77,15 @@ public record OwnershipReport(
         }
     }
 
-    /** The newest heartbeat of that life of that node. */
+    /** Acknowledges the newest heartbeat received from a generation of a node. */
     public record Echo(NodeName node, Generation generation, long beat) {}
 
     /**
-     * How the sender stands to one group.
+     * The sender's stance and vote for one group.
      *
-     * @param vote the node for which the sender votes: nobody else gets its vote before that node
-     *     has said that it runs nothing of the group, or has been silent for its {@code patience}
-     * @param handing who should take what the sender gives up
+     * @param vote the node for which the sender votes; the vote stays until that node reports that
+     *     it runs nothing of the group, or has been silent for its vote timeout
+     * @param handing the node that should take the group that the sender releases
      */
     public record Word(
             GroupName group, Stance stance, Optional<NodeName> vote, Optional<Handing> handing) {
@@ -92,41 +93,44 @@ public record OwnershipReport(
             return new Word(group, Stance.IDLE, Optional.empty(), Optional.empty());
         }
 
-        /** There is nothing to say. */
+        /** Whether there is nothing to report. */
         public boolean empty() {
             return stance == Stance.IDLE && vote.isEmpty() && handing.isEmpty();
         }
     }
 
     /**
-     * The group goes to that node.
+     * A handover of the group to a node.
      *
-     * @param moved an operator wants it there: it stays until its owner fails, or until that time
-     * @param left of the time for which it should stay; zero means for ever
+     * @param moved an operator requested it: the group stays until its owner fails or the time
+     *     expires
+     * @param left the remaining time for which the group should stay; zero means indefinitely
      */
     public record Handing(NodeName to, boolean moved, Duration left) {}
 
-    /** How a node stands to a group. */
+    /** A node's state with respect to a group. */
     public enum Stance {
-        /** Runs nothing of it and does not ask for it. */
+        /** The node neither runs nor requests the group. */
         IDLE,
-        /** Runs nothing of it and asks for the votes. */
+        /** The node runs nothing of the group and requests votes. */
         ASKING,
-        /** Has the votes of a majority; it runs, or is being started. */
+        /** The node has the required votes; the group is running or starting. */
         OWNING,
-        /** A former daemon left it running here; asks for the votes. */
+        /** A previous daemon left the group running; the node requests votes. */
         FOUND,
-        /** Stops it, or cannot stop it. */
+        /** The node is stopping the group, or cannot stop it. */
         RELEASING,
-        /** Runs nothing of it, and could not start it lately. */
+        /** The node runs nothing of the group and recently failed to start it. */
         UNFIT;
 
-        /** Something of the group may be running there. */
+        /** Whether resources of the group may be running on the node. */
         public boolean occupies() {
             return this == OWNING || this == FOUND || this == RELEASING;
         }
 
-        /** Votes are kept for it, also while it still has to stop the group. */
+        /**
+         * Whether voters keep their votes for the node, which includes while it stops the group.
+         */
         public boolean inTheRace() {
             return this == ASKING || occupies();
         }
@@ -140,7 +144,7 @@ public record OwnershipReport(
         return heard.stream().filter(echo -> echo.node().equals(node)).findFirst();
     }
 
-    /** The same from a node that is waited for so long at least. */
+    /** A copy whose vote timeout is at least this long. */
     OwnershipReport silentFor(Duration silence) {
         return new OwnershipReport(
                 ready,
@@ -167,7 +171,7 @@ public record OwnershipReport(
                 ready, quorate, patience, heard, words, runs, Optional.of(links));
     }
 
-    /** The echo of others' heartbeats changes all the time and is no news. */
+    /** Drops the acknowledgements, which change with every heartbeat. */
     OwnershipReport withoutEcho() {
         return new OwnershipReport(
                 ready,

@@ -25,11 +25,12 @@ final class AdminRules {
         this.admin = admin;
     }
 
-    /** Returns true when the restrictions have changed. */
+    /** Updates the restrictions; returns true if they have changed. */
     boolean settle(Moment now, boolean leaving) {
         Restrictions before = restrictions;
         Restrictions current = admin.settle(now, peer -> gone(now, peer.name()), leaving);
-        // Heartbeat 3 takes what this node does not run, and waits for what it has agreed to run.
+        // Heartbeat 3 takes over any group that this node does not run, and waits for groups that
+        // this node has agreed to run, so restrictions cannot apply.
         restrictions = electorate.translated() ? Restrictions.NONE : current;
         return !restrictions.equals(before);
     }
@@ -42,38 +43,38 @@ final class AdminRules {
         return admin.waits();
     }
 
-    /** One group in maintenance keeps all that move with it where they are. */
+    /** One group in maintenance pins its whole bundle to the current node. */
     boolean pinned(Candidacy candidacy) {
         return !restrictions.unmanaged().isEmpty()
                 && candidacy.bundle().any(restrictions.unmanaged()::contains);
     }
 
-    /** Maintenance is ending, and this node knows what is left here of the bundle. */
+    /** Whether maintenance is ending and this node has probed the bundle's resources. */
     boolean probed(Candidacy candidacy) {
         return pinned(candidacy) && !candidacy.bundle().any(restrictions.unprobed()::contains);
     }
 
-    /** Why that node does not take the bundle, as in "bob is in standby". */
+    /** Why the node may not take the bundle: a predicate, as in "bob is in standby". */
     Optional<String> excludes(NodeName node, Candidacy candidacy) {
         if (pinned(candidacy)) {
-            return Optional.of("does not take it during maintenance");
+            return Optional.of("cannot take over during maintenance");
         }
         return restrictions.standby().contains(node)
                 ? Optional.of("is in standby")
                 : Optional.empty();
     }
 
-    /** This node has to give the bundle up. Maintenance postpones that. */
+    /** Whether this node must release the bundle because of standby. Maintenance postpones that. */
     boolean evicts(Candidacy candidacy) {
         return restrictions.standby().contains(electorate.self()) && !pinned(candidacy);
     }
 
-    /** It is not meant to run, although this node may own it. */
+    /** A disabled group stays stopped, although this node may own it. */
     boolean disabled(GroupName group) {
         return restrictions.disabled().contains(group);
     }
 
-    /** Restricts what the ownership rules want of a group. */
+    /** Applies the restrictions to the target state that the ownership rules set for a group. */
     Wish restrict(GroupName group, Wish wish) {
         if (restrictions.unmanaged().contains(group)) {
             return wish == Wish.WANTED ? Wish.UNMANAGED : wish;
@@ -86,7 +87,7 @@ final class AdminRules {
         return restrictions.wholeCluster();
     }
 
-    /** Why an operator cannot move these bundles, to that node if one is named. */
+    /** Why an operator cannot move these bundles (to the given node, if any). */
     Optional<String> refusal(List<Candidacy> moved, Optional<NodeName> to) {
         return moved.stream()
                 .filter(this::pinned)
@@ -98,7 +99,7 @@ final class AdminRules {
                                         .map("%1$s is in standby; run: ha online %1$s"::formatted));
     }
 
-    /** For operators; may be empty. */
+    /** The restriction on the group, for status output; may be empty. */
     String explain(GroupName group, Candidacy candidacy) {
         if (restrictions.unmanaged().contains(group)) {
             return "in maintenance";

@@ -19,20 +19,21 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Groups that are owned by one node and move as one: a single group, several that share a resource,
- * or between two nodes all that are at home on the same one. Each of two nodes has one even without
- * a line in haresources, for {@code cl_status rscstatus} tells who holds that side all the same.
+ * A set of groups that have one owner and move together: a single group, groups that share a
+ * resource, or, in a pair, all groups that prefer the same node. Each node of a pair has a bundle
+ * even without a line in haresources, because {@code cl_status rscstatus} still reports who holds
+ * its resource set.
  *
  * @param parts its names in heartbeats; several if {@link Bundles} has merged it
- * @param order the nodes that may own it, best first
- * @param turn present where all nodes but the first are as good as each other: so many groups of
- *     its node come before it when those are dealt out
+ * @param order the allowed owners, highest priority first
+ * @param turn present if all nodes but the first have equal priority: the bundle's index among
+ *     those of its preferred node, used to spread them over the other nodes
  */
 record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, List<Group> groups) {
-    /** Before the name of a node whose groups move together; no resource is called so. */
+    /** Prefixes the name of a node whose groups move together; no resource name starts with it. */
     private static final String SIDE = "@";
 
-    /** Before the name of a node without any, where groups move alone. */
+    /** Prefixes the name of a node that has no groups, if groups move individually. */
     private static final String EMPTY_SIDE = "+";
 
     Bundle {
@@ -41,7 +42,7 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
         groups = List.copyOf(groups);
     }
 
-    /** These lines of haresources, in their order. */
+    /** Builds the bundles for these haresources lines, in file order. */
     static List<Bundle> of(Policy policy, List<Group> lines) {
         Map<GroupName, List<Group>> byName = new LinkedHashMap<>();
         lines.forEach(
@@ -68,13 +69,13 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
         return bundles;
     }
 
-    /** Lines of both nodes have one name if they begin with the same address. */
+    /** Lines of different nodes share a bundle name if they begin with the same address. */
     private static List<NodeName> order(Policy policy, List<Group> lines) {
         Group leader = Collections.min(lines, Comparator.comparing(Group::preferred));
         return policy.pair() ? side(policy, leader.preferred()) : policy.candidates(leader);
     }
 
-    /** Independent of the order of lines. Nodes that may run every line are preferred. */
+    /** Merges bundles regardless of line order. Nodes that may run every line are preferred. */
     static Bundle merge(List<Bundle> unsorted) {
         List<Bundle> all =
                 unsorted.stream()
@@ -101,7 +102,7 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
         return parts.getFirst();
     }
 
-    /** The files of two nodes may write a line differently, as for cards of different names. */
+    /** A name that both nodes derive even if their lines differ, such as in interface names. */
     private static GroupName partName(Policy policy, Group group) {
         if (policy.nodes().size() > 2) {
             return group.name();
@@ -121,7 +122,7 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
         return policy.nodes().getFirst().equals(home) ? policy.nodes() : policy.nodes().reversed();
     }
 
-    /** By name, since the files of the nodes may have their lines in different orders. */
+    /** Numbers the lines by name, because the nodes' files may order them differently. */
     private static Map<GroupName, OptionalInt> turns(Policy policy, List<Group> lines) {
         Map<GroupName, OptionalInt> turns = new TreeMap<>();
         if (policy.nodes().size() > 2 && policy.moves() == GroupMoves.ALONE) {
@@ -137,12 +138,12 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
         return turns;
     }
 
-    /** Whether a node that says this moves its groups as those of this policy do. */
+    /** Whether a peer that reports this bundle name moves groups the way this policy does. */
     static boolean called(Policy policy, GroupName name) {
         return name.text().startsWith(SIDE) == policy.pair();
     }
 
-    /** It holds all groups of a node, whether they share anything or not. */
+    /** Whether this bundle holds all groups of a node, even those that share no resource. */
     boolean wholeSide() {
         return name().text().startsWith(SIDE);
     }
@@ -159,7 +160,7 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
         return order.getFirst();
     }
 
-    /** Its order where the groups of a node are spread over the others. */
+    /** The owner priority when the groups of a failed node are spread over the other nodes. */
     List<NodeName> spread() {
         if (turn.isEmpty()) {
             return order;
@@ -195,7 +196,7 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
         return false;
     }
 
-    /** For operators: as the object of a sentence. */
+    /** Names the groups in a message, as the object of a sentence. */
     @Override
     public String toString() {
         return groups.size() == 1
@@ -203,7 +204,7 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
                 : "the resource groups " + members();
     }
 
-    /** For operators: the begin of a sentence. */
+    /** Names the groups in a message, as the subject and verb of a sentence. */
     String are() {
         return groups.size() == 1
                 ? "Group %s is".formatted(groups.getFirst().name())

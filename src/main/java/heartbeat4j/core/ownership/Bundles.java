@@ -46,7 +46,7 @@ final class Bundles {
 
     Bundles(Policy policy, List<Group> lines) {
         List<Bundle> parts = Bundle.of(policy, lines);
-        // Heartbeat 3 takes its own side whatever this node holds.
+        // Heartbeat 3 takes its local resources whatever this node holds.
         boolean separate = policy.moves() == GroupMoves.AS_HEARTBEAT && policy.pair();
         for (Bundle bundle : separate ? parts : merge(parts)) {
             byName.put(bundle.name(), bundle);
@@ -118,7 +118,7 @@ final class Bundles {
                 .toList();
     }
 
-    /** The groups in the bundles for which such a stance is reported. */
+    /** The groups of the bundles whose reported stance matches the predicate. */
     List<GroupName> groupsOf(List<OwnershipReport.Word> words, Predicate<Stance> stance) {
         return groupsOf(
                 words.stream()
@@ -127,7 +127,7 @@ final class Bundles {
                         .toList());
     }
 
-    /** The candidacies under all names that are voted on. */
+    /** The candidacies by part name, since each part is voted on. */
     Map<GroupName, Candidacy> byPart(Map<GroupName, Candidacy> candidacies) {
         if (merged.isEmpty()) {
             return candidacies;
@@ -166,14 +166,16 @@ final class Bundles {
                 handing(parts));
     }
 
-    /** An automatic move counts first: the other parts may only have been requested to follow. */
+    /**
+     * An automatic move takes precedence: the other parts may only have been requested to follow.
+     */
     private static Optional<Handing> handing(List<OwnershipReport.Word> parts) {
         return parts.stream()
                 .flatMap(it -> it.handing().stream())
                 .min(Comparator.comparing(Handing::moved));
     }
 
-    /** The parts that a peer leaves out of a hand-over to this node, each with that hand-over. */
+    /** The parts that a peer omits from a handover to this node, each mapped to that handover. */
     Map<GroupName, Handing> leftBehind(OwnershipReport voice, NodeName self) {
         Map<GroupName, Handing> missing = new TreeMap<>();
         if (merged.isEmpty()) {

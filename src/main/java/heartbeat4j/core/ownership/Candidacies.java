@@ -23,7 +23,7 @@ final class Candidacies {
     private final ResourceTable resources;
     private final Outbox outbox;
 
-    /** By the names of their bundles, as all that nodes tell each other. */
+    /** Keyed by bundle name, which is the name that nodes exchange. */
     private final Map<GroupName, Candidacy> byName = new LinkedHashMap<>();
 
     private Bundles bundles;
@@ -36,7 +36,7 @@ final class Candidacies {
         this.bundles = new Bundles(policy, List.of());
     }
 
-    /** Follows haresources; returns true when its lines may have changed. */
+    /** Applies the current haresources; returns true if its lines may have changed. */
     boolean follow(Moment now, Policy policy, Phase phase) {
         if (revision == resources.revision()) {
             return false;
@@ -55,7 +55,7 @@ final class Candidacies {
                 candidacy.renamed(now);
             }
         }
-        // What has got another name is not waited for under its old one.
+        // A group that moved to another bundle is no longer tracked under the old name.
         all().stream()
                 .filter(each -> !configured(each))
                 .forEach(each -> each.redefine(each.bundle().without(bundles::hasGroup)));
@@ -66,12 +66,12 @@ final class Candidacies {
         all().removeIf(each -> !configured(each) && each.released());
     }
 
-    /** As haresources has them now. */
+    /** The bundles of the current haresources. */
     Bundles bundles() {
         return bundles;
     }
 
-    /** A view that follows all changes. */
+    /** A live view of all candidacies. */
     Collection<Candidacy> all() {
         return byName.values();
     }
@@ -80,12 +80,12 @@ final class Candidacies {
         return byName;
     }
 
-    /** Under all names that are voted on. */
+    /** The candidacies by part name, since each part is voted on. */
     Map<GroupName, Candidacy> byPart() {
         return bundles.byPart(byName);
     }
 
-    /** By the name of a group, or by its own. */
+    /** Looks up a candidacy by group name or bundle name. */
     Optional<Candidacy> of(GroupName group) {
         return Optional.ofNullable(byName.get(bundles.nameOf(group)));
     }
@@ -113,7 +113,7 @@ final class Candidacies {
         return words;
     }
 
-    /** Adds who owns each group, where it belongs, and why it stays here. */
+    /** Adds each group's owner, its target node and the reason to the status. */
     List<Status.GroupView> explained(Moment now, List<Status.GroupView> views) {
         Map<GroupName, UnaryOperator<Status.GroupView>> words = new LinkedHashMap<>();
         byName.forEach((name, each) -> words.put(name, each.explanation().annotation(now)));

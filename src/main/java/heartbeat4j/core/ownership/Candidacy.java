@@ -26,17 +26,17 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * How this node stands to one group, or to several that move as one.
+ * This node's claim on one {@link Bundle}: it requests votes, owns the groups and releases them.
  *
  * <pre>
- * IDLE --should own it, nobody has it--> ASKING --votes of a majority--> OWNING
- * OWNING --lost the majority, hands it over, leaves--> RELEASING --all stopped--> IDLE
- * OWNING --does not start here, another node could--> UNFIT --after a while--> IDLE
- * found running at the start: FOUND --votes of a majority--> OWNING
+ * IDLE --placed here, unowned--> ASKING --majority of votes--> OWNING
+ * OWNING --majority lost, handover or shutdown--> RELEASING --all stopped--> IDLE
+ * OWNING --start fails, another node is eligible--> UNFIT --timeout--> IDLE
+ * FOUND (running at startup) --majority of votes--> OWNING
  * </pre>
  */
 final class Candidacy {
-    /** How long the other nodes leave a group to the one to which it is handed over. */
+    /** How long the other nodes reserve a group for the target of a handover. */
     static final Duration HANDING_LIMIT = Duration.ofSeconds(10);
 
     private Bundle bundle;
@@ -44,7 +44,7 @@ final class Candidacy {
     private final ResourceTable resources;
     private final Outbox outbox;
 
-    /** Of these members only promises of that life or a later one count. */
+    /** For each listed peer, the oldest generation whose votes still count. */
     private final Map<NodeName, Long> countsFrom = new TreeMap<>();
 
     private Stance stance = Stance.IDLE;
@@ -103,27 +103,27 @@ final class Candidacy {
                                 || electorate.admin().disabled(it));
     }
 
-    /** Nothing of it runs here. */
+    /** Whether none of the bundle's resources runs here. */
     boolean released() {
         return bundle.all(resources::released);
     }
 
-    /** This node owns it, and has yet to start some of its resources for the first time. */
+    /** Whether this node owns the bundle, but some resource has never started here. */
     boolean incomplete() {
         return stance == Stance.OWNING && !bundle.all(resources::proven);
     }
 
-    /** Its resources that may be active here. */
+    /** The bundle's resources that may be active here. */
     List<Resource> activeResources() {
         return bundle.names().stream().flatMap(it -> resources.active(it).stream()).toList();
     }
 
-    /** A previous daemon left it running, and this one does not own it yet. */
+    /** Whether a previous daemon left the bundle running and this one does not own it yet. */
     boolean leftOver() {
         return stance == Stance.FOUND && !regrouped;
     }
 
-    /** It did not start here, just now or lately. */
+    /** Whether the bundle has failed to start here, now or recently. */
     boolean unfit() {
         return stance == Stance.UNFIT || leftToOthers || failedHere();
     }
@@ -137,27 +137,27 @@ final class Candidacy {
     }
 
     /**
-     * A former daemon left it running here, or other rules did.
+     * Records that a previous daemon or ownership protocol left the bundle running here.
      *
-     * @param ordered an operator wanted it here
+     * @param ordered an operator had moved it here
      */
     void found(Moment now, boolean ordered) {
         foundByOrder = ordered;
         enter(now, Stance.FOUND);
     }
 
-    /** What a peer owns is stopped at once, although this daemon still waits for absent nodes. */
+    /** Stops what a peer owns, even while this daemon still waits for absent nodes. */
     void yieldWhileStarting(Moment now) {
         if (!released()
                 && electorate.any(it -> it.believed() && it.stance(now, name()) == Stance.OWNING)) {
             if (bundle.all(resources::wanted)) {
-                tell("Giving up " + bundle, "another node has taken it meanwhile");
+                tell("Giving up " + bundle, "another node has taken over");
             }
             bundle.names().forEach(resources::release);
         }
     }
 
-    /** What runs here under another name has got this one from a changed haresources. */
+    /** Adopts running groups that a changed haresources has moved into this bundle. */
     void renamed(Moment now) {
         if ((stance == Stance.IDLE || stance == Stance.ASKING) && bundle.any(resources::holds)) {
             found(now, false);
@@ -169,7 +169,7 @@ final class Candidacy {
         if (next.inTheRace() && !stance.inTheRace()) {
             askedFrom = electorate.nextBeat();
         }
-        // Where nobody has had it before, it has not moved.
+        // The first acquisition of a group that never had an owner is not a move.
         if (travels && (next == Stance.OWNING || stance == Stance.OWNING)) {
             preemption.moved(now);
         }
@@ -184,15 +184,15 @@ final class Candidacy {
 
     // ---- votes ----
 
-    /** A member has told that it votes for this node, after it had heard that this one asks. */
+    /** Whether the peer voted for this node after it had received this node's request. */
     private boolean promised(PeerOwnershipState voter) {
         long life = countsFrom.getOrDefault(voter.name(), 0L);
         return stance.inTheRace() && voter.promised(name(), electorate.self(), askedFrom, life);
     }
 
     /**
-     * A voter began a new life, and may vote for somebody else as soon as it has heard that this
-     * node only asks. What it promised to an owner it keeps: it hears of the owner first.
+     * A restarted voter may vote for another node once it learns that this one is only a candidate.
+     * Its vote for an owner stays valid, because it learns of the owner first.
      */
     void voterRestarted(PeerOwnershipState voter) {
         if (stance != Stance.OWNING) {
@@ -211,15 +211,15 @@ final class Candidacy {
                 : electorate.majority().supportedUntil(this::promised, ownVote);
     }
 
-    // ---- what follows ----
+    // ---- evaluation ----
 
-    /** Returns true when the stance has changed. */
+    /** Advances the state machine; returns true if the stance has changed. */
     boolean settle(Moment now, boolean ownVote, boolean ends) {
         Stance before = stance;
         offer = Optional.empty();
         boolean occupied = electorate.occupiedByOther(now, name());
         travels |= occupied;
-        // Before this node takes part, the others have not had their turn either.
+        // The wait for better nodes starts only once this node is willing to take over.
         boolean takes =
                 electorate.willing()
                         && electorate.admin().excludes(electorate.self(), this).isEmpty();
@@ -254,23 +254,23 @@ final class Candidacy {
     /** A running start may finish only while the other nodes wait for this node's stop. */
     private void abortUnlessAwaited(Moment now, boolean ownVote) {
         if (now.reached(supportedUntil(ownVote))) {
-            bundle.names().forEach(it -> resources.abort(it, "no majority votes for this node"));
+            bundle.names().forEach(it -> resources.abort(it, "no majority for this node"));
         } else if (takenByOther(now)) {
             bundle.names().forEach(it -> resources.abort(it, "another node runs the group"));
         }
     }
 
     /**
-     * After a partition both may own it: nothing more is started before the other one has ended.
-     * For that its word is enough even before it is believed.
+     * After a partition two nodes may own the bundle: nothing more is started until the other one
+     * has stopped it. The peer's report suffices for this even before it is known to be current.
      */
     private boolean contested(Moment now) {
         return electorate.any(each -> each.stance(now, name()).occupies());
     }
 
     /**
-     * It did not start here, and a node that is missed may live and go on with it: that is not held
-     * against such a node, nor claimed when it is heard again.
+     * Whether the start failed here while an unreachable node may still be running the bundle. Such
+     * a bundle is not claimed against that node, even when its heartbeats resume.
      */
     boolean unstarted() {
         return notBegun() && failedHere();
@@ -280,14 +280,14 @@ final class Candidacy {
         return stance == Stance.OWNING && !electorate.majority().decides() && released();
     }
 
-    /** Another node is heard again, and may have what does not run here. */
+    /** Drops an unstarted bundle when a peer returns, since the peer may run it. */
     void reconsider(Moment now) {
         if (notBegun() && !bundle.empty()) {
             enter(now, Stance.IDLE);
         }
     }
 
-    /** Without a majority nothing may be started, whatever else happens; true when it is lost. */
+    /** Releases the bundle, so that nothing starts, if its votes have expired; true if so. */
     boolean lapse(Moment now, boolean ownVote) {
         boolean lost = stance == Stance.OWNING && now.reached(supportedUntil(ownVote));
         if (lost) {
@@ -296,7 +296,7 @@ final class Candidacy {
         return lost;
     }
 
-    /** A line that is gone here is handed to nobody, though others may still have it. */
+    /** A line that was removed here is handed over to no node, though peers may still have it. */
     private void end(Moment now) {
         if (electorate.admin().evicts(this)) {
             release(now, nextOwner(now, false), "this node is in standby");
@@ -306,7 +306,7 @@ final class Candidacy {
             release(
                     now,
                     nextOwner(now, false),
-                    electorate.selfFence().unarmed().orElse("this node leaves"));
+                    electorate.selfFence().unarmed().orElse("this node is stopping"));
         }
     }
 
@@ -315,7 +315,7 @@ final class Candidacy {
                 now,
                 Optional.empty(),
                 electorate.quorate(now)
-                        ? "no majority votes for this node"
+                        ? "no majority for this node"
                         : electorate.majority().words(now));
     }
 
@@ -336,14 +336,14 @@ final class Candidacy {
         return electorate.eligible(now, electorate.self(), this) && now.reached(turn(now));
     }
 
-    /** Each node that should take the group rather than this one has a while to do so. */
+    /** When this node may request votes: each better node gets one vote timeout first. */
     private Moment turn(Moment now) {
         if (electorate.translated()) {
             return unownedSince;
         }
         Moment second = unownedSince.plus(electorate.patience());
         if (!had && !now.reached(second) && electorate.expected(now, bundle.home(), this)) {
-            // Not before then: at a cold start that spares each node the order of all groups.
+            // Returning early spares each node from ranking all groups at a cold start.
             return second;
         }
         int better =
@@ -374,7 +374,7 @@ final class Candidacy {
         } else if (occupied || electorate.betterAsks(now, this)) {
             enter(now, Stance.IDLE);
         } else if (now.reached(since.plus(electorate.patience()))) {
-            // Votes may be split: the better one asks again earlier.
+            // The vote may be split: a higher-priority node retries sooner.
             int place = 1 + electorate.place(this);
             askAgainFrom =
                     now.plus(Durations.part(Durations.times(electorate.patience(), place), 4));
@@ -391,19 +391,19 @@ final class Candidacy {
                 .wanted(now)
                 .filter(it -> it.node().equals(electorate.self()))
                 .map(Status.Wanted::because)
-                .orElse("no better node has taken it");
+                .orElse("no higher-priority node has taken over");
     }
 
     private String voters() {
-        return electorate.majority().decides() ? "; a majority votes for this node" : "";
+        return electorate.majority().decides() ? "; a majority voted for this node" : "";
     }
 
     private void own(Moment now, String because) {
         Optional<Handing> given = electorate.handedToUs(name());
         tell(
                 "Taking " + bundle,
-                given.isPresent() ? "it is handed over to this node" + voters() : because);
-        // Whoever was to take it from here did not.
+                given.isPresent() ? "handed over to this node" + voters() : because);
+        // The target of any earlier handover from this node did not take the bundle.
         endHanding();
         boolean ordered = stance == Stance.FOUND && foundByOrder;
         enter(now, Stance.OWNING);
@@ -422,7 +422,7 @@ final class Candidacy {
             outbox.announce(ERROR, explanation().doubled(loss.get().to()));
             release(now, Optional.empty(), loss.get().because());
         } else if (electorate.admin().probed(this) && released()) {
-            release(now, Optional.empty(), "nothing of it runs here after maintenance");
+            release(now, Optional.empty(), "not running here after maintenance");
         } else if (failedHere()) {
             if (!preemption.held(now) && electorate.otherEligible(now, this)) {
                 leaveToOthers(now);
@@ -440,25 +440,25 @@ final class Candidacy {
         }
     }
 
-    /** A move that waits for the taker to agree; see {@link Electorate#translated}. */
+    /** A move that waits for the target node to agree; see {@link Electorate#translated}. */
     Optional<Preemption.Move> offer() {
         return offer;
     }
 
-    /** The taker has agreed, or takes it unasked. */
+    /** Releases the bundle to a peer that has agreed to take it, or takes it on its own. */
     void cede(Moment now, Optional<Handing> to, String because) {
         leftToOthers = failedHere();
         release(now, to, because);
     }
 
-    /** Nothing is said of a side without groups. */
+    /** Logs a decision, unless the bundle has no groups. */
     void tell(String line, String because) {
         if (!bundle.empty()) {
             outbox.decide(INFO, line, because);
         }
     }
 
-    /** What moves with the group that failed may run, and is stopped first. */
+    /** Releases after a failed start; other groups of the bundle are stopped first. */
     private void leaveToOthers(Moment now) {
         String failed =
                 bundle.names().stream()
@@ -472,11 +472,12 @@ final class Candidacy {
                     new Preemption.Move(
                             to,
                             Motive.FAILED_START,
-                            "group %s does not start here".formatted(failed)));
+                            "group %s failed to start on this node".formatted(failed)));
             return;
         }
-        String because = bundle.groups().size() == 1 ? "it does" : failed + " does";
-        outbox.decide(WARN, bundle.are() + " left to another node", because + " not start here");
+        String because = bundle.groups().size() == 1 ? "it" : failed;
+        outbox.decide(
+                WARN, bundle.are() + " left to another node", because + " failed to start here");
         leftToOthers = !released();
         enter(now, leftToOthers ? Stance.RELEASING : Stance.UNFIT);
     }
@@ -487,14 +488,14 @@ final class Candidacy {
         if (ends) {
             end(now);
         } else if (!ranUnderAnotherName() && !electorate.mayOwn(electorate.self(), this)) {
-            release(now, Optional.empty(), "this node may not own it");
+            release(now, Optional.empty(), "this node is not an allowed owner");
         } else if (regrouped ? !electorate.quorate(now) : electorate.majority().expired(now)) {
             // Neither a new name nor a new daemon extends the votes that the group had.
             lose(now);
         } else if (loss.isPresent()) {
             release(now, Optional.empty(), loss.get().because());
         } else if (majority && !occupied && objection(now).isEmpty()) {
-            own(now, "it runs here" + voters());
+            own(now, "already running on this node" + voters());
         } else if (!majority && takenByOther(now)) {
             settleFoundTwice(now, ownVote);
         } else if (now.reached(since.plus(electorate.patience()))
@@ -502,9 +503,9 @@ final class Candidacy {
             if (electorate.majority().decides()) {
                 lose(now);
             } else if (!occupied && electorate.votesForUnheard(name())) {
-                release(now, Optional.empty(), "a peer votes for a node that is not heard here");
+                release(now, Optional.empty(), "a peer votes for an unreachable node");
             } else if (!occupied && !electorate.any(electorate::heardOnlyElsewhere)) {
-                own(now, "it runs here, and no other node has it");
+                own(now, "already running on this node, and no other node claims ownership");
             }
         }
     }
@@ -514,7 +515,7 @@ final class Candidacy {
         return regrouped && bundle.any(resources::inherited);
     }
 
-    /** Where both of two nodes have found it, or parts of a changed line, its own one goes on. */
+    /** If both nodes of a pair found it, or parts of it, the preferred node keeps it. */
     private void settleFoundTwice(Moment now, boolean ownVote) {
         if (regrouped && electorate.peerMayLackLines()) {
             return;
@@ -523,9 +524,9 @@ final class Candidacy {
                 electorate.onlyPeer().isPresent() && bundle.home().equals(electorate.self());
         boolean peerYields = atHome && ownVote && electorate.owners(now, this).isEmpty();
         if (atHome && regrouped) {
-            own(now, "a part of it runs here, on its own node");
+            own(now, "already partly running on this node, which is the preferred node");
         } else if (!peerYields) {
-            release(now, Optional.empty(), "another node has taken it meanwhile");
+            release(now, Optional.empty(), "another node has taken over");
         }
     }
 
@@ -539,7 +540,7 @@ final class Candidacy {
             enter(now, leftToOthers ? Stance.UNFIT : Stance.IDLE);
             leftToOthers = false;
         } else if (mayKeep && handing.isPresent() && bundle.any(resources::blocked)) {
-            outbox.decide(WARN, bundle.are() + " kept here", "it does not stop");
+            outbox.decide(WARN, bundle.are() + " kept on this node", "a resource failed to stop");
             handing = Optional.empty();
             leftToOthers = false;
             enter(now, Stance.OWNING);
@@ -547,7 +548,7 @@ final class Candidacy {
         }
     }
 
-    /** Gives the group up, and names who should take it. */
+    /** Releases the bundle, optionally naming the node that should take it. */
     void release(Moment now, Optional<Handing> to, String because) {
         if (stance == Stance.RELEASING) {
             return;
@@ -560,21 +561,21 @@ final class Candidacy {
         enter(now, Stance.RELEASING);
     }
 
-    /** The best of the others, for a group that leaves this node. */
+    /** The handover to the best other node, for a bundle that leaves this node. */
     Optional<Handing> nextOwner(Moment now, boolean moved) {
         Optional<NodeName> best = electorate.bestOther(now, this);
         return (moved ? best.or(() -> electorate.readyOther(this)) : best)
                 .map(to -> new Handing(to, moved, Duration.ZERO));
     }
 
-    /** An operator wants it here, although it did not start here lately. */
+    /** Ignores a recent start failure because the bundle is requested here. */
     void tryAgain(Moment now) {
         if (stance == Stance.UNFIT) {
             enter(now, Stance.IDLE);
         }
     }
 
-    /** Why it stays here for now, although ping nodes speak for that node. */
+    /** Why the bundle stays here for now, although the ping nodes favour the other node. */
     Optional<String> heldBack(Moment now, NodeName to) {
         return stance == Stance.OWNING ? preemption.heldBack(now, to) : Optional.empty();
     }
@@ -584,9 +585,9 @@ final class Candidacy {
     }
 
     /**
-     * The stance that others hear of.
+     * The stance that this node reports to its peers.
      *
-     * @param together a changed haresources may have given a group that runs here to this side
+     * @param together a changed haresources may have moved a running group into this resource set
      */
     Stance told(Phase phase, boolean together) {
         if (!phase.joined() && !released()) {
@@ -628,13 +629,13 @@ final class Candidacy {
         };
     }
 
-    /** It may change with every heartbeat of another node, whatever that says. */
+    /** Whether any peer heartbeat can change the state, even one with unchanged content. */
     boolean underWay() {
         boolean starts = stance == Stance.OWNING && !running();
         return !settled() || starts || preemption.undecided();
     }
 
-    /** Plans when to look again if nothing happens. */
+    /** Schedules the next evaluation, in case no event triggers one earlier. */
     void judged(Moment now, boolean ownVote) {
         lookAt = wakeAt(now, ownVote);
     }
@@ -676,7 +677,7 @@ final class Candidacy {
             return Moment.NEVER;
         }
         Moment due = Moment.later(askAgainFrom, turn(now));
-        // What is due already waits for something that another node has to tell.
+        // A candidacy that is already due waits for a peer's report, not for a timer.
         return now.reached(due) ? Moment.NEVER : due;
     }
 

@@ -27,7 +27,7 @@ record CandidacyExplanation(Candidacy candidacy, Electorate electorate, Preempti
                                 wanted.filter(_ -> !electorate.admin().disabled(view.name())));
     }
 
-    /** Between two nodes in Heartbeat's words, which monitoring matches. */
+    /** The dual-ownership error. A pair uses Heartbeat's text, which log monitors match. */
     String doubled(NodeName rival) {
         Bundle bundle = candidacy.bundle();
         String whose = bundle.home().equals(electorate.self()) ? "our" : "foreign";
@@ -39,7 +39,7 @@ record CandidacyExplanation(Candidacy candidacy, Electorate electorate, Preempti
     Optional<Status.Wanted> wanted(Moment now) {
         return electorate
                 .handing(candidacy)
-                .map(it -> new Status.Wanted(it.to(), "it is being handed over"))
+                .map(it -> new Status.Wanted(it.to(), "a handover is in progress"))
                 .or(
                         () ->
                                 electorate
@@ -47,7 +47,7 @@ record CandidacyExplanation(Candidacy candidacy, Electorate electorate, Preempti
                                         .map(Placement.Verdict::wanted));
     }
 
-    /** A sentence; empty when there is nothing to say. */
+    /** The reason for the current stance; may be empty. */
     String text(Moment now) {
         return switch (candidacy.stance()) {
             case IDLE ->
@@ -59,15 +59,15 @@ record CandidacyExplanation(Candidacy candidacy, Electorate electorate, Preempti
             case OWNING -> preemption.words(now);
             case ASKING ->
                     Formats.clauses(
-                            "asks for it: %d of %d votes"
+                            "requesting ownership: %d of %d votes"
                                     .formatted(
                                             candidacy.promises() + 1,
                                             electorate.majority().votesNeeded()),
                             candidacy.objection(now).orElse(""));
-            case FOUND -> "found running here; asks for it";
+            case FOUND -> "found running on this node; requesting ownership";
             case RELEASING ->
-                    "gives it up" + candidacy.handing().map(it -> ", to " + it.to()).orElse("");
-            case UNFIT -> "it did not start here";
+                    "releasing" + candidacy.handing().map(it -> " to " + it.to()).orElse("");
+            case UNFIT -> "it recently failed to start on this node";
         };
     }
 }

@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Tracks which groups must be evaluated again in a step. Among many nodes hundreds of heartbeats
- * come in a second, and nearly all say what the one before has said: then only those groups are
- * looked at of which something is new, or that are under way.
+ * Tracks which groups must be evaluated again in a step. A large cluster receives hundreds of
+ * heartbeats per second, nearly all unchanged, so only groups with new information or a transition
+ * in progress are evaluated.
  */
 final class DirtyGroups {
     /**
-     * What concerns every group: when it changes, all are judged.
+     * The inputs that affect every group: when they change, all groups are evaluated.
      *
-     * @param chooses this node may give its votes to whom it likes
+     * @param chooses this node is free to vote for any candidate
      */
     record Circumstances(
             Phase phase,
@@ -36,12 +36,12 @@ final class DirtyGroups {
     private boolean all = true;
     private Moment allAgain = Moment.LONG_AGO;
 
-    /** Something happened on this node itself: an operator wants something. */
+    /** Marks all groups, for example after an operator command. */
     void all() {
         all = true;
     }
 
-    /** What comes all the time counts only where it changes the circumstances, or is named. */
+    /** Marks all groups, except for frequent events, whose effects are tracked individually. */
     void happened(Event event) {
         all |=
                 !(event instanceof Event.MessageArrived
@@ -52,15 +52,15 @@ final class DirtyGroups {
                         || event instanceof Event.ScriptEnds);
     }
 
-    /** Something is new of these groups. */
+    /** Marks these groups as changed. */
     void of(Collection<GroupName> groups) {
         news.addAll(groups);
     }
 
-    /** Whether all are judged in this step. */
+    /** Returns whether all groups are evaluated in this step. */
     boolean begin(Moment now, Circumstances circumstances, Timing timing) {
-        // Once for each heartbeat of this node, whatever seems to be new: a rule that was left out
-        // above is late by that at most.
+        // Evaluate everything once per keepalive regardless, so that an input which fails to mark
+        // its groups takes effect at most that late.
         boolean every = all || now.reached(allAgain) || !circumstances.equals(last);
         if (every) {
             last = circumstances;
@@ -70,7 +70,7 @@ final class DirtyGroups {
         return every;
     }
 
-    /** Those of which something is new; they are asked for once. */
+    /** Returns the marked groups and clears the marks. */
     List<GroupName> news() {
         List<GroupName> groups = new ArrayList<>(news);
         news.clear();

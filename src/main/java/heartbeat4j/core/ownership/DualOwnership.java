@@ -19,7 +19,7 @@ import java.util.TreeSet;
  */
 final class DualOwnership {
 
-    /** This node gives the group up to that one; the reason is a sentence. */
+    /** The node to which this node yields the group, and the reason for the log. */
     record Loss(NodeName to, String because) {}
 
     private final Electorate electorate;
@@ -93,7 +93,7 @@ final class DualOwnership {
         return Optional.empty();
     }
 
-    /** If each node declared the other dead, the one with the lower name goes on. */
+    /** If each node declared the other dead, the one with the lower name keeps the resource. */
     private boolean tookOver(PeerOwnershipState other) {
         return missedBy(other).orElse(false)
                 && (!declaredDead.contains(other.name())
@@ -123,10 +123,10 @@ final class DualOwnership {
             return Optional.empty();
         }
         if ((missedThere || !missedHere) && electorate.preferred(now, other.name(), candidacy)) {
-            return Optional.of("owns it too and is preferred");
+            return Optional.of("is also an owner and has priority");
         }
         return other.deaf(now)
-                ? Optional.of("does not hear us and has taken it")
+                ? Optional.of("receives no heartbeats from this node and has taken over")
                 : Optional.empty();
     }
 }

@@ -34,7 +34,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** All members of the cluster, as this node sees them now. */
+/** This node's view of all cluster members: their votes, eligibility and priority per group. */
 final class Electorate {
 
     private final Map<NodeName, PeerOwnershipState> members = new LinkedHashMap<>();
@@ -78,8 +78,8 @@ final class Electorate {
     }
 
     /**
-     * One that has not told its wait may be restarting, for as long as that may take; by its
-     * deadtime a former life of ours knows.
+     * The wait for a peer that has not advertised its vote timeout. The peer may be in a planned
+     * restart; if a previous generation of this node knew the peer, its deadtime covers that.
      */
     private static Duration untold(Peer peer, Policy policy) {
         Duration silence = peer.known() ? peer.deadtime() : policy.timing().initdead();
@@ -97,7 +97,7 @@ final class Electorate {
         term.change(changed, nextBeat());
     }
 
-    /** Whether this node takes groups, apart from its majority, and how well it is for them. */
+    /** Records whether this node takes groups (quorum aside), and its health penalties. */
     void lookAtSelf(boolean isWilling) {
         willing = isWilling;
         own = condition.checks().points();
@@ -105,7 +105,7 @@ final class Electorate {
         agreed = consistency.agreed();
     }
 
-    /** Updates what follows from the state of the links; comes before the groups are evaluated. */
+    /** Updates the state that depends on connectivity; called before the groups are evaluated. */
     void settle(Moment now, Tiebreak tiebreak, Collection<Candidacy> candidacies) {
         tiebreakLost = tiebreak.undecided(now);
         dualOwnership.settle(now, candidacies);
@@ -137,27 +137,30 @@ final class Electorate {
         return renewal;
     }
 
-    /** What the ping nodes allow; see {@link OwnershipProtocol#heedPings}. */
+    /** Sets which moves the ping nodes allow; see {@link OwnershipProtocol#heedPings}. */
     void heedPings(boolean home, boolean away) {
         homeAllowed = home;
         awayAllowed = away;
     }
 
-    /** Why a group does not go to a node that would be better for it. */
+    /** Why the ping nodes prevent a move to an otherwise better node. */
     Optional<String> pingsAgainst(NodeName node, boolean home) {
         return (home ? homeAllowed : awayAllowed)
                 ? Optional.empty()
-                : Optional.of(node + " reaches fewer ping nodes, or has not told how many");
+                : Optional.of(node + " reaches fewer ping nodes, or has not reported its count");
     }
 
-    /** The only other member, where there is but one. */
+    /** The peer, if there is exactly one. */
     Optional<PeerOwnershipState> onlyPeer() {
         return members.size() == 1
                 ? Optional.of(members.values().iterator().next())
                 : Optional.empty();
     }
 
-    /** The only peer knows only sides: it waits for no turn, and takes only what it agreed to. */
+    /**
+     * Whether the only peer uses Heartbeat 3's protocol: it does not wait for higher-priority
+     * nodes, and takes only what it has agreed to take.
+     */
     boolean translated() {
         return members.size() == 1 && any(PeerOwnershipState::translated);
     }
@@ -173,7 +176,7 @@ final class Electorate {
                 members.values().stream().map(member -> member.standing(now)).toList());
     }
 
-    /** All live nodes have the same haresources. */
+    /** Whether all live nodes have the same haresources. */
     boolean sameFiles() {
         return agreed;
     }
@@ -186,7 +189,7 @@ final class Electorate {
         return policy.self();
     }
 
-    /** Those of haresources. */
+    /** The groups in haresources. */
     List<GroupName> groups() {
         return policy.groups().stream().map(Group::name).toList();
     }
@@ -199,7 +202,7 @@ final class Electorate {
         return members.values();
     }
 
-    /** No heartbeat of a lower number tells what this node decides now. */
+    /** The sequence number of the first heartbeat that can carry a decision made now. */
     long nextBeat() {
         return transmitter.lastSent() + 1;
     }
@@ -208,7 +211,7 @@ final class Electorate {
         return term.length();
     }
 
-    /** Of all members. */
+    /** The longest vote timeout of any member. */
     Duration longestPatience() {
         Duration longest = patience();
         for (PeerOwnershipState member : members.values()) {
@@ -217,7 +220,7 @@ final class Electorate {
         return longest;
     }
 
-    /** Members that live and have not left; others have nothing to hear. */
+    /** The acknowledgements of the peers that are alive and have not shut down. */
     PeerAcknowledgements listeners() {
         List<PeerOwnershipState> living =
                 members.values().stream().filter(PeerOwnershipState::present).toList();
@@ -232,7 +235,7 @@ final class Electorate {
                         .findFirst());
     }
 
-    /** What this node says, with these words on the groups. */
+    /** Builds this node's ownership report from these group entries. */
     OwnershipReport voice(Moment now, List<OwnershipReport.Word> said) {
         List<OwnershipReport.Echo> heard = new ArrayList<>();
         for (PeerOwnershipState member : members()) {
@@ -255,7 +258,7 @@ final class Electorate {
 
     // ---- votes ----
 
-    /** How many of the members are needed, and until when there are so many. */
+    /** The vote and quorum arithmetic. */
     Majority majority() {
         return majority;
     }
@@ -274,12 +277,12 @@ final class Electorate {
         return wake;
     }
 
-    /** How many members have told that they vote for another node. */
+    /** The number of peers that vote for a node other than this one. */
     int votesElsewhere(GroupName group) {
         return (int) votersElsewhere(group).count();
     }
 
-    /** A peer votes for a node that this one does not hear, and that may own the group. */
+    /** Whether a peer votes for a node that is unreachable from here and may own the group. */
     boolean votesForUnheard(GroupName group) {
         return any(
                 voter ->
@@ -294,7 +297,7 @@ final class Electorate {
                 .filter(each -> each.vote(group).filter(to -> !to.equals(self())).isPresent());
     }
 
-    /** Votes for a node that is not heard here; empty when its group is known to be owned. */
+    /** Describes the votes for other nodes; empty if the group has a known owner. */
     String votesInTheWay(Moment now, Candidacy candidacy) {
         return owners(now, candidacy).isEmpty()
                 ? votersElsewhere(candidacy.name())
@@ -308,25 +311,27 @@ final class Electorate {
                 : "";
     }
 
-    // ---- who resets a member ----
+    // ---- fencing ----
 
-    /** Somebody who hears us has heard more of it: it is not silent, only out of our reach. */
+    /** Whether a peer has received newer heartbeats from the node: it is only unreachable here. */
     boolean heardElsewhere(PeerOwnershipState silent) {
         return echoes(silent)
                 .anyMatch(echo -> silent.peer().isNews(echo.generation(), echo.beat()));
     }
 
-    /** It is not fenced, so only the votes of those who hear it protect what it runs. */
+    /**
+     * Such a node is not fenced, so only the votes of the peers that reach it protect its groups.
+     */
     boolean heardOnlyElsewhere(PeerOwnershipState member) {
         return member.peer().dead() && heardElsewhere(member);
     }
 
-    /** Resets alone keep two nodes from one group here, so that all must know who is off. */
+    /** Whether only fencing prevents dual ownership, so that all nodes must know who is off. */
     boolean reliesOnFences() {
         return !majority.decides() && policy.fence().isPresent();
     }
 
-    /** Somebody hears a later life of it than any that is known here to be over. */
+    /** Whether a peer receives a newer generation of the node than any known here to have ended. */
     boolean backElsewhere(PeerOwnershipState silent) {
         Generation over = silent.off() ? silent.offUpTo() : silent.peer().generation();
         return reliesOnFences()
@@ -341,24 +346,24 @@ final class Electorate {
                 .flatMap(said -> said.echo(silent.name()).stream());
     }
 
-    /** A peer has yet to hear that it is back, and would take its groups without resetting it. */
+    /** Whether a peer still considers the node off, and would take over without fencing it. */
     boolean believedOff(Moment now, NodeName node) {
         return reliesOnFences() && any(each -> !each.gone(now) && each.callsOff(node));
     }
 
     // ---- who should own a group ----
 
-    /** Another node owns the group, or may still be running it. */
+    /** Whether another node owns the group or may still be running it. */
     boolean occupiedByOther(Moment now, GroupName group) {
         return any(member -> member.mayRun(now, group));
     }
 
-    /** Another node asks for the group, or has it. */
+    /** Whether another node requests or holds the group. */
     boolean wantedByOther(Moment now, GroupName group) {
         return any(member -> member.stance(now, group).inTheRace());
     }
 
-    /** Asked for each group in a step, which is too often for a stream. */
+    /** A loop, because this runs for each group in each step, which is too often for a stream. */
     boolean any(Predicate<PeerOwnershipState> rule) {
         for (PeerOwnershipState member : members.values()) {
             if (rule.test(member)) {
@@ -368,7 +373,7 @@ final class Electorate {
         return false;
     }
 
-    /** The nodes that own the group, as far as this one knows; two only without quorum. */
+    /** The known owners of the group; there can be two only without quorum. */
     List<NodeName> owners(Moment now, Candidacy candidacy) {
         return policy.nodes().stream()
                 .filter(node -> stance(now, node, candidacy) == Stance.OWNING)
@@ -389,7 +394,7 @@ final class Electorate {
         return candidates(candidacy).contains(node);
     }
 
-    /** That node would take the group if it could. */
+    /** Whether the node is allowed and able to take the group now. */
     boolean eligible(Moment now, NodeName node, Candidacy candidacy) {
         return mayOwn(node, candidacy) && unable(now, node, candidacy).isEmpty();
     }
@@ -406,7 +411,7 @@ final class Electorate {
             return unready;
         }
         return stance(now, node, candidacy) == Stance.UNFIT
-                ? Optional.of("could not start it lately")
+                ? Optional.of("recently failed to start it")
                 : admin.excludes(node, candidacy);
     }
 
@@ -427,12 +432,12 @@ final class Electorate {
         return placement(now, candidacy).verdict(heirs(candidacy), stays);
     }
 
-    /** Groups are spread only while all nodes would spread them alike. */
+    /** The takeover order. Groups are spread only while all nodes would compute the same spread. */
     private List<NodeName> heirs(Candidacy candidacy) {
         return spreads ? candidacy.bundle().spread() : candidates(candidacy);
     }
 
-    /** The other one of two has another haresources: what it does not take, it may not know. */
+    /** Whether the only peer has a different haresources, and so may not know a group. */
     boolean peerMayLackLines() {
         return members.size() == 1 && !policy.pair() && !agreed;
     }
@@ -441,7 +446,7 @@ final class Electorate {
         return candidates(candidacy).indexOf(self());
     }
 
-    /** What speaks against that node; the worst of the groups counts. */
+    /** The node's health penalty for the bundle: the highest of its groups. */
     int points(NodeName node, Candidacy candidacy) {
         HealthPenalty points =
                 node.equals(self()) ? own : members.get(node).peer().fitness().points();
@@ -450,12 +455,12 @@ final class Electorate {
                 : candidacy.bundle().names().stream().mapToInt(points::of).max().orElse(0);
     }
 
-    /** By how much that node is a better place for the group than this one. */
+    /** How much lower the node's penalty for the bundle is than this node's. */
     int lead(NodeName node, Candidacy candidacy) {
         return HealthPenalty.lead(points(self(), candidacy), points(node, candidacy));
     }
 
-    /** What speaks against this node, a clause; may be empty. */
+    /** A clause that lists this node's health problems for the bundle; may be empty. */
     String against(Candidacy candidacy) {
         if (own.none()) {
             return "";
@@ -467,7 +472,7 @@ final class Electorate {
                 .collect(Collectors.joining(", "));
     }
 
-    /** What speaks for that node, a clause. */
+    /** A clause that explains a health-based move to the node. */
     String because(NodeName node, Candidacy candidacy) {
         return "%s; %s is %s"
                 .formatted(against(candidacy), node, HealthPenalty.words(points(node, candidacy)));
@@ -481,7 +486,7 @@ final class Electorate {
         return condition.homecoming();
     }
 
-    /** The node to which the group is being handed comes before all others. */
+    /** The nodes by priority; the target of a handover comes first. */
     private List<NodeName> order(Candidacy candidacy) {
         List<NodeName> order =
                 Placement.byFitness(heirs(candidacy), node -> points(node, candidacy));
@@ -489,7 +494,7 @@ final class Electorate {
         return order;
     }
 
-    /** By this node, or by another one. */
+    /** The pending handover of the bundle, by this node or by a peer. */
     Optional<Handing> handing(Candidacy candidacy) {
         if (!any(PeerOwnershipState::handsOver)) {
             return candidacy.handing();
@@ -504,7 +509,7 @@ final class Electorate {
                                         .findFirst());
     }
 
-    /** The nodes that may own a group; all when haresources here does not name it. */
+    /** The allowed owners of a group; all nodes if the local haresources does not list it. */
     List<NodeName> order(Optional<Candidacy> candidacy) {
         return candidacy.map(this::order).orElseGet(policy::nodes);
     }
@@ -514,20 +519,21 @@ final class Electorate {
         return place < 0 ? order : order.subList(0, place);
     }
 
-    /** How many others should take the group rather than this node. */
+    /** The number of eligible nodes with a higher priority than this node. */
     int eligibleBefore(Moment now, Candidacy candidacy) {
         List<NodeName> order = order(candidacy);
         return (int) before(order).stream().filter(node -> eligible(now, node, candidacy)).count();
     }
 
     /**
-     * The same at a cold start, where nobody has had the group yet. All begin at once when a switch
-     * does: a node that is about to join, or whose cable is not well yet, would lose what belongs
-     * to it.
+     * Like {@link #eligibleBefore}, for a cold start, when the group has never had an owner. Nodes
+     * often start together, as when a switch comes up, so joining nodes count too: otherwise a node
+     * whose link is not yet stable would lose its groups.
      */
     int expectedBefore(Moment now, Candidacy candidacy) {
         List<NodeName> home = before(heirs(candidacy));
-        // Two would wait for each other: its own node takes it, and hands it on if that is better.
+        // Two nodes would wait for each other: the preferred node takes the group, and hands it
+        // over if the peer is healthier.
         List<NodeName> order = members.size() == 1 ? home : before(order(candidacy));
         return (int)
                 candidates(candidacy).stream()
@@ -536,14 +542,14 @@ final class Electorate {
                         .count();
     }
 
-    /** Another node that would take the group, or is about to join. */
+    /** Whether the node is a peer that is eligible for the group or is about to join. */
     boolean expected(Moment now, NodeName node, Candidacy candidacy) {
         return !node.equals(self())
                 && admin.excludes(node, candidacy).isEmpty()
                 && (eligible(now, node, candidacy) || members.get(node).joins());
     }
 
-    /** That node owns the group, and this one is the next that would take it. */
+    /** Whether this node is next in line for a group that the given node owns. */
     boolean inherits(Moment now, Candidacy candidacy, NodeName owner) {
         if (onlyPeer().isPresent()) {
             return !candidacy.stance().occupies();
@@ -564,7 +570,7 @@ final class Electorate {
                                                 == Stance.ASKING);
     }
 
-    /** Of two owners, that one comes before this node. */
+    /** Whether the other owner has priority over this node in a dual ownership. */
     boolean preferred(Moment now, NodeName owner, Candidacy candidacy) {
         List<Placement.Place> both =
                 placement(now, candidacy).places().stream()
@@ -573,14 +579,16 @@ final class Electorate {
         return new Placement(both).keeper().equals(Optional.of(owner));
     }
 
-    /** Somebody else is there who may own the group, perhaps later. */
+    /** Whether a live peer is an allowed owner, even if it is not eligible yet. */
     boolean otherPresent(Candidacy candidacy) {
         return candidates(candidacy).stream()
                 .filter(node -> !node.equals(self()))
                 .anyMatch(node -> members.get(node).present());
     }
 
-    /** The only other node, whatever it could not start lately: an order outranks that. */
+    /**
+     * The only peer if it is ready, ignoring recent start failures, which a manual move overrides.
+     */
     Optional<NodeName> readyOther(Candidacy candidacy) {
         return onlyPeer()
                 .filter(PeerOwnershipState::ready)
@@ -591,7 +599,7 @@ final class Electorate {
                                         && admin.excludes(node, candidacy).isEmpty());
     }
 
-    /** The node to which the group is handed will take it. */
+    /** Whether the target of the handover will take the group. */
     boolean takes(Moment now, Handing handing, Candidacy candidacy) {
         return eligible(now, handing.to(), candidacy)
                 || (handing.moved() && readyOther(candidacy).equals(Optional.of(handing.to())));
@@ -608,7 +616,7 @@ final class Electorate {
                 .findFirst();
     }
 
-    /** The node to which the group goes home from here; one that is spread has but one home. */
+    /** The failback target. A spread bundle fails back only to its preferred node. */
     Optional<NodeName> bestBefore(Moment now, Candidacy candidacy) {
         Bundle bundle = candidacy.bundle();
         return bundle.home().equals(self())
@@ -618,7 +626,7 @@ final class Electorate {
                         .filter(node -> bundle.turn().isEmpty() || node.equals(bundle.home()));
     }
 
-    /** Why that node may not take the group now, by what it says itself. */
+    /** Why the peer should not take the group now, according to its heartbeats. */
     Optional<String> unready(Moment now, NodeName node, Candidacy candidacy) {
         Optional<String> unheard = unheard(now, node);
         if (unheard.isPresent()) {
@@ -626,28 +634,28 @@ final class Electorate {
         }
         boolean unfit = members.get(node).stance(now, candidacy.name()) == Stance.UNFIT;
         return unfit
-                ? Optional.of("it did not start on %s lately".formatted(node))
+                ? Optional.of("it recently failed to start on %s".formatted(node))
                 : Optional.empty();
     }
 
-    /** Why this node cannot tell now how that one is. */
+    /** Why the peer's current health is unknown. */
     Optional<String> unsure(Moment now, NodeName node) {
         return unheard(now, node).or(() -> members.get(node).peer().fitness().unsure(node));
     }
 
-    /** What that node said last may have been overtaken by what has hit this one. */
+    /** The peer's last report may predate a fault that has hit both nodes. */
     private Optional<String> unheard(Moment now, NodeName node) {
         boolean heard =
                 members.get(node).peer().heardLately(now) && !condition.health().unplugged();
-        return heard ? Optional.empty() : Optional.of(node + " was not heard just now");
+        return heard ? Optional.empty() : Optional.of("no recent heartbeat from " + node);
     }
 
-    /** Why that node is no better than this one, for a group that could as well stay here. */
+    /** Why the peer is no better than this node, for an optional move. */
     Optional<String> worse(Moment now, NodeName node) {
         return unsure(now, node).or(() -> condition.health().worse(members.get(node).peer()));
     }
 
-    /** How often a group may move before moves that nobody needs are held. */
+    /** How often a group may move before optional moves are suppressed. */
     FlapLimit flaps() {
         return policy.flaps();
     }
@@ -660,14 +668,14 @@ final class Electorate {
         return policy.failback() != Failback.OFF;
     }
 
-    /** All groups of which another node says that it hands them to this one. */
+    /** The groups that peers report handing over to this node. */
     List<GroupName> handedToUs() {
         return members.values().stream()
                 .flatMap(member -> member.handedTo(self()).stream())
                 .toList();
     }
 
-    /** The word of the node that hands the group to this one. */
+    /** A peer's handover of the group to this node. */
     Optional<Handing> handedToUs(GroupName group) {
         return members.values().stream()
                 .flatMap(member -> member.handing(group).stream())

@@ -20,19 +20,19 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The attempts to reset one node: one at a time, further and further apart, without an end, since
- * nothing else is safe.
+ * The attempts to fence one node. They run one at a time with exponential backoff and never stop,
+ * because nothing else is safe.
  *
  * <pre>
- * Idle --wanted--> Due --its moment has come--> Running --OK--> Confirmed
+ * Idle --wanted--> Due --delay has elapsed----> Running --OK--> Confirmed
  *                   ^                              |                ^
  *                   +--failed: after 5 s, 10 s, ...+                |
- * any but Idle --an operator vouches for the node-------------------+
- * any --not wanted any more--> Idle: the attempt under way is ended, its result counts for nothing
+ * any but Idle --an operator confirms it is off---------------------+
+ * any --cancelled--> Idle: a running attempt is aborted and its result ignored
  * </pre>
  */
 public final class Fence {
-    /** Between the first two attempts; it doubles from one to the next. */
+    /** The delay after the first failed attempt; it doubles after each further failure. */
     static final Duration RETRY = Duration.ofSeconds(5);
 
     static final Duration RETRY_MAX = Duration.ofSeconds(60);
@@ -40,10 +40,10 @@ public final class Fence {
     private sealed interface State {
         record Idle() implements State {}
 
-        /** The next attempt may begin at that moment, given the evidence. */
+        /** The next attempt may start at this time, provided the victim's silence is conclusive. */
         record Due(Moment from) implements State {}
 
-        /** Only the end of this attempt counts. */
+        /** Only the result of this attempt counts. */
         record Running(FenceId attempt) implements State {}
 
         /** The node is off. */
@@ -74,10 +74,10 @@ public final class Fence {
     }
 
     /**
-     * Begins anew.
+     * Schedules fencing and resets the failure count.
      *
-     * @param why told to the device, and to people
-     * @param waitsFor what the first attempt has to wait for until then; may be empty
+     * @param why passed to the fence device, as an argument of a fence script
+     * @param waitsFor why the first attempt is delayed; may be empty
      */
     public void want(Moment from, String why, String waitsFor) {
         failures = 0;
@@ -89,13 +89,13 @@ public final class Fence {
         enter(new State.Due(from));
     }
 
-    /** At once, whatever is heard of it: it asks for it itself. */
+    /** Fences immediately, even if heartbeats arrive: the victim has requested it. */
     public void ask(Moment now, String why) {
         want(now, why, "");
         provenOtherwise = true;
     }
 
-    /** At once, whatever is heard of it: an operator orders it. */
+    /** Fences immediately, even if heartbeats arrive: an operator has requested it. */
     public void order(Moment now) {
         if (!running()) {
             ask(now, "an operator asked for it");
@@ -103,12 +103,12 @@ public final class Fence {
         ordered = true;
     }
 
-    /** The next attempt still goes by the victim's silence. */
+    /** Whether the next attempt is based only on the victim's silence. */
     boolean dueForSilence() {
         return state instanceof State.Due && !provenOtherwise;
     }
 
-    /** An operator ordered it, so that nothing else ends it. */
+    /** Whether an operator requested this fencing, in which case nothing else cancels it. */
     public boolean ordered() {
         return ordered;
     }
@@ -117,12 +117,12 @@ public final class Fence {
         return state instanceof State.Running;
     }
 
-    /** It is not wanted any more; what was confirmed is void. */
+    /** Cancels fencing and discards any confirmation. */
     public void end() {
         enter(new State.Idle());
     }
 
-    /** The one way in which the state changes; an attempt that is left behind is ended. */
+    /** The only place where the state changes; aborts a running attempt. */
     private void enter(State next) {
         if (running()) {
             underWay.ifPresent(attempt -> outbox.add(new Action.EndFence(attempt)));
@@ -133,12 +133,12 @@ public final class Fence {
         state = next;
     }
 
-    /** Somebody vouches for the node being off. */
+    /** Records an operator's confirmation that the node is off. */
     public void confirm() {
         enter(new State.Confirmed());
     }
 
-    /** Returns true when the attempt was one that counts. */
+    /** Applies the result of an attempt; returns false if the attempt was obsolete. */
     public boolean finished(Moment now, FenceId attempt, FenceResult result) {
         if (underWay.equals(Optional.of(attempt))) {
             underWay = Optional.empty();
@@ -148,13 +148,13 @@ public final class Fence {
         }
         switch (result.verdict()) {
             case OK -> {
-                outbox.decide(INFO, "Resource reset of node %s confirmed".formatted(victim), "");
+                outbox.decide(INFO, "Fencing of node %s confirmed".formatted(victim), "");
                 enter(new State.Confirmed());
             }
             case BAD, BAD_HOST -> {
                 Duration pause = pauseAfter(failures);
                 failures++;
-                // An order is for one attempt.
+                // An operator's request covers one attempt.
                 provenOtherwise &= !ordered;
                 ordered = false;
                 lastFailure = result.reason();
@@ -162,8 +162,8 @@ public final class Fence {
                 outbox.decide(
                         ERROR,
                         "STONITH of %s failed.  Retrying...".formatted(victim),
-                        ("%s; again in %s; nothing of it is taken; if it is off for sure:"
-                                        + " ha fence-confirm %s")
+                        ("%s; next attempt in %s; takeover is blocked; if you are sure"
+                                        + " that the node is off, run: ha fence-confirm %s")
                                 .formatted(result.reason(), Formats.seconds(pause), victim));
                 enter(new State.Due(now.plus(pause)));
             }
@@ -177,10 +177,10 @@ public final class Fence {
     }
 
     /**
-     * Begins the attempt that is due. One that was given up must have ended first.
+     * Starts the attempt that is due, once any aborted attempt has ended.
      *
-     * @param evidence from then on the silence of the node proves something: this node itself was
-     *     punctual for long enough
+     * @param evidence when the victim's silence becomes conclusive, because this node has run
+     *     without a stall for long enough
      */
     public void settle(Moment now, Moment evidence, FenceDevice device) {
         evidenceFrom = evidence;
@@ -193,7 +193,7 @@ public final class Fence {
         outbox.add(new Action.Fence(attempt, victim, reason, device.limit()));
     }
 
-    /** NEVER while none is due. */
+    /** The time of the next attempt; NEVER if none is due. */
     private Moment nextAt() {
         if (!(state instanceof State.Due(Moment from))) {
             return Moment.NEVER;
@@ -213,7 +213,7 @@ public final class Fence {
         return state instanceof State.Confirmed;
     }
 
-    /** What operators see while it is waited for. */
+    /** The status of a pending fencing operation. */
     public Optional<Status.Fence> view(Moment now, FenceDevice device) {
         if (!pending()) {
             return Optional.empty();
@@ -232,14 +232,15 @@ public final class Fence {
                         next.isPresent() ? waitsFor(now) : ""));
     }
 
-    /** A silence proves nothing to a node that was late itself. */
+    /** The wait after a stall, during which the victim's silence proves nothing. */
     public Optional<Wait> waits(Moment now) {
         return pending() && !running() && late(now)
                 ? Optional.of(
                         Wait.until(
                                 evidenceFrom,
-                                "Node %s is not reset".formatted(victim),
-                                "this node was late itself, and has listened for long enough"))
+                                "Node %s is not fenced".formatted(victim),
+                                "this node stalled and must first listen for a full"
+                                        + " deadtime, which ends"))
                 : Optional.empty();
     }
 
@@ -248,8 +249,6 @@ public final class Fence {
     }
 
     private String waitsFor(Moment now) {
-        return late(now)
-                ? "this node was late itself, and listens for a whole deadtime first"
-                : waitsFor;
+        return late(now) ? "this node stalled and must first listen for a full deadtime" : waitsFor;
     }
 }

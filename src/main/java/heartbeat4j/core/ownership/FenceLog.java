@@ -18,20 +18,20 @@ import heartbeat4j.core.step.Outbox;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What is said of the reset of a node, in a pair as among more, and an operator's part in it. */
+/** Log messages, reports and refusals about fencing, for clusters of any size. */
 public final class FenceLog {
-    /** Why a silent node is reset; told to the device, and to people. */
+    /** The reason passed to the fence device for a dead node. Scripts may match it. */
     public static final String DEAD = "it is dead and may still run something";
 
-    /** Why one is reset that is heard. */
+    /** The reason passed to the fence device for a node that requests it. Scripts may match it. */
     public static final String ASKS = "it asks for it: something of it does not stop";
 
     private FenceLog() {}
 
     /**
-     * It is to be reset from now on.
+     * Logs the decision to fence a node, in Heartbeat's format.
      *
-     * @param later how long it has to wait, after a comma; may be empty
+     * @param later the delay, with a leading comma; may be empty
      */
     public static void begins(
             Outbox outbox, FenceDevice device, NodeName node, String later, String why) {
@@ -39,76 +39,82 @@ public final class FenceLog {
                 INFO, "Resetting node %s with [%s]%s".formatted(node, device.name(), later), why);
     }
 
-    /** It is dead, and is to be reset after that time. */
+    /** Logs the decision to fence a dead node after a delay. */
     public static void beginsAfter(
             Outbox outbox, FenceDevice device, NodeName node, Duration wait) {
         String later = wait.isZero() ? "" : ", %s from now".formatted(Formats.seconds(wait));
-        begins(outbox, device, node, later, DEAD);
+        begins(
+                outbox,
+                device,
+                node,
+                later,
+                "it was declared dead and may still be running resources");
     }
 
-    /** What the first attempt waits for; may be empty. */
+    /** Why the first attempt is delayed; empty if it is not. */
     public static String goesFirst(Duration wait) {
-        return wait.isZero() ? "" : "the other node goes first, if it lives";
+        return wait.isZero() ? "" : "the peer may fence first, if it is alive";
     }
 
-    /** Why it cannot be carried out, if so. */
+    /** Why the node cannot be fenced from here, if so. */
     public static Optional<String> refusal(Policy policy, NodeName node) {
         if (node.equals(policy.self())) {
-            return Optional.of("this node does not reset itself; say it on another node");
+            return Optional.of("a node cannot fence itself; run the command on another node");
         }
         if (!policy.nodes().contains(node)) {
-            return Optional.of("%s is not a node of ha.cf".formatted(node));
+            return Optional.of("%s is not a node in ha.cf".formatted(node));
         }
         return policy.fence().isEmpty()
-                ? Optional.of("ha.cf names no device here: add fence_command or stonith_host")
+                ? Optional.of(
+                        "no fence device is configured; add fence_command or stonith_host to ha.cf")
                 : Optional.empty();
     }
 
-    /** Whether a node would be reset by itself, by what is heard of it. */
+    /** Whether the node's heartbeats would trigger automatic fencing, and why. */
     public static String advice(Moment now, Peer peer, boolean left, Moment evidence) {
         if (peer.alive() && !left) {
-            return "no: it is heard, and does not ask for it";
+            return "no: it is alive and has not requested fencing";
         }
         if (left) {
-            return "no: it has left in order";
+            return "no: it has shut down cleanly";
         }
         if (!peer.dead()) {
-            return "not yet: it has never been heard, and the time to wait for it is not over";
+            return "not yet: no heartbeat has been received from it, and initdead has not expired";
         }
         return now.reached(evidence)
-                ? "yes, if it may still run something"
-                : "not yet: this node was late itself, and listens for %s more first"
+                ? "yes, if it may still be running resources"
+                : "not yet: this node stalled and must listen for another %s"
                         .formatted(Formats.tenths(evidence.since(now)));
     }
 
-    /** A dead node may run on: there is nothing that could reset it. */
+    /** Warns that a dead node may still be running, because no fence device is configured. */
     public static void unprotected(Transmitter transmitter, Outbox outbox, NodeName node) {
         outbox.announce(WARN, "No STONITH device configured.");
         outbox.announce(WARN, "Shared disks are not protected.");
         report(transmitter, outbox, node, "n_stnth");
     }
 
-    /** To all nodes, and to the programs of this one that are called for it. */
+    /** Sends a fencing result to all nodes and to the local handlers. */
     public static void report(
             Transmitter transmitter, Outbox outbox, NodeName node, String result) {
         Message sent = transmitter.sendToAll(new Body.FenceReport(node.text(), result));
         outbox.add(new Action.RunHandler("stonith", sent));
     }
 
-    /** Why it changes nothing that an operator vouches for the node. */
+    /** The refusal of {@code ha fence-confirm} when no fencing is pending. */
     public static Optional<String> notAwaited(NodeName node) {
-        return Optional.of("this node is not waiting for a reset of %s".formatted(node));
+        return Optional.of("this node is not waiting for %s to be fenced".formatted(node));
     }
 
-    /** An operator says that the node is off. */
+    /** Logs an operator's confirmation that the node is off. */
     public static void vouched(Outbox outbox, NodeName node) {
         outbox.decide(
                 WARN,
-                "Reset of node %s confirmed by an operator".formatted(node),
-                "an operator says that it is off");
+                "Fencing of node %s confirmed by an operator".formatted(node),
+                "manual confirmation that the node is off");
     }
 
     public static void announce(Outbox outbox, NodeName node) {
-        outbox.decide(WARN, "Resetting node %s".formatted(node), "an operator asked for it");
+        outbox.decide(WARN, "Fencing node %s".formatted(node), "requested by an operator");
     }
 }

@@ -8,21 +8,24 @@ import heartbeat4j.core.policy.FenceDevice;
 import java.time.Duration;
 
 /**
- * Whose turn it is when two nodes that do not hear each other could each reset the other one. Both
- * go by what each knew of the other before, and never both at once:
+ * Computes the fencing delay that keeps two disconnected nodes from fencing each other at once.
+ * Both use what they knew before they lost contact. If both have current reports, the node with
+ * more groups fences immediately and the other later; ha.cf order breaks a tie. A node that lacks
+ * the peer's report, or its acknowledgement, comes after that. A node that has seen signs of a
+ * local fault since its last acknowledged heartbeat comes last.
+ *
+ * <p>A delayed node also allows for the time at which the peer declares it dead. That is later if
+ * the peer has advertised poor local health, or if this node has requested a longer deadtime, as
+ * before a planned restart. Unknown values are assumed to be the worst case.
  *
  * <pre>
  * both know: who holds more groups goes at once, of equals the earlier in ha.cf, the other later
  * who does not know what the other holds, or whether that one knows, goes after that
  * who has a sign since it was heard that the fault is its own goes last
  * </pre>
- *
- * <p>Whoever does not go at once counts from the moment at which the other one judges, too. That is
- * later in poor health, which its heartbeats have told, and where this node has asked it for more
- * patience, as before a planned restart. What is not known is taken at its worst.
  */
 final class FenceTurn {
-    /** Behind all that are well: their places are 0 to 3. */
+    /** The rank offset for a suspected local fault; healthy nodes have ranks 0 to 3. */
     private static final int LAST = 4;
 
     private final boolean first;
@@ -34,9 +37,9 @@ final class FenceTurn {
     private boolean sameFiles = true;
 
     /**
-     * Begins with this life.
+     * Created once per generation.
      *
-     * @param first this node stands before the other one in ha.cf
+     * @param first this node precedes the peer in ha.cf
      */
     FenceTurn(boolean first, LocalHealth health, Moment now) {
         this.first = first;
@@ -44,7 +47,7 @@ final class FenceTurn {
         this.since = now;
     }
 
-    /** This node says in its heartbeat from now on that it holds something else than before. */
+    /** Records that this node's heartbeats report different groups from now on. */
     void tellsAnew(Moment now) {
         since = now;
     }
@@ -54,7 +57,7 @@ final class FenceTurn {
         sameFiles = same;
     }
 
-    /** This node says in its heartbeat from now on that it is to be judged after such a silence. */
+    /** Records the deadtime that this node's heartbeats advertise from now on. */
     void tells(Moment now, Duration deadtime) {
         if (deadtime.compareTo(asked) < 0) {
             askedBefore = Durations.longer(askedBefore, asked);
@@ -64,10 +67,10 @@ final class FenceTurn {
     }
 
     /**
-     * How long this node waits, now that it hears nothing of the other one any more.
+     * The delay before this node fences the peer, whose heartbeats have stopped.
      *
-     * @param ours so many groups this node has told that it holds
-     * @param theirs so many the other one has
+     * @param ours the number of groups that this node has reported
+     * @param theirs the number that the peer has reported
      */
     Duration wait(FenceDevice device, OnlyPeer other, int ours, int theirs) {
         int place = place(other, ours, theirs);
@@ -77,7 +80,7 @@ final class FenceTurn {
         return device.delay().multipliedBy(place).plus(behind(other, place));
     }
 
-    /** Where not all is known, both count from the latest moment at which either could judge. */
+    /** With incomplete knowledge, both count from the latest time either could declare a death. */
     private Duration behind(OnlyPeer other, int place) {
         Duration limit = other.peer().deadtime();
         Duration theirs = patience(other);
@@ -86,7 +89,7 @@ final class FenceTurn {
                 : health.behind(limit, Durations.longer(limit, theirs), LocalHealth.WORST);
     }
 
-    /** What the other one may go by, before its own health. */
+    /** The deadtime that the peer may apply to this node, before its local health extends it. */
     private Duration patience(OnlyPeer other) {
         return other.heardUsSince(shortenedAt) ? asked : Durations.longer(asked, askedBefore);
     }
@@ -100,7 +103,7 @@ final class FenceTurn {
         return (before ? 0 : 1) + (doubted(other) ? LAST : 0);
     }
 
-    /** It does not know how badly this node hears now. */
+    /** Whether the peer is unaware of this node's latest sign of a local fault. */
     private boolean doubted(OnlyPeer other) {
         return !other.heardUsSince(health.signAt());
     }

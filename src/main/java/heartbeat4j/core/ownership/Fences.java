@@ -32,10 +32,11 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
- * Where nodes have a fence device: a member that has fallen silent and may run something stays in
- * the way of others until it is known to be off. One node resets it, the first of ha.cf that is
- * ready and has quorum; the others wait for its word, which stands in its heartbeats, and which all
- * repeat. Of two nodes each could reset the other one: there {@link FenceTurn} says who goes first.
+ * Decides when and by which node a peer is fenced. With a fence device, a dead peer that may be
+ * running resources blocks takeover until it is known to be off. The first node in ha.cf that is
+ * ready and has quorum fences it; the others wait for the result in that node's heartbeats and
+ * repeat it in theirs. In a pair each node could fence the other, so {@link FenceTurn} decides who
+ * goes first.
  */
 public final class Fences {
     private final Electorate electorate;
@@ -83,7 +84,7 @@ public final class Fences {
     void setPolicy(Policy changed) {
         policy = changed;
         if (changed.fence().isEmpty()) {
-            // Whoever takes the device away wants to go on without it.
+            // Removing the device means that the operator wants to continue without fencing.
             fences.values().stream()
                     .filter(it -> it.pending() && !silent)
                     .forEach(it -> FenceLog.unprotected(transmitter, outbox, it.victim()));
@@ -91,10 +92,10 @@ public final class Fences {
         }
     }
 
-    /** The other one of two nodes has died; a reset that follows tells its own result. */
+    /** Handles the death of the only peer; fencing that follows reports its own result. */
     void died(PeerOwnershipState member) {
         if (member.off()) {
-            // It was heard when its reset began; its silence is what was to be expected.
+            // The peer was fenced while it was alive, so its silence is expected.
             return;
         }
         if (member.left() || certain(member)) {
@@ -104,7 +105,7 @@ public final class Fences {
         }
     }
 
-    /** Nobody is reset by these rules any more. */
+    /** Cancels all fencing operations. */
     void end() {
         fences.values().forEach(Fence::end);
     }
@@ -113,21 +114,21 @@ public final class Fences {
         punctualSince = pulse.punctualSince();
     }
 
-    /** This life says nothing any more, whatever still ends in it. */
+    /** Stops sending reports in this generation, even for attempts that finish later. */
     void fallSilent() {
         silent = true;
         if (turn.isPresent()) {
-            // The other one of two is about to take over.
+            // The only peer is about to take over.
             end();
         }
     }
 
-    // ---- what follows ----
+    // ---- evaluation ----
 
     /**
-     * What this node says from now on that it has.
+     * Records the groups that this node reports holding from now on.
      *
-     * @param all that is every group that there is
+     * @param all this node owns every group
      */
     void holds(Moment now, List<GroupName> groups, boolean all) {
         holdsAll = all;
@@ -137,15 +138,15 @@ public final class Fences {
         }
     }
 
-    /** Whatever its silence means, it runs nothing: it was reset, or had told so. */
+    /** Whether the peer is known to run nothing: it was fenced, or it reported so. */
     boolean certain(PeerOwnershipState member) {
         return member.off() || (holdsAll && !delays() && !member.asHeard().mayHold());
     }
 
     /**
-     * Derives anew who is in the way, and lets the attempts that are due begin.
+     * Recomputes which peers must be fenced, and starts the attempts that are due.
      *
-     * @param undecided this node may be the one that is cut off: it resets nobody
+     * @param undecided this node may be the isolated one, so it starts no attempt
      */
     void settle(Moment now, boolean undecided) {
         for (PeerOwnershipState member : electorate.members()) {
@@ -170,7 +171,7 @@ public final class Fences {
         }
     }
 
-    /** The first in ha.cf that is ready, has quorum and a device. */
+    /** The first node in ha.cf that is ready and has quorum and a fence device. */
     private Optional<NodeName> fencer(Moment now, PeerOwnershipState victim) {
         return policy.nodes().stream()
                 .filter(node -> !node.equals(victim.name()) && mayFence(now, node))
@@ -224,7 +225,7 @@ public final class Fences {
         return Optional.of(policy.self());
     }
 
-    /** What a member says counts for the life that it speaks of, and for those before it. */
+    /** Accepts a peer's report that the node is off, for that generation and earlier ones. */
     private void learn(PeerOwnershipState member) {
         if (electorate.backElsewhere(member)) {
             member.returnedElsewhere();
@@ -239,7 +240,7 @@ public final class Fences {
         if (known.filter(life -> !beyond(member.generation(), life)).isPresent()) {
             member.confirmOff(known.get());
             outbox.decide(
-                    INFO, "Node %s is off".formatted(member.name()), "another node has reset it");
+                    INFO, "Node %s is off".formatted(member.name()), "another node has fenced it");
         }
     }
 
@@ -260,14 +261,14 @@ public final class Fences {
         if (settled(member)) {
             return false;
         }
-        // If it was off, another node has heard a later life of it.
+        // If the peer was off, another node has seen a newer generation of it.
         member.returned();
         if (member.asksForFence()) {
             return true;
         }
         boolean lost = member.peer().dead() && !electorate.heardElsewhere(member);
-        // Where no majority decides it may have taken something since its last word; and one that
-        // holds nothing may be about to reset this node.
+        // Without majority voting, the peer may have taken groups since its last report; and a peer
+        // that holds nothing may be about to fence this node.
         boolean open = !electorate.majority().decides() && (!holdsAll || delays());
         return lost && (open || member.asHeard().mayHold() || wantedElsewhere(member));
     }
@@ -276,13 +277,13 @@ public final class Fences {
         return policy.fence().filter(device -> device.delay().isPositive()).isPresent();
     }
 
-    /** It was reset or has left, and nobody knows of a later life of it. */
+    /** Whether the peer was fenced or has shut down, and no newer generation is known. */
     private boolean settled(PeerOwnershipState member) {
         Generation life = member.off() ? member.offUpTo() : member.peer().generation();
         return (member.off() || member.left()) && !beyond(lastLife(member), life);
     }
 
-    /** The last life of it of which this node has heard or been told. */
+    /** The peer's newest generation, seen here or reported by another node. */
     private Generation lastLife(PeerOwnershipState member) {
         Stream<Generation> told =
                 electorate.members().stream()
@@ -293,7 +294,7 @@ public final class Fences {
                 .orElseThrow();
     }
 
-    /** Also by one that knows only an older life of it, or none at all. */
+    /** Whether a node waits for the peer to be fenced, whichever generation that node knows. */
     private boolean wantedElsewhere(PeerOwnershipState member) {
         return electorate.members().stream()
                 .flatMap(teller -> teller.silent(member.name()).stream())
@@ -311,10 +312,11 @@ public final class Fences {
         } else if (!ours && pending && !goesOn(member, fence)) {
             outbox.decide(
                     INFO,
-                    "Resetting node %s ends".formatted(member.name()),
+                    "Fencing of node %s cancelled".formatted(member.name()),
                     member.peer().alive()
-                            ? "it is heard"
-                            : deferral().orElse("this node has to leave that to others"));
+                            ? "its heartbeats are being received"
+                            : deferral()
+                                    .orElse("this node is no longer responsible for fencing it"));
             fence.end();
             pending = false;
         }
@@ -326,7 +328,7 @@ public final class Fences {
         }
     }
 
-    /** What has begun is not broken off for another node's sake. */
+    /** A manual or running attempt continues even if another node becomes responsible. */
     private static boolean goesOn(PeerOwnershipState member, Fence fence) {
         return fence.ordered() || (fence.running() && !member.peer().alive());
     }
@@ -334,7 +336,12 @@ public final class Fences {
     private void begin(Moment now, PeerOwnershipState member, Fence fence) {
         FenceDevice device = policy.fence().orElseThrow();
         if (!member.peer().dead()) {
-            FenceLog.begins(outbox, device, member.name(), "", FenceLog.ASKS);
+            FenceLog.begins(
+                    outbox,
+                    device,
+                    member.name(),
+                    "",
+                    "it requested fencing because a resource failed to stop");
             fence.ask(now, FenceLog.ASKS);
             return;
         }
@@ -346,7 +353,7 @@ public final class Fences {
         fence.want(now.plus(wait), FenceLog.DEAD, FenceLog.goesFirst(wait));
     }
 
-    /** Nobody is reset for a silence in which this node may have been deaf itself. */
+    /** When the peer's silence is conclusive: one deadtime after this node's last stall. */
     private Moment evidence(PeerOwnershipState member) {
         return punctualSince.plus(member.peer().deadtime());
     }
@@ -359,14 +366,14 @@ public final class Fences {
         return new FenceId(transmitter.generation(), ++attempts);
     }
 
-    // ---- what happened ----
+    // ---- events ----
 
-    /** Among more than two nodes votes decide who resets, whoever judges first. */
+    /** Records the advertised deadtime. Only a pair needs it; larger clusters choose one fencer. */
     public void tells(Moment now, Duration deadtime) {
         turn.ifPresent(it -> it.tells(now, deadtime));
     }
 
-    /** An attempt has ended. */
+    /** Applies the result of a fencing attempt. */
     public void finished(Moment now, FenceId attempt, FenceResult result) {
         for (Fence fence : fences.values()) {
             if (fence.finished(now, attempt, result)) {
@@ -387,7 +394,7 @@ public final class Fences {
         }
     }
 
-    /** An operator vouches for the node being off; returns why that changes nothing, if so. */
+    /** Applies an operator's confirmation that the node is off; returns the refusal, if any. */
     public Optional<String> confirm(NodeName node) {
         Optional<PeerOwnershipState> member =
                 electorate
@@ -406,7 +413,7 @@ public final class Fences {
         return Optional.empty();
     }
 
-    /** An operator wants it reset, whatever is heard of it; returns why not, if not. */
+    /** Fences a node at an operator's request, even if it is alive; returns the refusal, if any. */
     public Optional<String> order(Moment now, NodeName node) {
         Optional<String> refusal = FenceLog.refusal(policy, node);
         if (refusal.isEmpty()) {
@@ -416,17 +423,17 @@ public final class Fences {
         return refusal;
     }
 
-    /** Whether that node would be reset without an order now, and why not; a sentence. */
+    /** Whether the node would be fenced automatically now, with the reason. */
     public String advice(Moment now, NodeName node) {
         PeerOwnershipState member = electorate.member(node).orElseThrow();
         if (member.off()) {
-            return "no: it was reset and has not been heard since";
+            return "no: it has been fenced and has sent no heartbeat since";
         }
         if (member.peer().dead() && turn.isPresent() && certain(member)) {
-            return "no: it is known to run nothing";
+            return "no: it is known to run no resources";
         }
         if (member.peer().dead() && electorate.heardElsewhere(member)) {
-            return "no: another node hears it";
+            return "no: another node still receives its heartbeats";
         }
         if (!electorate.quorate(now)) {
             return "no: this node has no quorum";
@@ -436,15 +443,15 @@ public final class Fences {
         }
         Optional<NodeName> by = fencer(now, member);
         if (!by.equals(ours())) {
-            return by.map(other -> "no: %s would do it".formatted(other))
-                    .orElse("no: no node with a device is ready");
+            return by.map(other -> "no: %s is responsible for fencing it".formatted(other))
+                    .orElse("no: no node with a fence device is ready");
         }
         return member.asksForFence()
-                ? "yes: it asks for it"
+                ? "yes: it has requested fencing"
                 : FenceLog.advice(now, member.peer(), member.left(), evidence(member));
     }
 
-    /** Those that do not begin, since this node may have been deaf itself. */
+    /** The attempts that are delayed because this node has stalled. */
     List<Wait> waits(Moment now) {
         return fences.values().stream().flatMap(it -> it.waits(now).stream()).toList();
     }
@@ -457,9 +464,9 @@ public final class Fences {
         return wake;
     }
 
-    // ---- what others may know ----
+    // ---- queries ----
 
-    /** Of the members that this node does not hear, that are reset, or that have left. */
+    /** The fencing state of the peers that await fencing, are fenced or have shut down. */
     public List<FencingState.Silent> words() {
         List<FencingState.Silent> words = new ArrayList<>();
         for (PeerOwnershipState member : electorate.members()) {
@@ -497,7 +504,7 @@ public final class Fences {
         return used;
     }
 
-    /** Those that are waited for. */
+    /** The status of all pending fencing operations. */
     public List<Status.Fence> view(Moment now) {
         List<Status.Fence> views = new ArrayList<>();
         for (PeerOwnershipState member : electorate.members()) {
@@ -522,8 +529,8 @@ public final class Fences {
                 deferral()
                         .orElse(
                                 by.isPresent()
-                                        ? "that node does it"
-                                        : "no node with a device has quorum"));
+                                        ? "that node is responsible for fencing"
+                                        : "no node with a fence device has quorum"));
     }
 
     private Optional<String> deferral() {

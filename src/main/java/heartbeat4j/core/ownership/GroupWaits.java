@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Says what groups wait for that this node should take, each by itself. */
+/** Explains what each group that this node should take over is waiting for. */
 final class GroupWaits {
     private final Electorate electorate;
     private final Moment now;
@@ -22,7 +22,7 @@ final class GroupWaits {
 
     static List<Wait> of(Moment now, Electorate electorate, Collection<Candidacy> candidacies) {
         GroupWaits waits = new GroupWaits(electorate, now);
-        // Nearly always there is nothing to look at.
+        // Skip settled groups unless a dead peer is awaited, which is rare.
         boolean missed = electorate.members().stream().anyMatch(each -> each.missed(now));
         Stream<Wait> groups =
                 candidacies.stream()
@@ -47,7 +47,7 @@ final class GroupWaits {
     }
 
     private Optional<Wait> of(Candidacy candidacy) {
-        String what = candidacy.bundle().are() + " not taken";
+        String what = candidacy.bundle().are() + " not acquired";
         return switch (candidacy.stance()) {
             case IDLE -> next(candidacy) ? awaitedDead(candidacy, what) : Optional.empty();
             case ASKING, FOUND ->
@@ -58,7 +58,7 @@ final class GroupWaits {
         };
     }
 
-    /** It will be this node's turn, and nobody who lives has the group. */
+    /** Whether this node is next in line and no live node owns the group. */
     private boolean next(Candidacy candidacy) {
         return electorate.eligible(now, electorate.self(), candidacy)
                 && electorate.eligibleBefore(now, candidacy) == 0
@@ -76,6 +76,8 @@ final class GroupWaits {
                                 Wait.until(
                                         dead.goneAt(),
                                         what,
-                                        dead.name() + ", which may still run it, counts as gone"));
+                                        dead.name()
+                                                + " may still be running resources; the"
+                                                + " wait for it ends"));
     }
 }

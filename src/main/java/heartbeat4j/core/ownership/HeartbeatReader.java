@@ -61,10 +61,10 @@ record HeartbeatReader(
             context.outbox()
                     .announce(
                             ERROR,
-                            "%s runs Heartbeat 3, or its ha.cf names two nodes only: among more"
+                            "%s runs Heartbeat 3, or its ha.cf lists only two nodes; with more"
                                             .formatted(member.name())
-                                    + " than two nodes all must run heartbeat4j with the same"
-                                    + " nodes");
+                                    + " than two nodes, all must run heartbeat4j with the"
+                                    + " same node list");
             member.heardPlain();
         }
     }

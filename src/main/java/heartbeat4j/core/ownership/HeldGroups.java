@@ -27,7 +27,7 @@ final class HeldGroups {
         this.resources = resources;
     }
 
-    /** A former daemon or generation left these running. */
+    /** Adds the groups that a previous daemon or generation left running. */
     void inherit(List<Group> leftRunning) {
         leftRunning.forEach(group -> renewed.put(group.name(), Moment.LONG_AGO));
     }

@@ -25,10 +25,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Moves the groups to the node that reaches more ping nodes, as the program ipfail of Heartbeat
- * does and together with it. The two nodes tell each other their counts at each change; the one
- * with fewer gives everything up once, after a delay in which the other may turn out to have lost
- * them too. An operator's order in between has the last word.
+ * Moves groups to the node that reaches more ping nodes; compatible with Heartbeat's ipfail
+ * program. The two nodes exchange their counts on each change. The node with the lower count
+ * releases everything once, after a delay in which the peer may lose the same ping nodes. An
+ * operator command during the delay cancels the move.
  *
  * <pre>
  * count changed, or the other joined --num_ping_nodes--> the other compares and answers:
@@ -38,16 +38,16 @@ import java.util.OptionalInt;
  * </pre>
  */
 public final class Ipfail {
-    /** A hand-over that is due; it waits until both nodes can. */
+    /** A scheduled handover; it waits until both nodes are ready. */
     private record GiveUp(Holdings scope, Moment from, String because) {}
 
-    /** How long a C node may take to hear and answer. */
+    /** How long a Heartbeat 3 peer may take to respond. */
     private static final Duration ANSWER_TIME = Duration.ofSeconds(1);
 
-    /** A C node that lost the same ping nodes may say so as late as this. */
+    /** How late a Heartbeat 3 peer may report that it lost the same ping nodes. */
     private static final Duration C_DELAY_MIN = Duration.ofSeconds(3);
 
-    /** A hand-over that came to nothing is tried again after this. */
+    /** The delay before a failed handover is retried. */
     private static final Duration RETRY = Duration.ofSeconds(10);
 
     private final Transmitter transmitter;
@@ -84,7 +84,7 @@ public final class Ipfail {
         this.other = takeover.other().map(OnlyPeer::peer);
     }
 
-    /** It may be switched on and off by a reload. */
+    /** A reload can enable or disable ipfail. */
     public void setPolicy(Policy changed) {
         policy = changed;
         if (joined && !changed.pings().ipfail()) {
@@ -92,16 +92,16 @@ public final class Ipfail {
         }
     }
 
-    /** Whether that program is connected here; ipfail is built in. */
+    /** Answers whether a client program is connected; the built-in ipfail counts as one. */
     public Body.ClientAnswer answer(Body.ClientQuery query, ClientPrograms clients) {
         return joined && query.client().equals(IpfailWord.CLIENT)
                 ? new Body.ClientAnswer(query.client(), query.asker(), "online")
                 : clients.answer(query);
     }
 
-    // ---- what happened ----
+    // ---- events ----
 
-    /** The other node's life began, ended or was interrupted: what it told is void. */
+    /** Discards the peer's count after it started, died or returned. */
     public void forget() {
         lastWord = 0;
         unknown();
@@ -122,13 +122,13 @@ public final class Ipfail {
         }
     }
 
-    /** What was decided earlier is void, as when an operator wants something now. */
+    /** Cancels any scheduled handover, for example on an operator command. */
     public void keepEverything() {
         giveUp = Optional.empty();
         tried = Optional.empty();
     }
 
-    /** What hb_standby and hb_takeover write is an operator's order too. */
+    /** Treats the messages of hb_standby and hb_takeover as operator commands. */
     public void scriptOrdered(String type) {
         if (type.equals("ask_resources") || type.equals("hb_takeover")) {
             keepEverything();
@@ -148,14 +148,14 @@ public final class Ipfail {
         }
         Optional<IpfailWord> word = IpfailWord.of(message);
         long sequence = message.header().sequence();
-        // One that was overtaken speaks of a count that is no more.
+        // A reordered message carries an obsolete count.
         if (word.isPresent() && sequence > lastWord) {
             lastWord = sequence;
             heard(word.get());
         }
     }
 
-    /** The other gives everything up, by an operator's order or because it reaches fewer. */
+    /** The peer releases everything, on an operator command or because its count is lower. */
     private void givenAll(Message message) {
         keepEverything();
         if (sent(message)) {
@@ -164,7 +164,7 @@ public final class Ipfail {
         }
     }
 
-    /** The program ipfail of a Heartbeat has sent it. */
+    /** Whether Heartbeat's ipfail program sent the message. */
     public static boolean sent(Message message) {
         return message.extra().stream()
                 .anyMatch(
@@ -186,7 +186,8 @@ public final class Ipfail {
             case IpfailWord.PingCount(int answering) -> compare(answering);
             case IpfailWord.YouAreDead _ -> toldOfMore();
             case IpfailWord.AbortGiveUp _ -> {
-                // It reaches as many; that is more than before, if its own word was overtaken.
+                // The peer's count is equal. It has risen if the message with that count is still
+                // late.
                 boolean rose = otherCount.orElse(counted) < counted;
                 otherCount = OptionalInt.of(counted);
                 balanced(rose);
@@ -194,7 +195,7 @@ public final class Ipfail {
         }
     }
 
-    /** If it has not told more itself, it may answer a count of ours that is no more. */
+    /** Unless the peer has reported a higher count, it may be answering an obsolete count. */
     private void toldOfMore() {
         if (otherCount.isPresent() && otherCount.getAsInt() <= counted) {
             otherCount = OptionalInt.empty();
@@ -211,7 +212,7 @@ public final class Ipfail {
         otherCount = OptionalInt.of(answering);
         if (counted > answering) {
             reachMore();
-            // Not even a failback that still waits: the other node is no better place any more.
+            // Cancel a pending failback too: the peer is no longer the better node.
             keepEverything();
             say(new IpfailWord.YouAreDead());
             outbox.decide(
@@ -248,7 +249,7 @@ public final class Ipfail {
 
     private void arm(Holdings scope, String because) {
         Duration delay = delay();
-        // A verdict on the time before one of ours came back is about to be taken back.
+        // A verdict that predates the recovery of a ping node here is about to be revoked.
         Moment from = Moment.later(now.plus(delay), roseAt.plus(delay.plus(ANSWER_TIME)));
         if (scope == Holdings.ALL && giveUp.isEmpty() && tried.isEmpty()) {
             outbox.decide(WARN, "Giving up because we have less visible ping nodes.", because);
@@ -262,9 +263,9 @@ public final class Ipfail {
         return ours ? usual : Durations.longer(usual, C_DELAY_MIN);
     }
 
-    // ---- what follows ----
+    // ---- evaluation ----
 
-    /** Tells what has changed, and begins a hand-over that is due. */
+    /** Sends a changed count, and starts a handover that is due. */
     public void settle(Moment moment) {
         now = moment;
         if (takeover.leaving()) {
@@ -306,10 +307,10 @@ public final class Ipfail {
 
     private void begin(GiveUp due) {
         if (takeover.mine().disjoint(due.scope())) {
-            // All: what comes here by the other's failback is to go back to it.
+            // Keep a handover of all groups pending: groups that fail back here must return.
             giveUp = giveUp.filter(kept -> kept.scope() == Holdings.ALL);
         } else if (heldBack(due)) {
-            // It is due again in each step, until nothing speaks against it.
+            // Retried in each step until nothing holds it back.
             return;
         } else if (takeover.begin(due.scope(), motive(due), due.because()).isEmpty()) {
             tried = giveUp;
@@ -340,7 +341,7 @@ public final class Ipfail {
         transmitter.sendTo(other.get(), word.body(), word.texts());
     }
 
-    /** To all, and to the own handlers. */
+    /** Sends the message to all nodes and to the local handlers. */
     private void announce(IpfailWord word) {
         Message sent =
                 transmitter.sendForScript(
@@ -348,7 +349,7 @@ public final class Ipfail {
         outbox.add(new Action.RunHandler("hbapi-clstat", sent));
     }
 
-    /** The daemon ends, or the line of ipfail was taken out of ha.cf. */
+    /** Signs off when the daemon stops or ipfail is removed from ha.cf. */
     void leave() {
         if (joined) {
             joined = false;
@@ -362,15 +363,15 @@ public final class Ipfail {
     }
 
     /**
-     * Not to a node that reaches fewer ping nodes, nor before it can have told its count; nor does
-     * that node get better by our losing them too.
+     * No failback to a node that reaches fewer ping nodes or has had no time to report its count,
+     * nor when the counts are equal only because this node lost ping nodes too.
      */
     public boolean mayFailBack(Moment moment) {
         boolean fewer = fellToBalance || otherCount.orElse(counted) < counted;
         return mayGiveAway(moment) && !(joined && balance == PingBalance.SAME && fewer);
     }
 
-    /** Nor does anything else go to a node that reaches fewer, however well that is. */
+    /** No group moves to a node that reaches fewer ping nodes, however healthy it is. */
     public boolean mayGiveAway(Moment moment) {
         now = moment;
         if (!joined) {
@@ -386,7 +387,7 @@ public final class Ipfail {
         };
     }
 
-    /** A sentence for operators; empty without ping nodes. */
+    /** The ping node counts for status output; empty without ping nodes. */
     public String words() {
         if (pings.count() == 0) {
             return "";
@@ -399,11 +400,12 @@ public final class Ipfail {
     }
 
     private String here() {
-        return "%d of %d ping nodes answer here".formatted(pings.answering(), pings.count());
+        return "%d of %d ping nodes reachable from this node"
+                .formatted(pings.answering(), pings.count());
     }
 
     private String otherWords() {
-        String name = other.map(peer -> peer.name().text()).orElse("nobody else");
+        String name = other.map(peer -> peer.name().text()).orElse("no peer");
         if (otherCount.isPresent()) {
             return "%s reaches %d".formatted(name, otherCount.getAsInt());
         }
@@ -411,7 +413,7 @@ public final class Ipfail {
     }
 
     public Moment wakeAt() {
-        // What is due already waits for something that happens, not for time.
+        // A handover that is already due waits for an event, not for a timer.
         Moment wake = giveUp.map(GiveUp::from).filter(this::ahead).orElse(Moment.NEVER);
         return joined && ahead(failbackFrom) ? Moment.earlier(wake, failbackFrom) : wake;
     }

@@ -7,29 +7,29 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the ipfail programs of two nodes say to each other. Ours is built into the daemon and uses
- * the same words, so that Heartbeat's program on the other node understands it.
+ * The messages of Heartbeat's ipfail protocol. The built-in ipfail uses the same messages, so it
+ * interoperates with Heartbeat's program on the peer.
  */
 sealed interface IpfailWord {
-    /** Its name among the programs that are connected to a daemon. */
+    /** The client name of ipfail. */
     String CLIENT = "ipfail";
 
-    /** Counts that no program would send mean that the message is not from one. */
+    /** A message with a higher count is ignored as invalid. */
     int COUNT_MAX = 1_000_000;
 
     /** The other node's ipfail has started. */
     record Joined() implements IpfailWord {}
 
-    /** It has ended. */
+    /** The other node's ipfail has stopped. */
     record Left() implements IpfailWord {}
 
-    /** So many ping nodes answer there; the reply is one of the other two. */
+    /** The number of ping nodes that the sender reaches. */
     record PingCount(int answering) implements IpfailWord {}
 
-    /** More ping nodes answer there than here. */
+    /** A reply: the sender reaches more ping nodes than the receiver. */
     record YouAreDead() implements IpfailWord {}
 
-    /** As many answer there as here. */
+    /** A reply: the sender reaches the same number. */
     record AbortGiveUp() implements IpfailWord {}
 
     static Optional<IpfailWord> of(Message message) {
@@ -78,7 +78,7 @@ sealed interface IpfailWord {
                 });
     }
 
-    /** The fields behind the type, as Heartbeat's daemon completes them for its client. */
+    /** The message fields, as Heartbeat's daemon fills them in for its client. */
     default List<Message.Text> texts() {
         Message.Text from = new Message.Text("from_id", CLIENT);
         Message.Text to = new Message.Text("to_id", CLIENT);

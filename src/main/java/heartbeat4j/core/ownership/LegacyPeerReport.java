@@ -8,13 +8,13 @@ import java.util.function.Predicate;
 
 /**
  * The ownership report that a peer which knows only local and foreign resources would send if it
- * spoke this protocol.
+ * used the voting protocol.
  *
- * @param informed it has told this life of ours how it stands
- * @param ready it would take what is offered to it
- * @param left it has stopped everything, and will take nothing in its present life
- * @param words one for each side; none while it may run anything
- * @param mayStart groups that it cannot have taken unheard of; this node starts no others
+ * @param informed the peer has reported its state to this generation of this node
+ * @param ready the peer would accept a handover
+ * @param left the peer has stopped everything and takes nothing more in its current generation
+ * @param words one entry per resource set; none while the peer may be running anything
+ * @param mayStart the groups that the peer cannot have taken unnoticed; this node starts no others
  */
 public record LegacyPeerReport(
         boolean informed,

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * How many votes it takes to own a group, and until when those suffice that there are. With {@code
- * quorum off}, and of two nodes, a group is taken when all who are heard agree, and no vote is
- * needed to keep it.
+ * Computes how many votes ownership requires, and until when the received votes suffice. With
+ * {@code quorum off}, and in a pair, a group is taken when all reachable nodes agree, and keeping
+ * it requires no votes.
  */
 final class Majority {
     private final Collection<PeerOwnershipState> members;
@@ -43,17 +43,17 @@ final class Majority {
                 : 1 + (int) members.stream().filter(PeerOwnershipState::mustAgree).count();
     }
 
-    /** So many members may vote for somebody else without preventing a majority. */
+    /** How many members may vote for another node without preventing a majority. */
     int votesToSpare() {
         return decides() ? policy.nodes().size() - votesNeeded() : 0;
     }
 
-    /** Until when a member's vote, or its hearing, can be relied on. */
+    /** When the peer's vote and acknowledgement expire. */
     Moment reliedOnUntil(PeerOwnershipState voter) {
         return term.reliedOnUntil(voter.heardBeat(), voter.heardUsAt());
     }
 
-    /** Until when the votes that were promised, and perhaps our own, suffice. */
+    /** Until when the peers' votes, plus this node's if given, suffice. */
     Moment supportedUntil(Predicate<PeerOwnershipState> promised, boolean ownVote) {
         List<Moment> votes = new ArrayList<>();
         for (PeerOwnershipState member : members) {
@@ -67,7 +67,7 @@ final class Majority {
         return last(votes);
     }
 
-    /** Until when a majority of the members has heard us lately, and told us. */
+    /** Until when a majority has acknowledged this node's heartbeats recently enough. */
     Moment quorateUntil() {
         if (!decides()) {
             return Moment.NEVER;
@@ -90,7 +90,7 @@ final class Majority {
         return until;
     }
 
-    /** This daemon had quorum, and for so long not any more that an owner would stop. */
+    /** Whether this daemon had quorum and lost it long enough ago that an owner would stop. */
     boolean expired(Moment now) {
         return decides() && now.reached(lastQuorumUntil);
     }
@@ -115,13 +115,13 @@ final class Majority {
         return hearing;
     }
 
-    /** How many of the members hear this node. */
+    /** The number of nodes in contact and the number required, for messages. */
     String words(Moment now) {
 
-        return "%d of %d nodes hear each other here, %s"
+        return "%d of %d nodes in contact, %s"
                 .formatted(
                         1 + hearing(now),
                         policy.nodes().size(),
-                        decides() ? votesNeeded() + " are needed" : "none is needed: quorum off");
+                        decides() ? votesNeeded() + " required" : "none required (quorum off)");
     }
 }

@@ -2,14 +2,14 @@ package heartbeat4j.core.ownership;
 
 /** Why groups are to move from one live node to another. */
 public enum Motive {
-    /** An operator wants it, whatever speaks against it. */
+    /** An operator requested the move, which overrides health and preference. */
     ORDER,
-    /** To go home: the other node must be as well as this one. */
+    /** Failback: the preferred node must be at least as healthy as this one. */
     FAILBACK,
-    /** The other node reaches more of the network, which weighs more than its health. */
+    /** The other node reaches more ping nodes, which takes precedence over health. */
     PING_NODES,
-    /** It does not start here: any node that may start it is better. */
+    /** The group failed to start here: any node that may start it is better. */
     FAILED_START,
-    /** Less speaks against the other node, by what both watch. */
+    /** The other node has a lower health penalty. */
     HEALTH
 }

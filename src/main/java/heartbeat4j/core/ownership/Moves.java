@@ -22,13 +22,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Judges and carries out what operators want to have moved, group by group. */
+/** Validates and executes requests to move groups between live nodes. */
 public final class Moves {
-    /** Why a single group is not moved; the reason is to be added. */
+    /** The refusal to move a single group; the format argument is the cause. */
     public static final String TOGETHER =
-            "the groups of a node move together here: %s; say hb_standby or hb_takeover";
+            "the groups of a node move together: %s; use hb_standby or hb_takeover";
 
-    public static final String NOTHING = "nothing is asked for: say all, local or foreign";
+    public static final String NOTHING = "no resources specified; use all, local or foreign";
 
     private final Electorate electorate;
     private final Function<GroupName, Optional<Candidacy>> candidacies;
@@ -47,9 +47,9 @@ public final class Moves {
     }
 
     /**
-     * Gives groups of this node to the best of the others; returns why not, if not.
+     * Hands groups over to the best other node; returns the refusal, if any.
      *
-     * @param ordered an operator wants it: they stay there
+     * @param ordered an operator requested the move, so the groups do not fail back
      */
     Optional<String> giveAway(
             Moment now, Phase phase, List<Candidacy> groups, boolean ordered, String because) {
@@ -64,13 +64,13 @@ public final class Moves {
         }
         if (other.filter(it -> !it.present()).isPresent()) {
             return Optional.of(
-                    "node %s is not there to take over".formatted(other.orElseThrow().name()));
+                    "node %s is not available to take over".formatted(other.orElseThrow().name()));
         }
         if (other.isPresent() && groups.stream().anyMatch(this::changesHands)) {
-            return Optional.of("a hand-over is going on");
+            return Optional.of("a handover is in progress");
         }
         if (owned.isEmpty()) {
-            // Of two nodes a state is wanted, and that is the one there is.
+            // In a pair the command names a target state, which already holds.
             return other.isPresent()
                     ? Optional.empty()
                     : Optional.of("this node owns none of these groups");
@@ -87,16 +87,16 @@ public final class Moves {
             return barred;
         }
         if (movable.isEmpty()) {
-            return Optional.of("no other node can take them over now");
+            return Optional.of("no other node can take over now");
         }
         movable.forEach(each -> each.release(now, each.nextOwner(now, ordered), because));
         return Optional.empty();
     }
 
     /**
-     * Asks the only other node for groups, as Heartbeat does; returns why not, if not.
+     * Requests groups from the only peer, as Heartbeat does; returns the refusal, if any.
      *
-     * @param scope as the other node reads it
+     * @param scope the argument of hb_takeover, which the peer interprets
      */
     Optional<String> fetch(Moment now, Phase phase, String scope, List<Candidacy> groups) {
         if (electorate.onlyPeer().filter(PeerOwnershipState::present).isEmpty()) {
@@ -120,12 +120,12 @@ public final class Moves {
                         && electorate.handedToUs(candidacy.name()).isPresent());
     }
 
-    /** The only other node asks for these groups. */
+    /** Handles the only peer's request for these groups. */
     void otherWants(Moment now, Phase phase, List<Candidacy> groups) {
         PeerOwnershipState asker = electorate.onlyPeer().orElseThrow();
         groups.forEach(each -> asker.wants(each.name()));
         NodeName other = asker.name();
-        giveAway(now, phase, groups, true, other + " asked for them with hb_takeover")
+        giveAway(now, phase, groups, true, other + " requested the handover with hb_takeover")
                 .ifPresent(
                         refusal ->
                                 outbox.announce(
@@ -134,7 +134,7 @@ public final class Moves {
                                                 .formatted(other, refusal)));
     }
 
-    /** Asks the owners of these groups to hand them to this node; returns why not, if not. */
+    /** Requests these groups from their owners; returns the refusal, if any. */
     Optional<String> fetch(Phase phase, List<Candidacy> groups) {
         if (!phase.stable()) {
             return Optional.of("this node is " + phase.word());
@@ -142,7 +142,7 @@ public final class Moves {
         List<Candidacy> foreign =
                 groups.stream().filter(each -> each.stance() == Stance.IDLE).toList();
         if (foreign.isEmpty()) {
-            return Optional.of("this node owns these groups already");
+            return Optional.of("this node already owns these groups");
         }
         Optional<String> barred =
                 electorate.admin().refusal(foreign, Optional.of(electorate.self()));
@@ -152,7 +152,7 @@ public final class Moves {
         return barred;
     }
 
-    /** Returns why not, if not. */
+    /** Executes {@code ha move}; returns the refusal, if any. */
     Optional<String> order(Moment now, Phase phase, Event.Order.Move order) {
         Candidacy candidacy = candidacies.apply(order.group()).orElse(null);
         if (candidacy == null) {
@@ -175,7 +175,7 @@ public final class Moves {
         return Optional.empty();
     }
 
-    /** For each part, since the owner may hold them separately. */
+    /** Sends one request per part, since the owner may hold the parts separately. */
     private void request(Candidacy candidacy, NodeName to, Duration left, String reason) {
         for (GroupName part : candidacy.bundle().parts()) {
             transmitter.send(new Body.MoveRequest(part, to, left, reason));
@@ -195,12 +195,12 @@ public final class Moves {
         Bundle bundle = candidacy.bundle();
         if (bundle.empty()
                 || (bundle.wholeSide() && bundle.groups().size() > bundle.parts().size())) {
-            return Optional.of(TOGETHER.formatted("groups_move alone in ha.cf ends that"));
+            return Optional.of(TOGETHER.formatted("\"groups_move alone\" is not set in ha.cf"));
         }
         GroupName group = bundle.names().getFirst();
         if (!electorate.mayOwn(to, candidacy)) {
             return Optional.of(
-                    "%s cannot own group %s; these can: %s"
+                    "%s cannot own group %s; allowed nodes: %s"
                             .formatted(to, group, electorate.candidates(candidacy)));
         }
         Optional<String> barred = electorate.admin().refusal(List.of(candidacy), Optional.of(to));
@@ -209,20 +209,20 @@ public final class Moves {
         }
         Optional<NodeName> owner = electorate.owners(now, candidacy).stream().findFirst();
         if (owner.isEmpty()) {
-            return Optional.of("nobody owns group %s now".formatted(group));
+            return Optional.of("group %s currently has no owner".formatted(group));
         }
         if (owner.get().equals(to)) {
-            return Optional.of("%s owns group %s already".formatted(to, group));
+            return Optional.of("%s already owns group %s".formatted(to, group));
         }
         return electorate.eligible(now, to, candidacy)
                 ? Optional.empty()
                 : Optional.of(
-                        "%s cannot take group %s now: it is dead, leaving, without quorum, or"
+                        "%s cannot take group %s now: it is dead, is stopping, has no quorum"
                                         .formatted(to, group)
-                                + " could not start it lately");
+                                + " or recently failed to start the group");
     }
 
-    /** Another node passes on what an operator wants. */
+    /** Handles a move command that a peer has forwarded. */
     void wanted(Moment now, Phase phase, NodeName asker, Body.MoveRequest request) {
         Candidacy candidacy = candidacies.apply(request.group()).orElse(null);
         if (candidacy == null || candidacy.stance() != Stance.OWNING) {
@@ -232,7 +232,7 @@ public final class Moves {
         if (refusal.isPresent()) {
             outbox.announce(
                     WARN,
-                    "move of %s to %s, asked for at %s, ignored: %s"
+                    "move of %s to %s, requested on %s, ignored: %s"
                             .formatted(request.group(), request.to(), asker, refusal.get()));
             return;
         }
@@ -241,11 +241,11 @@ public final class Moves {
 
     private static void handOver(
             Moment now, Candidacy candidacy, NodeName to, Duration left, String reason) {
-        String because = "an operator wants it there" + (reason.isEmpty() ? "" : ": " + reason);
+        String because = "moved by an operator" + (reason.isEmpty() ? "" : ": " + reason);
         candidacy.release(now, Optional.of(new Handing(to, true, left)), because);
     }
 
-    /** To the other node, and to the programs of this one that are called for it. */
+    /** Sends hb_takeover to the peer and to the local handlers. */
     public static void sendTakeover(Transmitter transmitter, Outbox outbox, String scope) {
         Message sent =
                 transmitter.sendForScript(
@@ -256,12 +256,12 @@ public final class Moves {
         outbox.add(new Action.RunHandler("hb_takeover", sent));
     }
 
-    /** Why hb_takeover cannot ask for that, if not. */
+    /** The refusal of an invalid hb_takeover argument, if any. */
     public static Optional<String> unknown(String scope) {
         return Holdings.asked(scope).isPresent()
                 ? Optional.empty()
                 : Optional.of(
-                        "unknown resources \"%s\": say all, local, foreign or failback"
+                        "unknown resource set \"%s\"; use all, local, foreign or failback"
                                 .formatted(scope));
     }
 }

@@ -4,7 +4,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.membership.Peer;
 
-/** The other one of two nodes, for rules that hold whatever the two tell each other of groups. */
+/** The peer in a two-node cluster, independent of the ownership protocol that it uses. */
 public interface OnlyPeer {
     Peer peer();
 
@@ -12,24 +12,24 @@ public interface OnlyPeer {
         return peer().name();
     }
 
-    /** It has stopped everything in order, and will take nothing in its present life. */
+    /** Whether the peer has shut down cleanly; it takes nothing more in this generation. */
     boolean left();
 
-    /** By its last word it had heard this life of ours, and told it how it stands. */
+    /** Whether the peer's last report acknowledged this generation of this node. */
     boolean hasTold();
 
-    /** It may run something: it did not tell this life of ours otherwise, or was about to take. */
+    /** Whether the peer may be running or acquiring a resource, or has not reported otherwise. */
     boolean mayHold();
 
-    /** It has heard a heartbeat of ours that went out at that moment or later. */
+    /** Whether the peer has acknowledged a heartbeat sent at or after this time. */
     boolean heardUsSince(Moment moment);
 
-    /** When it and we last heard each other, by its own word. */
+    /** The time of the last two-way contact, according to the peer's acknowledgements. */
     Moment inTouchAt();
 
-    /** It is active and says nothing of what only ours say: a Heartbeat 3. */
+    /** Whether the peer is active and sends no heartbeat4j fields, so runs Heartbeat 3. */
     boolean plain();
 
-    /** It is known to be one of ours. */
+    /** Whether the peer is known to run heartbeat4j. */
     boolean ours();
 }

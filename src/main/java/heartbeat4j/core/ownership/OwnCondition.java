@@ -13,7 +13,7 @@ import heartbeat4j.core.step.Outbox;
 
 import java.util.List;
 
-/** What this node knows of its own footing, apart from the other members. */
+/** The local state that ownership decisions depend on: health, watchdog and admin settings. */
 public record OwnCondition(
         LocalHealth health,
         TiebreakerWatch tiebreaker,

@@ -24,96 +24,96 @@ import java.util.Optional;
  */
 public interface OwnershipProtocol {
     /**
-     * Other rules follow: what these have begun with other nodes ends.
+     * Ends all exchanges with peers, because another protocol implementation takes over.
      *
-     * @return whether groups of another node are here by an operator's order
+     * @return whether an operator had moved foreign groups to this node
      */
     boolean retire();
 
-    /** A changed configuration as these rules need it. */
+    /** Adapts a changed configuration to this protocol. */
     default Policy adapt(Policy changed) {
         return changed;
     }
 
     /**
-     * Comes first in every step.
+     * Called first in every step.
      *
-     * @param pulse tells whether this node was late, so that what others said may be old
-     * @param event what this step is about
+     * @param pulse whether this node has stalled, in which case peer reports may be stale
+     * @param event the event that this step handles
      */
     void beginStep(Moment moment, StallDetector pulse, Event event);
 
     void setPolicy(Policy changed);
 
-    /** The rules are about the nodes of ha.cf; another one is only a member. */
+    /** Whether the peer takes part in ownership; only the nodes in ha.cf do. */
     boolean concerns(Peer peer);
 
-    // ---- what happened ----
+    // ---- events ----
 
     void peerDied(Peer peer);
 
     void peerChangedLife(Peer peer, Membership.LifeChange change);
 
-    // ---- what may happen ----
+    // ---- expected takeovers ----
 
-    /** What other nodes are about to hand over to this one. */
+    /** The groups that peers are about to hand over to this node. */
     List<GroupName> coming();
 
-    /** What this node would have to take if that one were dead. */
+    /** The groups that this node would take over if the peer were dead. */
     List<GroupName> inheritance(Peer silent);
 
     /**
-     * From when on it may take that.
+     * The earliest time at which this node may take over from the peer.
      *
-     * @param death when its silence proves it dead
+     * @param death when the peer will be declared dead
      */
     Moment inherited(Peer silent, Moment death);
 
     void arrived(Message message);
 
-    // ---- what operators want ----
+    // ---- operator commands ----
 
-    /** Gives groups away; returns why not, if not. The scope is from this node's viewpoint. */
+    /** Hands groups over; returns the refusal, if any. The scope is from this node's viewpoint. */
     Optional<String> begin(Holdings scope, Motive motive, String because);
 
-    /** Why these groups stay for now although they should move; nobody has ordered that. */
+    /** Why an automatic move of these groups is postponed. */
     Optional<String> holdsBack(Holdings scope);
 
-    /** Asks for groups of others; returns why not, if not. */
+    /** Requests groups from peers; returns the refusal, if any. */
     Optional<String> askForTakeover(String scope);
 
-    /** Moves one group to one node; returns why not, if not. */
+    /** Moves one group to one node; returns the refusal, if any. */
     Optional<String> move(Event.Order.Move order);
 
     void leave(String why);
 
-    /** We were away for so long that the others have taken over: release first, ask afterwards. */
+    /** Releases everything and rejoins, because peers may have taken over from this node. */
     void assumeTakenOver(String why);
 
     /**
-     * What the ping nodes allow.
+     * Sets which moves the ping nodes allow.
      *
-     * @param home groups may go back to a returned node
-     * @param away they may go to a node that is fitter
+     * @param home groups may fail back
+     * @param away groups may move to a healthier node
      */
     void heedPings(boolean home, boolean away);
 
-    // ---- what follows ----
+    // ---- evaluation ----
 
-    /** Derives what this node should hold now and lets the scripts work it off. */
+    /** Computes which groups this node should hold, and starts the scripts to get there. */
     void settle(boolean communicationUp);
 
     Moment wakeAt();
 
-    /** What keeps this node from taking what it should have. */
+    /** What prevents this node from taking the groups that it should own. */
     List<Wait> waits();
 
-    /** Who of the others would hear what this node says of itself. */
+    /** Which of this node's heartbeats the live peers have acknowledged. */
     PeerAcknowledgements listeners();
 
-    // ---- what others may know ----
+    // ---- queries ----
 
-    /** So long after a heartbeat news wait for more of them: all nodes answer each. */
+    /** How long changes are batched after a heartbeat, since every node answers each heartbeat. */
     default Duration gathers() {
         return Duration.ZERO;
     }
@@ -121,20 +121,20 @@ public interface OwnershipProtocol {
     /** When a heartbeat is due ahead of schedule, to renew votes; usually never. */
     Moment extraBeatAt(Moment lastBeat);
 
-    /** The heartbeat that tells what this node holds now. */
+    /** Builds the heartbeat that reports what this node holds now. */
     Body.Status heartbeat(String state, Duration deadtime);
 
-    /** Adds to what this node says of its fitness what these rules know of it. */
+    /** Adds this protocol's fields to the node's health report. */
     default HealthReport fitness(HealthReport alone) {
         return alone;
     }
 
-    /** How the tie-breakers answer, for operators; may be empty. */
+    /** The state of the tie-breakers, for status output; may be empty. */
     default String tiebreakers() {
         return "";
     }
 
-    /** The only peer knows only sides. */
+    /** Whether the only peer knows only local and foreign resource sets. */
     default boolean bySides() {
         return false;
     }
@@ -148,20 +148,20 @@ public interface OwnershipProtocol {
 
     boolean handOverIdle();
 
-    /** The other one of two nodes. */
+    /** The peer, in a two-node cluster. */
     Optional<OnlyPeer> other();
 
-    /** What another node holds as a whole, where two tell each other. */
+    /** The resource sets that the peer reports holding, in a two-node cluster. */
     Optional<Holdings> heldBy(Peer peer);
 
     Fences fences();
 
-    /** Among more than two nodes only. */
+    /** The quorum status; present only with more than two nodes. */
     default Optional<Status.Quorate> quorum() {
         return Optional.empty();
     }
 
-    /** Adds who owns each group, where it belongs, and why it stays here. */
+    /** Adds each group's owner, its target node and the reason to the status. */
     List<Status.GroupView> explained(List<Status.GroupView> views);
 
     default boolean leaving() {
@@ -169,8 +169,8 @@ public interface OwnershipProtocol {
     }
 
     /**
-     * No heartbeats are sent or read. Heartbeat 3's protocol cannot say "still stopping" to a peer
-     * that has taken over, and that peer would restart.
+     * Whether no heartbeats are sent or read. Heartbeat 3's protocol cannot report "still stopping"
+     * to a peer that has taken over, and that peer would restart.
      */
     default boolean silent() {
         return phase().rejoins() && bySides();

@@ -7,11 +7,12 @@ import java.util.Optional;
 /**
  * Which of this node's heartbeats the live peers have acknowledged.
  *
- * @param heardBeat the number of our newest heartbeat that all of them have heard; 0 for none
- * @param hasty one that takes over after its own deadtime, whatever we ask for: a Heartbeat 3
+ * @param heardBeat the newest sequence number that all of them have acknowledged; 0 for none
+ * @param hasty a Heartbeat 3 peer, which takes over after its own deadtime whatever this node
+ *     requests
  */
 public record PeerAcknowledgements(long heardBeat, Optional<NodeName> hasty) {
-    /** As a number of a heartbeat: nobody else lives. */
+    /** The sequence number that stands for "no live peer". */
     public static final long NOBODY = Long.MAX_VALUE;
 
     public static final PeerAcknowledgements NONE =

@@ -36,7 +36,7 @@ final class PeerOwnershipState implements OnlyPeer {
     /** In place of the haresources checksum of a peer that has not sent one. */
     private static final String NO_CHECKSUM = "-";
 
-    /** All that concerns every group alike, for comparing it with what was known before. */
+    /** The part of the peer's state that affects all groups, for change detection. */
     record Standing(
             boolean alive,
             boolean informed,
@@ -53,10 +53,10 @@ final class PeerOwnershipState implements OnlyPeer {
             HealthReport fitness) {}
 
     /**
-     * Whom it votes for, as it told last: it counts on when it leaves or is silent.
+     * The peer's last reported votes; they stay valid after it shuts down or falls silent.
      *
-     * @param life the member's own, counted from the first that was heard
-     * @param heardBeat the newest heartbeat of ours that it had heard
+     * @param life the peer's generation, counted from the first one seen
+     * @param heardBeat the newest local heartbeat that it had acknowledged
      */
     private record Votes(long life, long heardBeat, Map<GroupName, OwnershipReport.Word> words) {}
 
@@ -102,7 +102,7 @@ final class PeerOwnershipState implements OnlyPeer {
         return peer;
     }
 
-    /** It knows only sides: its words come as a {@link LegacyPeerReport}, the rest from there. */
+    /** Marks a legacy peer: its groups come as a {@link LegacyPeerReport}, the rest from here. */
     void translate(OnlyPeer heard) {
         translated = Optional.of(heard);
     }
@@ -132,12 +132,12 @@ final class PeerOwnershipState implements OnlyPeer {
                 peer.fitness());
     }
 
-    /** It told this life of ours how it stands. */
+    /** Whether the peer is alive and its report acknowledges this generation of this node. */
     boolean informed() {
         return informed && peer.alive();
     }
 
-    /** It lives, as far as is known, and has not left. */
+    /** Whether the peer is alive, and has neither shut down nor been fenced. */
     boolean present() {
         return peer.alive() && !left && !off;
     }
@@ -155,7 +155,7 @@ final class PeerOwnershipState implements OnlyPeer {
         return !speaksSince.equals(Moment.NEVER) && now.reached(speaksSince.plus(time));
     }
 
-    /** Where no majority decides, a group is taken only with its vote. */
+    /** Whether taking a group requires this peer's vote when no majority decides. */
     boolean mustAgree() {
         return present() && !abstains;
     }
@@ -184,12 +184,12 @@ final class PeerOwnershipState implements OnlyPeer {
                 .anyMatch(it -> timedOut || it.generation().equals(ours));
     }
 
-    /** What it reports is current, and not a late or replayed heartbeat. */
+    /** Whether the peer's report is current, and not a late or replayed heartbeat. */
     boolean believed() {
         return believed;
     }
 
-    /** It lives, and has yet to say that it takes groups. */
+    /** Whether the peer is alive but not yet ready to take groups. */
     boolean joins() {
         return present() && !ready();
     }
@@ -219,15 +219,13 @@ final class PeerOwnershipState implements OnlyPeer {
         return !plain;
     }
 
-    /**
-     * It is active without saying what ours say: a Heartbeat 3, or one whose groups move as one.
-     */
+    /** Whether the peer is active but sends no ownership report, as Heartbeat 3 does. */
     @Override
     public boolean plain() {
         return plain;
     }
 
-    /** It is in the way until it was reset: silence proves nothing. */
+    /** Sets whether the peer blocks takeover until it is fenced; silence alone proves nothing. */
     void awaitFence(boolean needed) {
         awaitsFence = needed;
     }
@@ -245,37 +243,39 @@ final class PeerOwnershipState implements OnlyPeer {
         fenceable = deviceExists && policy.majorityDecides();
     }
 
-    /** It is silent here, and has neither reported everything stopped nor been fenced. */
+    /**
+     * Whether the peer is silent here, and has neither reported everything stopped nor been fenced.
+     */
     private boolean unclean() {
         return awaitsFence || (fenceable && peer.dead() && !off && !left && mayHold());
     }
 
-    /** A former daemon on this machine knew this generation of it. */
+    /** Restores the peer's generation as a previous daemon on this host stored it. */
     void restore(Generation stored) {
         knownOtherwise = stored;
     }
 
-    /** The newest generation of it that this node knows of. */
+    /** The peer's newest known generation. */
     Generation generation() {
         return knownOtherwise.compareTo(peer.generation()) > 0 ? knownOtherwise : peer.generation();
     }
 
-    /** It is in the way: silence proves nothing while this node may be the one that is cut off. */
+    /** Sets whether the peer blocks takeover because this node may be the isolated one. */
     void awaitTiebreak(boolean undecided) {
         awaitsTiebreak = undecided;
     }
 
-    /** It was reset, and has not been heard since. */
+    /** Whether the peer was fenced and has sent no heartbeat since. */
     boolean off() {
         return off;
     }
 
-    /** The last life of it of which that is known. */
+    /** The newest generation that is known to be off. */
     Generation offUpTo() {
         return offUpTo;
     }
 
-    /** It was reset, or somebody vouches for it: its lives up to this one are over. */
+    /** Records that fencing or an operator has confirmed the end of all generations up to this. */
     void confirmOff(Generation life) {
         off = true;
         offUpTo = life;
@@ -283,23 +283,23 @@ final class PeerOwnershipState implements OnlyPeer {
         forgetWords();
     }
 
-    /** It is heard after a silence. */
+    /** The peer's heartbeats have resumed. */
     void returned() {
         off = false;
     }
 
-    /** Others hear a later life of it: that it was reset or has left is past. */
+    /** Other nodes receive a newer generation, so the peer's fencing or shutdown is obsolete. */
     void returnedElsewhere() {
         off = false;
         left = false;
     }
 
-    /** By its last word that node was reset, or has left. */
+    /** Whether this peer last reported the node as fenced or shut down. */
     boolean callsOff(NodeName node) {
         return peer.fence().silent().stream().anyMatch(it -> it.off() && it.node().equals(node));
     }
 
-    /** Something of it does not stop. */
+    /** Whether the peer requests fencing because one of its resources failed to stop. */
     boolean asksForFence() {
         return peer.alive() && peer.fence().me();
     }
@@ -395,20 +395,20 @@ final class PeerOwnershipState implements OnlyPeer {
         return differences(before, words);
     }
 
-    /** What it says of a member that it does not hear. */
+    /** This peer's fencing entry for a node that it does not reach. */
     Optional<FencingState.Silent> silent(NodeName node) {
         return informed()
                 ? peer.fence().silent().stream().filter(it -> it.node().equals(node)).findFirst()
                 : Optional.empty();
     }
 
-    /** It runs nothing that we know of any more, whatever its votes and ours were. */
+    /** Whether the peer can be assumed to run nothing, regardless of any votes. */
     boolean gone(Moment now) {
         boolean silent = peer.dead() && now.reached(peer.lastStatus().plus(patience()));
         return left || off || (silent && !unclean() && !awaitsTiebreak);
     }
 
-    /** It is dead, and by its silence alone it will soon be {@link #gone}. */
+    /** Whether the peer is dead and will be {@link #gone} once its vote timeout has passed. */
     boolean missed(Moment now) {
         return peer.dead() && !unclean() && !awaitsTiebreak && !gone(now);
     }
@@ -420,7 +420,7 @@ final class PeerOwnershipState implements OnlyPeer {
                 : peer.lastStatus().plus(patience());
     }
 
-    /** Its life began: what it said in a former one is void, but not what we owe it. */
+    /** Starts a new peer generation: its earlier reports are void, but votes for it remain. */
     void beginLife() {
         forgetWords();
         life++;
@@ -451,7 +451,7 @@ final class PeerOwnershipState implements OnlyPeer {
         plain = true;
     }
 
-    /** Returns of which groups it says something new; of none when something newer is known. */
+    /** Applies a report unless a newer one is known; returns the groups that it changes. */
     Collection<GroupName> told(long sequence, OwnershipReport said, NodeName self, Transmitter we) {
         if (sequence <= toldBy || left || off) {
             return List.of();
@@ -481,7 +481,7 @@ final class PeerOwnershipState implements OnlyPeer {
         return news;
     }
 
-    /** Its votes hold for this step, without its having been asked; a dead node's words stay. */
+    /** Applies a translated report. Its votes hold for this step; a dead peer's entries remain. */
     void told(Moment now, LegacyPeerReport said) {
         if (off || !peer.alive()) {
             return;
@@ -513,17 +513,17 @@ final class PeerOwnershipState implements OnlyPeer {
         return groups;
     }
 
-    /** Grows when it begins a new one. */
+    /** A counter that increases with each new generation of the peer. */
     long life() {
         return life;
     }
 
     /**
-     * It has promised its vote to that node, which can rely on it for a while whatever becomes of
-     * this one.
+     * Whether this peer has voted for the node, which can rely on the vote for a while even if this
+     * peer fails.
      *
-     * @param since the promise was made after that heartbeat of ours was heard
-     * @param inLife and not before that life of this member
+     * @param since the vote must acknowledge at least this local heartbeat
+     * @param inLife the vote must come from this generation of the peer or a later one
      */
     boolean promised(GroupName group, NodeName node, long since, long inLife) {
         OwnershipReport.Word word = votes.words().get(group);
@@ -534,42 +534,46 @@ final class PeerOwnershipState implements OnlyPeer {
     }
 
     /**
-     * An old heartbeat may come late, and be the first that this life of ours hears. So what a
-     * member says counts once it has heard us; one that cannot hear us has to go on speaking.
+     * A delayed heartbeat may be the first that this generation receives. So a peer's report counts
+     * once it acknowledges this node, or once the peer has kept reporting for a vote timeout.
      */
     private boolean speaksOn(Moment heardAt) {
         speaksSince = Moment.earlier(speaksSince, heardAt);
         return heardAt.reached(speaksSince.plus(patience()));
     }
 
-    /** After so long a silence it has stopped its groups, and its addresses may be asked for. */
+    /**
+     * The silence after which the peer has stopped its groups and its virtual IPs may be probed.
+     */
     Duration patience() {
-        // Where nobody relies on being heard, it is enough that it counts as dead.
+        // If ownership does not depend on vote leases, it is enough that the peer is dead.
         boolean told = VoteLease.counts(policy) || !peer.known();
         return Durations.longer(
                 peer.addressesGone(policy).orElse(Duration.ZERO),
                 told ? patience : peer.deadtime());
     }
 
-    /** The number of our newest heartbeat that it has heard. */
+    /** The sequence number of the newest local heartbeat that the peer has acknowledged. */
     long heardBeat() {
         return heardBeat;
     }
 
-    /** When our newest heartbeat that it has heard was sent. */
+    /** When the newest acknowledged local heartbeat was sent. */
     Moment heardUsAt() {
         return heardUsAt;
     }
 
-    /** What it said of itself counts although it may not hear us, until it is gone. */
+    /**
+     * The peer's reported stance, valid until it is gone, even if it does not receive this node.
+     */
     Stance stance(Moment now, GroupName group) {
         OwnershipReport.Word word = words.get(group);
         return word == null || gone(now) ? Stance.IDLE : word.stance();
     }
 
-    /** It may be running something of the group: a life that has not told yet runs anything. */
+    /** Whether the peer may be running the group; one that has not reported may run anything. */
     boolean mayRun(Moment now, GroupName group) {
-        // Where no votes are needed it may have taken anything since its last word.
+        // Without majority voting, it may have taken anything since its last report.
         boolean open = !policy.majorityDecides() && peer.dead() && !gone(now);
         if (open || (!believed && (unclean() || present()))) {
             return true;
@@ -582,7 +586,7 @@ final class PeerOwnershipState implements OnlyPeer {
         return word(group).flatMap(OwnershipReport.Word::vote);
     }
 
-    /** It asks for the group itself, although it could not start it lately. */
+    /** Clears the peer's recent start failure, because the peer requests the group itself. */
     void wants(GroupName group) {
         OwnershipReport.Word last = words.get(group);
         if (last != null && last.stance() == Stance.UNFIT) {
@@ -592,7 +596,7 @@ final class PeerOwnershipState implements OnlyPeer {
         }
     }
 
-    /** What it has, or stops, by its last word. */
+    /** The groups that the peer last reported running or stopping. */
     List<GroupName> occupied() {
         return words.values().stream()
                 .filter(word -> word.stance().occupies())
@@ -600,7 +604,7 @@ final class PeerOwnershipState implements OnlyPeer {
                 .toList();
     }
 
-    /** It has told this life of ours that it has the group, or that it stops it. */
+    /** Whether a current report says that the peer runs or is stopping the group. */
     boolean hasTaken(Moment now, GroupName group) {
         return believed && stance(now, group).occupies();
     }
@@ -618,7 +622,7 @@ final class PeerOwnershipState implements OnlyPeer {
         return word(group).flatMap(OwnershipReport.Word::handing);
     }
 
-    /** The groups that it hands over to that node. */
+    /** The groups that the peer is handing over to the node. */
     List<GroupName> handedTo(NodeName node) {
         return informed()
                 ? handings.stream()
@@ -636,27 +640,29 @@ final class PeerOwnershipState implements OnlyPeer {
         return informed() ? voice : Optional.empty();
     }
 
-    /** It would take a group: it told so, and it has a majority itself. */
+    /** Whether the peer reports that it takes groups and has quorum. */
     boolean ready() {
         return unready().isEmpty();
     }
 
-    /** Why it would not, as in "bob is dead". */
+    /** Why the peer would not take a group: a predicate, as in "bob is dead". */
     Optional<String> unready() {
         if (!informed()) {
-            return Optional.of(peer.dead() || off ? "is dead" : left ? "has left" : unheard());
+            return Optional.of(peer.dead() || off ? "is dead" : left ? "has shut down" : unheard());
         }
         return unready(voice.orElseThrow().ready(), voice.orElseThrow().quorate());
     }
 
     private String unheard() {
         if (!peer.alive()) {
-            return "is not heard";
+            return "has sent no heartbeat yet";
         }
-        return translated() ? "has not told what it holds" : "does not hear this node";
+        return translated()
+                ? "has not reported its resources"
+                : "receives no heartbeats from this node";
     }
 
-    /** The same of any node that says so of itself. */
+    /** The same predicate for any node with these flags. */
     static Optional<String> unready(boolean ready, boolean quorate) {
         return ready && quorate
                 ? Optional.empty()

@@ -50,7 +50,7 @@ final class PeerWatchdogs {
         return stored;
     }
 
-    /** The wait for a peer that has not been heard: it may still rely on a forgotten vote. */
+    /** The wait for a peer that has sent no heartbeat: it may still rely on a forgotten vote. */
     Duration initialWait(Policy policy) {
         return policy.quorum().selfFence()
                 ? Durations.longer(inherited, WatchdogTiming.of(policy.timing()).takeoverWait())
@@ -113,7 +113,7 @@ final class PeerWatchdogs {
                 .findFirst();
     }
 
-    /** It is silent, may run resources, and nothing will reset it. */
+    /** Whether the peer is silent, may run resources, and has no watchdog that will reset it. */
     static boolean unguarded(PeerOwnershipState member) {
         if (!member.peer().heard() || !member.peer().dead() || member.left() || member.off()) {
             return false;

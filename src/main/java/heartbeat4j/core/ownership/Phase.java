@@ -5,14 +5,14 @@ import heartbeat4j.core.Moment;
 import java.util.Optional;
 
 /**
- * Where this node is in its life, as far as resources are concerned.
+ * The lifecycle phase of this node with respect to resources.
  *
  * <pre>
- * Init --all nodes heard or dead, all scripts asked--> Starting --the other told what it holds-->
- * Stable --told to stop--> Leaving --all stopped, shutdone--> Left
+ * Init --peers up or dead, resources probed--> Starting --peer has reported--> Stable
+ * Stable --shutdown or stall--> Leaving --all stopped, shutdone--> Left
  * </pre>
  *
- * Starting is passed only beside a peer that knows only sides.
+ * Starting occurs only with a peer that knows only local and foreign resource sets.
  */
 public sealed interface Phase {
     record Init() implements Phase {}
@@ -29,10 +29,10 @@ public sealed interface Phase {
      */
     record Leaving(boolean rejoin, boolean joined, String why) implements Phase {}
 
-    /** Everything is released; stays until then to repeat its last words. */
+    /** Everything is released; the node stays until the given time for retransmissions. */
     record Left(Moment until, boolean rejoin, String why) implements Phase {}
 
-    /** This life has become a member: it says "active", and what it holds. */
+    /** Whether this generation has joined: it reports the state "active" and what it holds. */
     default boolean joined() {
         return switch (this) {
             case Init _ -> false;
@@ -41,7 +41,7 @@ public sealed interface Phase {
         };
     }
 
-    /** It is known what this node should run and what it should not. */
+    /** Whether it is known which groups this node should run. */
     default boolean decided() {
         return !(this instanceof Init || this instanceof Starting);
     }
@@ -50,7 +50,7 @@ public sealed interface Phase {
         return this instanceof Stable;
     }
 
-    /** It stops everything because peers may have taken over, and then joins again. */
+    /** Whether the node stops everything because peers may have taken over, and then rejoins. */
     default boolean rejoins() {
         return switch (this) {
             case Leaving(boolean rejoin, _, _) -> rejoin;
@@ -59,7 +59,7 @@ public sealed interface Phase {
         };
     }
 
-    /** What operators are told when it begins. */
+    /** The line that is logged when the phase begins. */
     default Optional<String> headline() {
         return switch (this) {
             case Init _, Starting _ -> Optional.empty();

@@ -1,10 +1,10 @@
 package heartbeat4j.core.ownership;
 
-/** How our count of ping nodes compares with the other node's, as far as it told. */
+/** How this node's count of reachable ping nodes compares with the peer's reported count. */
 enum PingBalance {
-    UNKNOWN(" has not told how many it reaches"),
+    UNKNOWN(" has not reported its count"),
     WE_REACH_MORE(" reaches fewer"),
-    SAME(" reaches as many"),
+    SAME(" reaches the same number"),
     WE_REACH_FEWER(" reaches more");
 
     private final String otherReaches;

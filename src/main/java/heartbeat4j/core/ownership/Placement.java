@@ -16,17 +16,17 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
- * Where a group belongs, and why, by what is known of the nodes that may own it. The votes, the
- * observer and {@code ha explain} all ask here.
+ * Computes which node a group belongs on, and why. The voting, the observer and {@code ha explain}
+ * all use it.
  *
- * @param places as haresources orders them
+ * @param places the allowed owners, in haresources order
  */
 public record Placement(List<Place> places) {
     /**
-     * One node that may own the group.
+     * One allowed owner of the group.
      *
-     * @param unable why it would not take it now, such as "is dead"
-     * @param points what speaks against it
+     * @param unable why the node would not take it now, such as "is dead"
+     * @param points the node's health penalty
      */
     public record Place(NodeName node, boolean owns, Optional<String> unable, int points) {
         boolean able() {
@@ -34,33 +34,33 @@ public record Placement(List<Place> places) {
         }
     }
 
-    /** What decides. */
+    /** The rule that produced a verdict. */
     public enum Rule {
-        /** Several have it. */
+        /** The group has several owners. */
         DOUBLED,
-        /** Nobody has it. */
+        /** The group has no owner. */
         UNOWNED,
-        /** Its owner keeps it. */
+        /** The owner keeps the group. */
         STAYS,
-        /** Its owner hands it to a node that comes before. */
+        /** The group fails back to the preferred node. */
         GOES_HOME
     }
 
-    /** The group belongs on that node; the reason is a sentence. */
+    /** The node on which the group belongs, with the reason for operators. */
     public record Verdict(NodeName node, Rule rule, String because) {
         public Status.Wanted wanted() {
             return new Status.Wanted(node, because);
         }
     }
 
-    /** The fittest first; those that are alike stay in this order. */
+    /** Sorts the healthiest node first; equally healthy nodes keep their order. */
     static List<NodeName> byFitness(List<NodeName> order, ToIntFunction<NodeName> points) {
         List<NodeName> sorted = new ArrayList<>(order);
         sorted.sort(Comparator.comparingInt(points));
         return sorted;
     }
 
-    /** Those that would take it, best first. */
+    /** The eligible nodes, best first. */
     Stream<NodeName> takers(List<NodeName> order) {
         Map<NodeName, Place> byName = new LinkedHashMap<>();
         places.forEach(place -> byName.put(place.node(), place));
@@ -68,12 +68,12 @@ public record Placement(List<Place> places) {
                 .filter(node -> byName.get(node).able());
     }
 
-    /** Where those that are alike take it in the order of haresources. */
+    /** The verdict when equally healthy nodes take over in haresources order. */
     public Optional<Verdict> verdict(Function<NodeName, Optional<String>> stays) {
         return verdict(places.stream().map(Place::node).toList(), stays);
     }
 
-    /** Of several owners the first one keeps it; one that is unfit comes last. */
+    /** The owner that keeps the group: the first one, except that unhealthy nodes come last. */
     Optional<NodeName> keeper() {
         return places.stream()
                 .filter(Place::owns)
@@ -81,7 +81,10 @@ public record Placement(List<Place> places) {
                 .map(Place::node);
     }
 
-    /** Where it goes home to from that owner: the first before it that is fit, and no worse. */
+    /**
+     * The failback target: the first node before the owner that is eligible, not unhealthy, and has
+     * no higher penalty.
+     */
     Optional<NodeName> home(NodeName owner) {
         int now =
                 places.stream()
@@ -101,10 +104,10 @@ public record Placement(List<Place> places) {
     }
 
     /**
-     * Absent where nobody has it, and nobody would take it.
+     * The verdict; absent if the group has no owner and no eligible node.
      *
-     * @param order of those that would take it and are alike
-     * @param stays why an owner does not hand it home although that could be; empty when it does
+     * @param order the takeover order of equally healthy nodes
+     * @param stays why an owner does not fail back although it could; empty if it does
      */
     public Optional<Verdict> verdict(
             List<NodeName> order, Function<NodeName, Optional<String>> stays) {
@@ -121,7 +124,7 @@ public record Placement(List<Place> places) {
             return new Verdict(
                     owner,
                     Rule.DOUBLED,
-                    "it has more than one owner, and %s comes first".formatted(owner));
+                    "it has more than one owner, and %s has priority".formatted(owner));
         }
         NodeName first = places.getFirst().node();
         if (home(owner).filter(first::equals).isEmpty()) {
@@ -134,25 +137,28 @@ public record Placement(List<Place> places) {
                                 new Verdict(
                                         first,
                                         Rule.GOES_HOME,
-                                        "auto_failback on: %s is back".formatted(first)));
+                                        "auto_failback on: preferred node %s is available again"
+                                                .formatted(first)));
     }
 
     private String whyOn(NodeName node) {
         Place first = places.getFirst();
         if (first.node().equals(node)) {
-            return "it is its own node, "
-                    + first.unable().map(why -> "which " + why).orElse("and alive");
+            return node
+                    + " is the preferred node in haresources"
+                    + first.unable().map(why -> ", but " + why).orElse("");
         }
-        return first.node()
+        return "preferred node "
+                + first.node()
                 + " "
-                + first.unable()
-                        .orElseGet(() -> "is " + HealthPenalty.words(first.points()) + " for it");
+                + first.unable().orElseGet(() -> "is " + HealthPenalty.words(first.points()));
     }
 
-    /** Why a group stays away from a home that could have it, as far as any node can tell. */
+    /** Why a group does not fail back to an eligible node, as far as any node can know. */
     public static String stays(Failback failback, NodeName owner) {
         return failback == Failback.OFF
                 ? "auto_failback off: it stays until it is moved or %s fails".formatted(owner)
-                : "an order or a wait keeps it there; the log of %s says which".formatted(owner);
+                : "a manual move or a failback delay keeps it there; see the log on %s"
+                        .formatted(owner);
     }
 }

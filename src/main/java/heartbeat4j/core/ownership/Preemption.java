@@ -11,11 +11,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Judges whether a group that runs here would be better off elsewhere: where less speaks against
- * the node, or at home. What forces it away is not judged here.
+ * Decides whether a group that runs here should move to a healthier node or fail back. Forced
+ * releases are decided in {@link Candidacy}.
  */
 final class Preemption {
-    /** A node to which the group is to go. */
+    /** A decision to move the group to a node. */
     record Move(NodeName to, Motive motive, String because) {}
 
     private final Candidacy candidacy;
@@ -35,12 +35,12 @@ final class Preemption {
         this.electorate = electorate;
     }
 
-    /** The group has come here or gone from here, whoever wanted it. */
+    /** Records a move to or from this node, for flap damping. */
     void moved(Moment now) {
         damping.moved(now, electorate.flaps());
     }
 
-    /** It runs here from now on; it may have been handed over. */
+    /** This node now owns the group, possibly through a handover. */
     void begin(Moment now, Optional<Handing> given) {
         arrives = given.isPresent();
         boolean ordered = given.filter(Handing::moved).isPresent();
@@ -48,12 +48,12 @@ final class Preemption {
         borne = ordered ? lead(now) : 0;
     }
 
-    /** A hand-over has failed at a stop: the group is restarted here before the next attempt. */
+    /** A handover has failed at a stop: the group is restarted here before the next attempt. */
     void stopFailed(Moment now) {
         retryAt = now.plus(GroupRunner.RETRY);
     }
 
-    /** It does not run here any more. */
+    /** This node no longer owns the group. */
     void end() {
         stay.end();
         keptFor = "";
@@ -61,7 +61,7 @@ final class Preemption {
         homeWellSince = Moment.NEVER;
     }
 
-    /** Its line of haresources names the other one of two nodes now. */
+    /** A reload has changed the group's preferred node in a pair. */
     void rehomed(NodeName to) {
         if (to.equals(electorate.self())) {
             stay.end();
@@ -74,23 +74,23 @@ final class Preemption {
         return stay.endless();
     }
 
-    /** Why that owner keeps it although its own node could have it. */
+    /** Why the owner keeps the group although the preferred node could take it. */
     Optional<String> whyAway(NodeName owner) {
         boolean here = owner.equals(electorate.self());
         if (here && stay.ordered()) {
-            return Optional.of("an operator has moved it there");
+            return Optional.of("moved there by an operator");
         }
         return here && electorate.failsBack()
                 ? Optional.of(keptFor).filter(why -> !why.isEmpty())
                 : Optional.of(Placement.stays(electorate.failback(), owner));
     }
 
-    /** For operators: that it moves too often; may be empty. */
+    /** The flap damping message; may be empty. */
     String heldWords(Moment now) {
         return damping.words(now, electorate.flaps());
     }
 
-    /** So many points better is the fittest of the others. */
+    /** How much lower the penalty of the best other node is; 0 if it is not. */
     private int lead(Moment now) {
         if (electorate.points(electorate.self(), candidacy) == 0) {
             return 0;
@@ -103,7 +103,8 @@ final class Preemption {
     }
 
     /**
-     * What another node hands over goes nowhere else before it runs here: that one waits for it.
+     * Returns the move that is due. A group that was handed over must run here before it moves on,
+     * because the previous owner waits for that.
      */
     Optional<Move> judge(Moment now, boolean runs) {
         arrives &= !runs;
@@ -132,7 +133,7 @@ final class Preemption {
 
     private Optional<Move> toTheFittest(Moment now, int lead) {
         NodeName other = electorate.bestOther(now, candidacy).orElseThrow();
-        // Away from a node that is unfit is the one move that is needed.
+        // Leaving an unhealthy node is mandatory, so flap damping does not apply.
         String held = lead == HealthPenalty.UNFIT ? "" : damping.words(now, electorate.flaps());
         keptFor =
                 held.isEmpty()
@@ -144,7 +145,7 @@ final class Preemption {
         return Optional.of(new Move(other, Motive.HEALTH, electorate.because(other, candidacy)));
     }
 
-    /** Nobody needs this move: it waits while the group moves too often, or gets no better. */
+    /** Failback is optional: it waits while the group is flapping or the target is no better. */
     private Optional<Move> home(Moment now) {
         Optional<NodeName> before = home;
         home = electorate.bestBefore(now, candidacy);
@@ -167,20 +168,21 @@ final class Preemption {
                         to,
                         Motive.FAILBACK,
                         stay.over()
-                                ? "its time here is over"
-                                : "auto_failback: %s is back".formatted(to)));
+                                ? "its placement on this node has expired"
+                                : "auto_failback: preferred node %s is available again"
+                                        .formatted(to)));
     }
 
     private Optional<String> notYet(Moment now, NodeName to) {
         return electorate.homecoming().held(now, to, homeWellSince);
     }
 
-    /** It would go to another node if that were sure of itself, or heard just now. */
+    /** Whether a move is held back, for example until the target's health is known. */
     boolean undecided() {
         return !keptFor.isEmpty();
     }
 
-    /** Why it does not go to that node now, whatever else speaks for that. */
+    /** Why the group does not move to the node now, whatever favours the move. */
     Optional<String> heldBack(Moment now, NodeName to) {
         return held(now)
                 ? Optional.of(damping.words(now, electorate.flaps()))
@@ -203,7 +205,7 @@ final class Preemption {
         return Moment.earlier(Moment.earlier(wake, well), stay.wakeAt(now));
     }
 
-    /** For operators: why it stays here; may be empty. */
+    /** Why the group stays here, for status output; may be empty. */
     String words(Moment now) {
         String held = damping.words(now, electorate.flaps());
         String against = electorate.against(candidacy);
@@ -212,6 +214,8 @@ final class Preemption {
             return against.isEmpty() ? why : against + "; " + why;
         }
         return against
-                + (lead(now) > 0 ? "; an operator wants it here" : "; no other node is better");
+                + (lead(now) > 0
+                        ? "; an operator moved it to this node"
+                        : "; no other node is healthier");
     }
 }

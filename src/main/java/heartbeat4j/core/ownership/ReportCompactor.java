@@ -17,15 +17,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Keeps heartbeats small however many groups there are. Nodes whose files say the same have the
- * same list of groups, in which those that go the same way stand side by side: they say once what
- * holds for each run of them. A sum over the list goes with it, so that nobody reads it by another.
+ * Keeps heartbeats small by run-length encoding the ownership report. Nodes with the same
+ * configuration derive the same group list, sorted so that groups which move alike are adjacent. A
+ * checksum of the list is sent along, so that no node decodes the runs with a different list.
  */
 public final class ReportCompactor {
-    /** Fewer words are written out: they fit into one frame, and people can read them. */
+    /** Shorter reports are not encoded: they fit into one frame and stay readable. */
     private static final int WORDS_MIN = 9;
 
-    /** The same in both forms; nearly every heartbeat says what the one before has said. */
+    /** A cached report in both forms; nearly every heartbeat repeats the previous one. */
     private record Twins(List<OwnershipReport.Word> words, Optional<OwnershipReport.Runs> runs) {}
 
     private final Map<NodeName, Twins> last = new TreeMap<>();
@@ -47,7 +47,7 @@ public final class ReportCompactor {
         last.clear();
     }
 
-    /** For nodes that all have our list. */
+    /** Encodes the report; use only if all peers have the same group list. */
     public Body.Status shorten(Body.Status beat) {
         List<OwnershipReport.Word> words =
                 beat.voice().map(OwnershipReport::words).orElse(List.of());
@@ -66,7 +66,7 @@ public final class ReportCompactor {
                 .orElse(beat);
     }
 
-    /** Absent when a word is about a group that is not in the list. */
+    /** Absent if an entry refers to a group that is not in the list. */
     private Optional<OwnershipReport.Runs> runs(List<OwnershipReport.Word> words) {
         Map<GroupName, OwnershipReport.Word> unsaid = new LinkedHashMap<>();
         words.forEach(word -> unsaid.put(word.group(), word));
@@ -86,7 +86,10 @@ public final class ReportCompactor {
                 : Optional.empty();
     }
 
-    /** What goes by another list stays as it is: its sender will hear of ours, and write it out. */
+    /**
+     * Decodes the report. One that uses another list is left as it is: its sender will notice the
+     * mismatch and send full reports.
+     */
     public Message writeOut(Message message) {
         if (!(message.body() instanceof Body.Status beat)) {
             return message;

@@ -25,7 +25,7 @@ final class ReportRelay {
     private final ConfigConsistency consistency;
     private String haresources;
 
-    /** Since a reload, or since a holder was known, no majority has vouched for absent peers. */
+    /** Since a reload, or since a holder was known, no majority has accounted for absent peers. */
     private boolean unverified;
 
     /** The first heartbeat with the present haresources. */

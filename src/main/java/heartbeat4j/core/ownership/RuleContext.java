@@ -5,7 +5,7 @@ import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.step.Outbox;
 
-/** What the rules of ownership work with; it stays while one life of a node changes them. */
+/** The collaborators of an {@link OwnershipProtocol}; they survive a change of protocol. */
 public record RuleContext(
         Transmitter transmitter,
         Outbox outbox,

@@ -98,7 +98,7 @@ public final class SelfFence {
 
     // ---- the device ----
 
-    /** Takes the result of a feed. */
+    /** Applies the result of a feed. */
     public void reported(Event.WatchdogReport report) {
         Optional<String> before = fault;
         boolean wasArmed = armed();
@@ -113,7 +113,7 @@ public final class SelfFence {
             }
         }
         if (fault.isPresent() && before.isEmpty()) {
-            outbox.decide(ERROR, "No armed watchdog: this node may own no group", fault.get());
+            outbox.decide(ERROR, "No armed watchdog: this node cannot own groups", fault.get());
         } else if (armed() && !wasArmed) {
             outbox.announce(INFO, "The watchdog is armed for self-fencing.");
         }
@@ -196,7 +196,7 @@ public final class SelfFence {
             if (deviceSeconds > 0) {
                 outbox.decide(
                         CRIT,
-                        "Not feeding the watchdog: this node is reset unless its groups stop",
+                        "Not feeding the watchdog: it will reset this node unless its groups stop",
                         "no majority has renewed its votes");
             }
         }
@@ -266,7 +266,7 @@ public final class SelfFence {
             return Optional.empty();
         }
         if (!armed() || starved() || !backs(now, electorate, candidacy)) {
-            return Optional.of("the watchdog does not cover it yet");
+            return Optional.of("waiting for watchdog protection");
         }
         boolean accountedFor =
                 candidacy.stance() == Stance.FOUND
@@ -289,7 +289,7 @@ public final class SelfFence {
                 && !now.reached(found.plus(electorate.longestPatience()));
     }
 
-    /** Of that peer, or of this node when there is none. */
+    /** Whether the given peer, or this node if none is given, reports an unarmed watchdog. */
     boolean lacksWatchdog(Optional<PeerOwnershipState> member) {
         if (member.isEmpty()) {
             return state() == SelfFenceState.UNARMED;
@@ -298,7 +298,7 @@ public final class SelfFence {
                 && member.get().peer().fence().selfFence() == SelfFenceState.UNARMED;
     }
 
-    /** Only an operator can tell that this silent peer runs nothing. */
+    /** Whether only an operator can confirm that this silent peer runs nothing. */
     boolean awaitsOperator(PeerOwnershipState member) {
         return enabled() && PeerWatchdogs.unguarded(member);
     }

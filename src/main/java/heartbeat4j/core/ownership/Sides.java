@@ -25,12 +25,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * What the rule book has decided, as Heartbeat's commands, log watchers and nodes know it: local
- * and foreign groups, held or in transition. It decides nothing; the translator reaches the rule
- * book through it.
+ * Presents the ownership state in Heartbeat's terms, for its commands, log monitors and peers:
+ * local and foreign resource sets, held or in transition. It makes no decisions; the Heartbeat 3
+ * adapter accesses the ownership protocol through it.
  */
 public final class Sides {
-    /** A hand-over that the rule book wants, and to which the taker has to agree. */
+    /** A handover that the ownership protocol proposes and the peer must agree to. */
     public record Offer(Holdings scope, Motive motive, String because) {}
 
     private final Electorate electorate;
@@ -89,7 +89,7 @@ public final class Sides {
                 : where(each -> each.stance().occupies());
     }
 
-    /** From the viewpoint of the other one of two nodes. */
+    /** The sets that the only peer holds, from its viewpoint. */
     Optional<Holdings> heldBy(Moment now, Peer peer) {
         return electorate
                 .onlyPeer()
@@ -109,7 +109,7 @@ public final class Sides {
         return group -> resources.holds(group) || !resources.within(group, stopping);
     }
 
-    /** For a node that speaks only of sides: it takes nothing of one of which anything is here. */
+    /** The claim for a legacy peer, which takes no part of a set that is partly active here. */
     Optional<Body.Claim> claim(boolean stable) {
         return electorate.onlyPeer().map(other -> other.peer().claim(occupied(), stable));
     }
@@ -118,7 +118,7 @@ public final class Sides {
         return where(each -> each.stance().occupies() && !each.unstarted()).plus(resources.held());
     }
 
-    /** The newest word of the other one of two nodes. */
+    /** Applies the only peer's latest claim. */
     void claimed(Body.Claim claim) {
         if (claim.stable() && !peerStable) {
             outbox.announce(INFO, "remote resource transition completed.");
@@ -126,7 +126,7 @@ public final class Sides {
         peerStable = claim.stable();
     }
 
-    /** Of two nodes both are in transition while one is, or while a dead one is waited for. */
+    /** A pair is in transition while either node is, or while a dead peer is awaited. */
     boolean peerSettled(Moment now) {
         return electorate
                 .onlyPeer()
@@ -136,12 +136,12 @@ public final class Sides {
 
     // ---- for the translator; all scopes are from this node's viewpoint ----
 
-    /** As the rule book calls the local or the foreign side. */
+    /** The bundle name of the local or the foreign set. */
     public GroupName name(Holdings side) {
         return within(side).getFirst().name();
     }
 
-    /** What this node has, and does not give up. */
+    /** The sets that this node holds and is not releasing. */
     public Holdings kept() {
         return where(Sides::kept);
     }
@@ -150,7 +150,7 @@ public final class Sides {
         return each.stance() == Stance.OWNING || each.stance() == Stance.FOUND;
     }
 
-    /** What it gives up, and has yet to stop. */
+    /** The sets that this node is releasing and has yet to stop. */
     public Holdings releasing() {
         return where(each -> each.stance() == Stance.RELEASING);
     }
@@ -160,27 +160,27 @@ public final class Sides {
         return where(Candidacy::unstarted);
     }
 
-    /** Of these a group did not start here lately. */
+    /** The sets in which a group recently failed to start here. */
     public Holdings unfit() {
         return where(Candidacy::unfit);
     }
 
-    /** For these the peer is the better place, by what both watch. */
+    /** The sets for which the peer has the lower health penalty. */
     public Holdings betterThere() {
         return where(each -> electorate.lead(peer().name(), each) > 0);
     }
 
-    /** For these it is the worse one. */
+    /** The sets for which the peer has the higher health penalty. */
     public Holdings worseThere() {
         return where(each -> electorate.lead(peer().name(), each) < 0);
     }
 
-    /** It was reset, and no later life of it has been heard. */
+    /** Whether the peer was fenced and no newer generation has been seen. */
     public boolean peerOff() {
         return peer().off();
     }
 
-    /** It runs nothing any more that this node would have to wait for. */
+    /** Whether this node no longer has to wait for the peer to stop anything. */
     public boolean peerGone(Moment now) {
         return peer().gone(now);
     }
@@ -189,7 +189,7 @@ public final class Sides {
         return electorate.onlyPeer().orElseThrow();
     }
 
-    /** One for each side that should go to the peer now. */
+    /** One offer for each set that should move to the peer now. */
     public List<Offer> offers() {
         List<Offer> offers = new ArrayList<>();
         for (Candidacy each : candidacies) {
@@ -200,9 +200,9 @@ public final class Sides {
     }
 
     /**
-     * Gives these to the peer.
+     * Releases these sets to the peer.
      *
-     * @param waits the peer waits until they have stopped: what does not stop is kept
+     * @param waits the peer waits until they have stopped, so a group that fails to stop is kept
      */
     public void cede(Moment now, Holdings scope, boolean waits, String because) {
         Optional<Handing> to =
@@ -210,14 +210,14 @@ public final class Sides {
         within(scope).stream().filter(Sides::kept).forEach(each -> each.cede(now, to, because));
     }
 
-    /** The peer will not take these, whatever did not start here lately. */
+    /** Ignores recent start failures of these sets, because the peer will not take them. */
     public void tryAgain(Moment now, Holdings scope) {
         within(scope).forEach(each -> each.tryAgain(now));
     }
 
-    // ---- the lines of Heartbeat that people watch for ----
+    // ---- Heartbeat's log lines, which monitors match ----
 
-    /** Comes before the groups are judged. */
+    /** Logs the loss of the peer; called before the groups are evaluated. */
     void tellLoss(Moment now, PeerOwnershipState other) {
         if (!other.present() && giving.plus(taking) != Holdings.NONE) {
             outbox.decide(
@@ -233,12 +233,16 @@ public final class Sides {
             outbox.decide(
                     WARN,
                     "Resources being acquired from %s.".formatted(other.name()),
-                    other.left() ? "it has left" : "it is dead");
+                    other.left()
+                            ? "it has shut down cleanly"
+                            : other.off()
+                                    ? "it has been fenced"
+                                    : "no heartbeats are received from it");
         }
         alone = other.gone(now);
     }
 
-    /** Comes after that; the scopes are from the viewpoint of the one who gives. */
+    /** Logs handovers, after the evaluation; scopes are from the releasing node's viewpoint. */
     void tellHandOver(PeerOwnershipState other, BooleanSupplier settled) {
         Holdings gives = where(each -> each.handing().isPresent());
         if (gives.minus(giving) != Holdings.NONE) {

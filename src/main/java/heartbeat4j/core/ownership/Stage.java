@@ -12,9 +12,9 @@ import heartbeat4j.core.step.Outbox;
 
 import java.time.Duration;
 
-/** The phase of this life: changes it in one way, and sees it to its end once it is leaving. */
+/** Holds the {@link Phase} of this generation, logs its changes, and completes a shutdown. */
 public final class Stage {
-    /** How long a node that has left stays to repeat its last words. */
+    /** How long a node that has shut down stays to retransmit its last messages. */
     static final Duration LINGER = Duration.ofSeconds(1);
 
     private final Transmitter transmitter;
@@ -39,48 +39,49 @@ public final class Stage {
         next.headline().ifPresent(line -> outbox.decide(INFO, line, because));
     }
 
-    /** The node is a member as before, and asks anew what it should hold. */
+    /** Returns to the initial phase to determine ownership again; the node remains a member. */
     public void beginAnew(boolean ordered) {
         keepsByOrder = ordered;
         enter(new Phase.Init(), "");
     }
 
-    /** What is found here of another node came by an operator's order, under the rules before. */
+    /** Whether foreign groups found here were moved by an operator under the previous protocol. */
     boolean keepsByOrder() {
         return keepsByOrder;
     }
 
-    /** This life has become a member. */
+    /** Marks this generation as joined and enters the next phase. */
     void joins(Phase next) {
         if (member) {
-            enter(next, "how groups move has changed");
+            enter(next, "the way groups move between nodes has changed");
             return;
         }
         member = true;
         outbox.decide(
                 INFO,
                 "Local status now set to: 'active'",
-                "every node was heard or is dead; found running here: " + resources.held().word());
+                "the startup wait for peers has ended; resources found running: "
+                        + resources.held().word());
         outbox.add(new Action.Joined());
         enter(next, "communication is up");
     }
 
-    /** It stops on request, or has begun to. */
+    /** Whether a requested shutdown has begun, or everything is already released. */
     public boolean leavesOpenly() {
         return phase instanceof Phase.Left || (phase instanceof Phase.Leaving && !phase.rejoins());
     }
 
     /**
-     * Goes on as far as the scripts have come.
+     * Advances the shutdown once the stop scripts have finished.
      *
-     * @param heardByOthers somebody may ask for the last words again
+     * @param heardByOthers a live peer may request a retransmission
      */
     void settleLeaving(Moment now, Phase.Leaving leaving, boolean heardByOthers) {
         if (leaving.rejoin()) {
             if (resources.settled(Holdings.ALL)) {
                 enter(
                         new Phase.Left(Moment.NEVER, true, leaving.why()),
-                        "all that can stop has stopped");
+                        "all resources that can be stopped are stopped");
                 outbox.add(new Action.Rejoin(leaving.joined(), leaving.why()));
             }
         } else if (resources.released(Holdings.ALL)) {
@@ -97,7 +98,7 @@ public final class Stage {
         }
     }
 
-    /** When it ends, once it has left. */
+    /** When the daemon exits after it has released everything. */
     Moment wakeAt() {
         return phase instanceof Phase.Left(Moment until, _, _) ? until : Moment.NEVER;
     }

@@ -4,26 +4,26 @@ import heartbeat4j.core.Moment;
 
 import java.time.Duration;
 
-/** For how long a group stays where an operator has moved it, and whether it goes home after. */
+/** Tracks how long a manually moved group stays on this node, and whether it then fails back. */
 final class Stay {
     private boolean stays;
     private boolean goesHome;
     private Moment until = Moment.NEVER;
 
-    /** It is not here any more. */
+    /** The group has left this node. */
     void end() {
         stays = false;
         goesHome = false;
         until = Moment.NEVER;
     }
 
-    /** It came here, perhaps by an operator's order, perhaps for a time. */
+    /** The group has arrived, possibly by a manual move with a time limit. */
     void begin(Moment now, boolean moved, Duration left) {
         stays = moved;
         until = left.isPositive() ? now.plus(left) : Moment.NEVER;
     }
 
-    /** It is here because an operator wants it here. */
+    /** Whether a manual move still keeps the group here. */
     boolean holds(Moment now) {
         if (stays && now.reached(until)) {
             stays = false;
@@ -37,23 +37,23 @@ final class Stay {
         return stays;
     }
 
-    /** An operator wants it here for ever. */
+    /** Whether the manual move has no time limit. */
     boolean endless() {
         return stays && until.equals(Moment.NEVER);
     }
 
-    /** It goes home now, however it came here. */
+    /** Makes the group fail back now, however it came here. */
     void expire() {
         end();
         goesHome = true;
     }
 
-    /** Its time here is over: it goes home whatever auto_failback says. */
+    /** Whether the placement has expired: the group fails back regardless of auto_failback. */
     boolean over() {
         return goesHome;
     }
 
-    /** What is over already waits until the group runs, or is given up. */
+    /** An expired placement needs no timer: it waits until the group runs or is released. */
     Moment wakeAt(Moment now) {
         return now.reached(until) ? Moment.NEVER : until;
     }

@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * The rule for two nodes with a tie-breaker, written once. A node that is in touch neither with the
- * other one nor with any of these addresses for {@link #hold} stops its groups. The other one takes
- * them {@link #wait} after the last heartbeat that it has heard, and only while enough of these
- * addresses answer what it asked them after that heartbeat. The hold is less than half of the wait:
- * the rest is for the stop scripts and for the drift of clocks. The wait covers an address lease.
+ * The tie-breaker rule for two nodes. A node that reaches neither its peer nor any tie-breaker for
+ * {@link #hold} stops its groups. The peer takes them over {@link #wait} after the last heartbeat
+ * it received, and only while enough tie-breakers answer pings sent after that heartbeat. The hold
+ * time is less than half of the wait; the rest is for stop scripts and clock drift. The wait also
+ * covers an address lease.
  */
 final class Tiebreak {
     private final Optional<OnlyPeer> other;
@@ -35,9 +35,9 @@ final class Tiebreak {
     private boolean warned;
 
     /**
-     * Begins with this life.
+     * Created once per generation.
      *
-     * @param certain the silent node is known to run nothing, whatever its silence means
+     * @param certain whether the silent peer is known to run nothing
      */
     Tiebreak(
             Policy policy,
@@ -64,22 +64,24 @@ final class Tiebreak {
 
     // ---- the owner ----
 
-    /** So long after it was last in touch with anybody a node gives up what it runs. */
+    /** How long an isolated node keeps its groups. */
     private Duration hold() {
         return policy.tiebreakHold();
     }
 
-    /** Told in each heartbeat; see {@link #wait}. */
+    /** The wait that each heartbeat advertises; see {@link #wait}. */
     Optional<Duration> patience() {
         return inForce() ? Optional.of(policy.tiebreakWait()) : Optional.empty();
     }
 
-    /** In touch with nobody, this node must assume that its groups are about to be taken. */
+    /** Whether this node is isolated and must assume that the peer is about to take over. */
     boolean isolated(Moment now) {
         return inForce() && now.reached(isolatedFrom());
     }
 
-    /** When that happens unless the peer or a tie-breaker answers; never without a tie-breaker. */
+    /**
+     * When this node is isolated unless the peer or a tie-breaker answers; NEVER if none is set.
+     */
     Moment isolatedFrom() {
         if (!inForce()) {
             return Moment.NEVER;
@@ -89,30 +91,30 @@ final class Tiebreak {
     }
 
     String isolation() {
-        return "neither %s nor a tie-breaker was reached for %s"
+        return "neither %s nor a tie-breaker has been reachable for %s"
                 .formatted(other.orElseThrow().name(), Formats.seconds(hold()));
     }
 
-    // ---- the taker ----
+    // ---- the node that takes over ----
 
-    /** So long after its last heartbeat an isolated node has stopped what it ran. */
+    /** The time after its last heartbeat by which an isolated peer has stopped its groups. */
     private Duration wait(Peer peer) {
         Duration told = peer.fitness().patience().orElse(policy.tiebreakWait());
         return Durations.longer(peer.addressesGone(policy).orElse(Duration.ZERO), told);
     }
 
-    /** The other node is silent and may run its groups. */
+    /** Whether the peer is silent and may be running its groups. */
     private boolean concerns(OnlyPeer node) {
         return inForce() && node.peer().dead() && !node.left() && !certain.getAsBoolean();
     }
 
-    /** The silent node's groups must not be taken yet, nor must it be reset. */
+    /** Whether the silent peer must be neither taken over from nor fenced yet. */
     boolean undecided(Moment now) {
         return other.filter(this::concerns).isPresent()
                 && (!won(now) || !now.reached(listensUntil));
     }
 
-    /** The silent node's groups must not be taken yet. */
+    /** Whether the silent peer's groups must not be taken over yet. */
     boolean awaited(Moment now) {
         return other.filter(this::concerns)
                 .filter(it -> undecided(now) || !now.reached(takenFrom(it.peer())))
@@ -123,7 +125,7 @@ final class Tiebreak {
         return peer.lastStatus().plus(wait(peer));
     }
 
-    /** What operators are told while a node that is cut off may not have stopped its groups. */
+    /** The wait that is shown while an isolated peer may not have stopped its groups. */
     Optional<Wait> waits(Moment now, String what) {
         return other.filter(this::concerns)
                 .filter(it -> !undecided(now) && !now.reached(takenFrom(it.peer())))
@@ -132,11 +134,11 @@ final class Tiebreak {
                                 Wait.until(
                                         takenFrom(it.peer()),
                                         what,
-                                        "if %s is only cut off, it has stopped them"
+                                        "%s may only be isolated; its time to stop them ends"
                                                 .formatted(it.name())));
     }
 
-    /** Enough tie-breakers answer, or none is configured. */
+    /** Whether enough tie-breakers answer, or none is configured. */
     boolean won(Moment now) {
         return !inForce() || reached(now) >= needed();
     }
@@ -145,7 +147,9 @@ final class Tiebreak {
         return watch.policy().needed();
     }
 
-    /** Those that answer now; while the other one is missed, what it was asked before is void. */
+    /**
+     * The reachable tie-breakers; pings sent before a silent peer's last heartbeat do not count.
+     */
     private int reached(Moment now) {
         Moment lately = new Moment(now.nanos() - hold().toNanos());
         Moment silent =
@@ -170,7 +174,7 @@ final class Tiebreak {
 
     // ---- what operators see ----
 
-    /** Says once why nothing is taken. */
+    /** Updates the state, and logs once why the takeover is delayed. */
     void settle(Moment now) {
         boolean missed = other.filter(this::concerns).isPresent();
         if (missed && !won(now)) {
@@ -181,8 +185,8 @@ final class Tiebreak {
             outbox.decide(
                     said ? INFO : WARN,
                     said
-                            ? "A tie-breaker is reached"
-                            : "Groups of %s are not taken".formatted(other.get().name()),
+                            ? "The tie-breaker is reachable"
+                            : "Takeover from %s is delayed".formatted(other.get().name()),
                     words(now));
         }
         said = missed && undecided(now);
@@ -190,16 +194,16 @@ final class Tiebreak {
             warned = true;
             outbox.announce(
                     WARN,
-                    "tiebreaker: %s runs Heartbeat 3, asks no tie-breaker and stops nothing;"
+                    "tiebreaker: %s runs Heartbeat 3, which ignores the tie-breaker and"
                                     .formatted(other.get().name())
-                            + " only this node keeps to it");
+                            + " keeps its groups when isolated; only this node applies the rule");
         }
     }
 
-    /** Empty without a tie-breaker. */
+    /** The tie-breaker counts for messages; empty without a tie-breaker. */
     String words(Moment now) {
         return inForce()
-                ? "%d of %d tie-breakers answer here, %d needed"
+                ? "%d of %d tie-breakers reachable, %d required"
                         .formatted(reached(now), watch.policy().addresses().size(), needed())
                 : "";
     }

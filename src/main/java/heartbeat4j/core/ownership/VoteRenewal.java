@@ -28,7 +28,7 @@ final class VoteRenewal {
         window = Durations.part(Durations.times(VoteLease.holdOf(patience), 2), 5);
     }
 
-    /** A peer waits for the heartbeat of that number. */
+    /** Records that a peer waits for the heartbeat with this sequence number. */
     void answerWith(long nextBeat) {
         answeredBy = nextBeat;
     }

@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The one vote of this node for each group. It stays with a node until that node has said that it
- * runs nothing of the group and does not ask for it, or is {@link PeerOwnershipState#gone}. So no
- * two nodes have a majority at the same time.
+ * Casts this node's single vote for each group. A vote stays with a node until that node reports
+ * that it neither runs nor requests the group, or is {@link PeerOwnershipState#gone}. So no two
+ * nodes have a majority at the same time.
  */
 final class Voter {
     private final Electorate electorate;
@@ -35,9 +35,9 @@ final class Voter {
     }
 
     /**
-     * Looks at the votes for these groups; returns true when one has changed.
+     * Updates the votes for these groups; returns true if one has changed.
      *
-     * @param free it may vote for somebody who only asks
+     * @param free this node may vote for a candidate that is not yet an owner
      */
     boolean settle(
             Moment now, Collection<GroupName> groups, boolean free, Map<GroupName, Candidacy> own) {
@@ -56,7 +56,7 @@ final class Voter {
         return changed;
     }
 
-    /** Groups of haresources, and others that some node asks for: its file may be newer. */
+    /** The groups in haresources, plus any that a peer reports: its file may be newer. */
     Set<GroupName> named(Map<GroupName, Candidacy> own) {
         Set<GroupName> names = new LinkedHashSet<>(own.keySet());
         names.addAll(votes.keySet());
@@ -78,13 +78,13 @@ final class Voter {
     }
 
     /**
-     * What this node promised in a former life is over, or everybody has told this life how it
-     * stands.
+     * Whether the votes of this node's previous generation have expired, or every peer has reported
+     * to this generation or is gone.
      */
     boolean mayChoose(Moment now) {
         boolean told =
                 electorate.members().stream().allMatch(each -> each.informed() || each.gone(now));
-        // What a former life promised to a node that may still run it is kept until that is off.
+        // An earlier vote for a node that may still run the group binds until that node is off.
         boolean over = now.reached(born.plus(electorate.longestPatience()));
         return told || (over && !electorate.any(each -> unaccounted(now, each)));
     }
@@ -94,15 +94,15 @@ final class Voter {
                 || (member.fenceable() && !member.believed() && !member.gone(now));
     }
 
-    /** When that becomes true by itself. */
+    /** When the votes of the previous generation expire. */
     Moment wakeAt(Moment now) {
         Moment at = born.plus(electorate.longestPatience());
         return now.reached(at) ? Moment.NEVER : at;
     }
 
     /**
-     * An owner gets the vote even from a node that may not choose: while it has a majority, nobody
-     * else can have one.
+     * An owner gets the vote even from a node that may not choose: while the owner has a majority,
+     * no other node can have one.
      */
     private Optional<NodeName> choose(
             Moment now, GroupName group, Optional<Candidacy> own, boolean free) {
@@ -110,7 +110,7 @@ final class Voter {
                 && !electorate.wantedByOther(now, group)) {
             return Optional.empty();
         }
-        // Where there are several, the first in the order in which they should own the group.
+        // The highest-priority node for each stance.
         Map<Stance, NodeName> first = new TreeMap<>();
         for (NodeName node : electorate.order(own)) {
             first.putIfAbsent(stance(now, node, group, own), node);
@@ -126,12 +126,12 @@ final class Voter {
                                         || hears(node, first.get(Stance.RELEASING)));
     }
 
-    /** A candidate waits for the stop of another node only if it hears that node. */
+    /** A candidate waits for another node's stop only if it receives that node's heartbeats. */
     private boolean hears(NodeName candidate, NodeName other) {
         return electorate.member(candidate).filter(it -> it.misses(other)).isEmpty();
     }
 
-    /** A vote is of no use to a node that does not hear it; an owner may hear it later. */
+    /** A vote is useless to a candidate that cannot receive it; an owner may receive it later. */
     private Stance stance(Moment now, NodeName node, GroupName group, Optional<Candidacy> own) {
         if (node.equals(electorate.self())) {
             return own.map(Candidacy::stance).orElse(Stance.IDLE);

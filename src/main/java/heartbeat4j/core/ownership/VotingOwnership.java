@@ -37,13 +37,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Decides which groups this node owns: those for which a majority of all members votes, renewed
- * with every heartbeat. A node from which the majority is cut off stops its groups before the
- * others may take them. Of two nodes, and without quorum, a group is taken when all agree that are
- * heard; there a tie-breaker may say who is cut off.
+ * Decides which groups this node owns: those for which a majority of all members votes. Votes are
+ * renewed with every heartbeat, and a node that loses the majority stops its groups before the
+ * others may take them. In a pair, or with {@code quorum off}, a group is taken when all reachable
+ * nodes agree; a tie-breaker may then decide which node is isolated.
  */
 public final class VotingOwnership implements OwnershipProtocol {
-    /** For each answer of a peer that another peer has to read: among 16 nodes there are 210. */
+    /** The batching delay per answer that one peer reads from another; 16 nodes have 210. */
     private static final Duration GATHERING = Duration.ofMillis(1);
 
     private final Transmitter transmitter;
@@ -68,9 +68,9 @@ public final class VotingOwnership implements OwnershipProtocol {
     private Predicate<GroupName> mayStart = _ -> true;
 
     /**
-     * Begins by asking what runs here.
+     * Creates the protocol, which first waits for the local resources to be probed.
      *
-     * @param translated the only peer, where it knows only sides; see {@link #hear}
+     * @param translated the only peer, if it uses Heartbeat 3's protocol; see {@link #hear}
      */
     public VotingOwnership(
             Policy policy,
@@ -108,7 +108,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         bundle();
     }
 
-    /** Follows haresources. */
+    /** Applies changes of haresources. */
     private void bundle() {
         if (candidacies.follow(now, policy, phase())) {
             checks.colocate(policy);
@@ -138,7 +138,7 @@ public final class VotingOwnership implements OwnershipProtocol {
                             .map(OwnershipReport.Word::group)
                             .toList());
         }
-        // Before anything else: the end of a script must not let the next one start.
+        // Expire votes first: the end of one script must not start the next without a majority.
         boolean lapsed = false;
         for (Candidacy each : candidacies.all()) {
             lapsed |= now.reached(each.lookAt()) && each.lapse(now, ownVote(each));
@@ -159,11 +159,11 @@ public final class VotingOwnership implements OwnershipProtocol {
         return sides.within(Holdings.FOREIGN).stream().anyMatch(Candidacy::staysByOrder);
     }
 
-    // ---- what happened ----
+    // ---- events ----
 
     @Override
     public void peerDied(Peer peer) {
-        // What follows from a silence is derived from the silence.
+        // The takeover itself is derived from the peer's state, not from this event.
         if (!leaving()) {
             electorate.onlyPeer().ifPresent(fences::died);
         }
@@ -181,7 +181,7 @@ public final class VotingOwnership implements OwnershipProtocol {
             case NONE -> {}
             case RETURNED -> {
                 electorate.member(peer.name()).orElseThrow().returned();
-                // It may still serve what this node has taken over.
+                // The peer may still be serving groups that this node has taken over.
                 electorate.renewal().answerWith(electorate.nextBeat());
             }
             case FIRST_HEARD, RESTARTED -> {
@@ -253,14 +253,14 @@ public final class VotingOwnership implements OwnershipProtocol {
         }
     }
 
-    /** In place of the messages of a peer that knows only sides. */
+    /** Applies the translated report of a peer that uses Heartbeat 3's protocol. */
     public void hear(LegacyPeerReport translation) {
         electorate.onlyPeer().orElseThrow().told(now, translation);
         mayStart = translation.mayStart();
         dirty.all();
     }
 
-    /** Among more than two nodes each group is asked for by its name. */
+    /** Handles hb_takeover in a pair; larger clusters request each group by name. */
     private void otherWants(String scope) {
         Optional<Holdings> theirs = Holdings.asked(scope);
         if (theirs.isPresent() && electorate.onlyPeer().isPresent()) {
@@ -277,7 +277,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         member.leave();
     }
 
-    // ---- what operators want ----
+    // ---- operator commands ----
 
     @Override
     public Optional<String> begin(Holdings scope, Motive motive, String because) {
@@ -339,13 +339,13 @@ public final class VotingOwnership implements OwnershipProtocol {
 
     @Override
     public void heedPings(boolean home, boolean away) {
-        // Among more than two nodes they are not counted.
+        // Ping nodes affect placement only in a pair.
         if (electorate.onlyPeer().isPresent()) {
             electorate.heedPings(home, away);
         }
     }
 
-    // ---- what follows ----
+    // ---- evaluation ----
 
     @Override
     public void settle(boolean communicationUp) {
@@ -357,7 +357,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         if (phase() instanceof Phase.Init
                 && electorate.majority().expired(now)
                 && resources.held() != Holdings.NONE) {
-            assumeTakenOver("this node has lost quorum while it was starting");
+            assumeTakenOver("this node lost quorum during startup");
         }
         fences.settle(now, tiebreak.undecided(now));
         electorate.relay().settle(now);
@@ -382,7 +382,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         }
     }
 
-    /** In touch with nobody, this node gives up what the other one may take. */
+    /** An isolated node releases the groups that its peer may take over. */
     private void settleTiebreak() {
         if (tiebreak.isolated(now) && holdsAnything()) {
             assumeTakenOver(tiebreak.isolation());
@@ -408,14 +408,14 @@ public final class VotingOwnership implements OwnershipProtocol {
         }
     }
 
-    /** A start that has failed would be tried again. */
+    /** Includes owned groups that do not run, because a failed start would be retried. */
     private boolean holdsAnything() {
         return resources.runs(Holdings.ALL)
                 || candidacies.all().stream()
                         .anyMatch(it -> it.stance() == Stance.OWNING && !it.bundle().empty());
     }
 
-    /** Votes, and stands for votes, where something may have changed. */
+    /** Updates the votes and candidacies of the groups that may have changed. */
     private void judge() {
         boolean chooses = phase().joined() && voter.mayChoose(now);
         DirtyGroups.Circumstances circumstances =
@@ -436,7 +436,7 @@ public final class VotingOwnership implements OwnershipProtocol {
                 candidacies.all().stream().filter(each -> groups.contains(each.name())).toList();
         judged.forEach(each -> groups.addAll(each.bundle().parts()));
         boolean changed = true;
-        // A stance and the own vote follow from each other; each changes once or twice.
+        // A stance and this node's vote depend on each other; each changes once or twice.
         for (int i = 0; changed && i < 4; i++) {
             changed = voter.settle(now, groups, chooses, candidacies.byPart());
             for (Candidacy candidacy : judged) {
@@ -461,7 +461,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         fences.holds(now, candidacies.bundles().groupsOf(said, Stance::occupies), all);
     }
 
-    /** This node takes groups, once it has a majority. */
+    /** Whether this node takes groups, given a majority. */
     private boolean willing() {
         return phase().stable()
                 && !policy.quorum().witnesses().contains(policy.self())
@@ -470,7 +470,7 @@ public final class VotingOwnership implements OwnershipProtocol {
 
     private void want() {
         if (phase().joined() || leaving()) {
-            // A node that leaves stops all that runs here, whoever owned it.
+            // A node that shuts down stops everything that runs here, whichever node owned it.
             candidacies.all().stream()
                     .filter(each -> !leaving() && !policy.pair() && candidacies.configured(each))
                     .forEach(each -> each.renamed(now));
@@ -490,7 +490,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         }
     }
 
-    /** Nothing of the group is wanted here any more. */
+    /** Whether this node must release the bundle regardless of votes. */
     private boolean ends(Candidacy candidacy) {
         return leaving()
                 || !candidacies.configured(candidacy)
@@ -512,7 +512,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         electorate.admin().waits().ifPresent(waits::add);
         electorate
                 .onlyPeer()
-                .map(other -> "Groups of %s are not taken".formatted(other.name()))
+                .map(other -> "Groups of %s are not acquired".formatted(other.name()))
                 .flatMap(what -> tiebreak.waits(now, what))
                 .ifPresent(waits::add);
         return waits;
@@ -552,7 +552,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         return Moment.earlier(wake, stage.wakeAt());
     }
 
-    // ---- what others may know ----
+    // ---- queries ----
 
     @Override
     public Duration gathers() {
@@ -579,7 +579,7 @@ public final class VotingOwnership implements OwnershipProtocol {
                 speaks().map(_ -> electorate.voice(now, said)));
     }
 
-    /** Before the scripts have been asked, nothing true can be said. */
+    /** Nothing is reported before the resources have been probed. */
     private Optional<Phase> speaks() {
         return phase().joined() || resources.probed() ? Optional.of(phase()) : Optional.empty();
     }
