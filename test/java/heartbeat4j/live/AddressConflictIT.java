@@ -18,7 +18,7 @@ import java.util.List;
 @LabTest
 class AddressConflictIT {
     private static final String V6 = "2001:db8::100";
-    private static final String WAITED = "it is waited for, at most 2 s";
+    private static final String WAITED = "waiting up to 2 s for its release";
 
     private static Cluster cluster(Pair pair, String address, String... lines) {
         Cluster cluster = Cluster.build(pair, "off", 1, lines);
@@ -55,7 +55,7 @@ class AddressConflictIT {
             stranger(cluster, "add", address);
             String mac = mac(cluster.lab.client());
             String refusal =
-                    "address %s is used by %s on eth0; it is not taken".formatted(address, mac);
+                    "address %s is used by %s on eth0; not acquiring it".formatted(address, mac);
             cluster.primary.startDaemon();
             cluster.secondary.startDaemon();
 
@@ -87,7 +87,7 @@ class AddressConflictIT {
             cluster.started();
 
             cluster.assertAddressOn(cluster.primary);
-            String said = "; it is taken (ha.cf: address_conflict take)";
+            String said = "; acquiring it anyway (ha.cf: address_conflict take)";
             assertTrue(log(cluster.primary).contains(said), cluster.lab::diagnostics);
             cluster.lab.await(
                     "the conflict is shown",
@@ -156,7 +156,7 @@ class AddressConflictIT {
                     String log = log(rows.secondary);
                     assertTrue(log.contains(WAITED), rows.lab::diagnostics);
                     assertTrue(
-                            log.contains("is taken although 02:00:00:00:00:01")
+                            log.contains(" although 02:00:00:00:00:01")
                                     && log.contains("primary"),
                             rows.lab::diagnostics);
                 });
@@ -228,7 +228,7 @@ class AddressConflictIT {
 
             cluster.lab.await("p runs on secondary", () -> cluster.secondary.serves("p"));
             assertFalse(
-                    log(cluster.secondary).contains("is taken although"), cluster.lab::diagnostics);
+                    log(cluster.secondary).contains("still answers for it"), cluster.lab::diagnostics);
             assertEquals(1, count(log(cluster.secondary), WAITED));
         }
     }
@@ -246,15 +246,15 @@ class AddressConflictIT {
             cluster.started();
             cluster.primary.silence("eth1");
             cluster.lab.await(
-                    "secondary waits", () -> log(cluster.secondary).contains("it is waited for"));
+                    "secondary waits", () -> log(cluster.secondary).contains("for its release"));
 
             cluster.primary.heal("eth1");
 
             cluster.lab.await(
-                    "it gives up", () -> log(cluster.secondary).contains("was given up meanwhile"));
+                    "it gives up", () -> log(cluster.secondary).contains("was released meanwhile"));
             cluster.awaitHoldings("local", "local");
             assertFalse(
-                    log(cluster.secondary).contains("is taken although"), cluster.lab::diagnostics);
+                    log(cluster.secondary).contains("still answers for it"), cluster.lab::diagnostics);
             cluster.assertAddressOn(cluster.primary);
         }
     }

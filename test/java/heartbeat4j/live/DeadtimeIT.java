@@ -32,7 +32,7 @@ class DeadtimeIT {
             c.powerCut();
             cluster.lab.await(
                     "we find C dead by its own limit",
-                    () -> java.log("ha-log").contains("its limit is 12 s"));
+                    () -> java.log("ha-log").contains("the timeout is 12 s"));
         }
     }
 

@@ -103,7 +103,7 @@ class FenceCommandIT {
 
             // Its kernel ends with the host's first process, as a machine that reboots.
             cluster.lab.await("primary is off", () -> cluster.primary.power().equals("off"));
-            assertTrue(cluster.primary.log("reboots").contains("does not stop"));
+            assertTrue(cluster.primary.log("reboots").contains("failed to stop"));
             cluster.awaitAll(cluster.secondary);
 
             assertTrue(

@@ -225,7 +225,7 @@ class FromKeepalivedIT {
 
             pair.serve(pair.alice);
             pair.lab.await(
-                    "alice is well again", () -> pair.alice.log("ha-log").contains("chk is good"));
+                    "alice is well again", () -> pair.alice.log("ha-log").contains("chk has recovered"));
             pair.stopServing(pair.bob);
 
             // Only now there is a reason.

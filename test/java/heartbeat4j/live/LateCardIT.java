@@ -32,7 +32,7 @@ class LateCardIT {
                 host.removeCard("eth0");
                 host.startDaemon();
             }
-            String why = "address %s has no place here: there is no interface eth0";
+            String why = "address %s has no usable interface: there is no interface eth0";
             cluster.lab.await(
                     "both say why it waits",
                     () ->
@@ -46,7 +46,7 @@ class LateCardIT {
             cluster.lab.await("p runs once", () -> cluster.owners("p").size() == 1);
             LabHost owner = cluster.lab.host(cluster.owners("p").getFirst());
             cluster.assertAddressOn(owner);
-            String now = "can be started now";
+            String now = "Retrying the start of group";
             assertTrue(log(owner).contains(now), cluster.lab::diagnostics);
         }
     }

@@ -106,7 +106,7 @@ class NftablesIT {
         alice.runBehind("owner", "sh", "-c", "{ echo '" + seize + "'; sleep 300; } | nft -i");
         awaitActive(bob);
         awaitServers(lab.client(), VIRTUAL, PORT, "1122");
-        awaitLog(alice, "check director.dataplane is bad");
+        awaitLog(alice, "check director.dataplane is failing");
         awaitStatus(alice, "load balancer: not operational");
     }
 

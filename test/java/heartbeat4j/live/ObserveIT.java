@@ -170,7 +170,7 @@ class ObserveIT {
             assertEquals(3, primary.run(heartbeat, "-s").exit(), "no daemon runs");
             Shell.Output order = primary.run(Program.JAVA.command("hb_standby"));
             assertEquals(1, order.exit(), order::text);
-            awaitSaid(lab, primary, "No node is heard: nothing is compared.");
+            awaitSaid(lab, primary, "No heartbeats are received: comparison is suspended.");
 
             primary.run(heartbeat, "--observe", "-k").mustSucceed();
             assertEquals(3, primary.run(heartbeat, "--observe", "-s").exit());

@@ -134,7 +134,7 @@ class PartitionIT {
             }
             cluster.started();
             cluster.primary.silence("eth1");
-            String left = "its daemon lives, though it is not heard";
+            String left = "the peer is probably running";
             cluster.lab.await(
                     "p is left to primary", () -> cluster.secondary.log("ha-log").contains(left));
             cluster.assertAddressOn(cluster.primary);

@@ -61,7 +61,7 @@ class PlannedRestartIT {
 
             watch.assertNeverOnTwoHosts();
             String log = cluster.secondary.log("ha-log");
-            assertTrue(log.contains("its limit is 7.6 s"), cluster.lab::diagnostics);
+            assertTrue(log.contains("the timeout is 7.6 s"), cluster.lab::diagnostics);
         }
     }
 

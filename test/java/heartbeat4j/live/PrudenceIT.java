@@ -75,12 +75,12 @@ class PrudenceIT {
 
             cluster.lab.await(
                     "the log says so",
-                    () -> cluster.primary.log("ha-log").contains("own health 2 of 4: loop"));
-            cluster.lab.await("status says so", () -> shows(cluster.primary, " of 4: loop"));
+                    () -> cluster.primary.log("ha-log").contains("(level 2 of 4): event loop"));
+            cluster.lab.await("status says so", () -> shows(cluster.primary, " of 4): event loop"));
             cluster.awaitHoldings("local", "local");
             cluster.lab.await(
                     "it is well again",
-                    () -> cluster.primary.log("ha-log").contains("own health is back to normal"));
+                    () -> cluster.primary.log("ha-log").contains("local health is back to normal"));
         }
     }
 

@@ -18,7 +18,7 @@ class SilentHostIT {
             cluster.lab.hosts().forEach(host -> host.run("nft", RULES).mustSucceed());
 
             for (LabHost host : cluster.lab.hosts()) {
-                awaitSaid(cluster, host, "its host answers, its heartbeats do not arrive");
+                awaitSaid(cluster, host, "replies to ping but its heartbeats do not arrive");
                 awaitSaid(cluster, host, "UDP port 694");
             }
         }
@@ -34,7 +34,7 @@ class SilentHostIT {
                     "primary has the address", () -> cluster.primary.holds(Cluster.FLOATING));
 
             cluster.secondary.startDaemon();
-            awaitSaid(cluster, cluster.secondary, "perhaps primary, which was never heard here");
+            awaitSaid(cluster, cluster.secondary, "possibly primary, from which no heartbeat");
             cluster.assertAddressOn(cluster.primary);
 
             cluster.primary.powerCut();
@@ -49,7 +49,7 @@ class SilentHostIT {
             cluster.secondary.command("heartbeat", "-r").mustSucceed();
 
             for (LabHost host : cluster.lab.hosts()) {
-                awaitSaid(cluster, host, "its packets are signed with another key");
+                awaitSaid(cluster, host, "its packets are signed with a different key");
             }
         }
     }

@@ -158,7 +158,7 @@ class WatchesIT {
             sandbox.write("etc/ha.cf", "rw-r--r--", sandbox.haCf() + hangs + flag);
             sandbox.heartbeat("-r").mustSucceed();
 
-            sandbox.awaitLog("check " + sandbox.folder.resolve("flag") + " is bad");
+            sandbox.awaitLog("check " + sandbox.folder.resolve("flag") + " is failing");
             String status = sandbox.command("ha", "status", "--json").text();
             assertFalse(check(status, "hang").has("good"), status);
             assertEquals(first, sandbox.read("pid").strip());

@@ -14,10 +14,10 @@ import java.util.regex.Pattern;
  * The last administrative command for one target: maintenance, standby or disabled, on or off. One
  * that is off is kept, so that it overrides the stale copy of a node that was away.
  *
- * @param version higher than that of every setting that its node knew
+ * @param version higher than that of every setting known to the issuing node
  * @param node where the command was given
  * @param setAt Unix seconds, for display only
- * @param left until it ends by itself; relative, so that the nodes' clocks need not agree
+ * @param left time until it expires; relative, so that the nodes' clocks need not agree
  */
 public record AdminSetting(
         SettingKey key,
@@ -46,7 +46,7 @@ public record AdminSetting(
 
     /** What an operator can switch on and off. */
     public enum Kind {
-        /** The cluster leaves a group, or all groups, alone. */
+        /** The cluster does not manage a group, or any group. */
         MAINTENANCE,
         /** A node runs no groups. */
         STANDBY,
@@ -74,7 +74,7 @@ public record AdminSetting(
             check(WORD.matcher(target).matches(), "target \"%s\"", target);
         }
 
-        /** It applies to one group. */
+        /** Whether the target is a single group. */
         public boolean ofGroup() {
             return kind != Kind.STANDBY && !target.equals(CLUSTER);
         }
@@ -95,12 +95,12 @@ public record AdminSetting(
         return new AdminSetting(key, on, version, node, user, setAt, changed);
     }
 
-    /** The same on every node, whichever sees the time run out first. */
+    /** The expired form, which is identical on all nodes, whichever sees the timeout first. */
     public AdminSetting expired() {
         return new AdminSetting(key, false, version, node, user, setAt, Optional.empty());
     }
 
-    /** Eight words, in heartbeats and on disk; the time left is in milliseconds. */
+    /** The eight fields used in heartbeats and on disk; the time left is in milliseconds. */
     public String row() {
         return String.join(
                 " ",

@@ -4,7 +4,7 @@ import static heartbeat4j.core.Invariants.check;
 
 import java.util.regex.Pattern;
 
-/** Name of something that is watched, as ha.cf gives it: {@code chk_nginx}, {@code eth1}. */
+/** The name of a health check, as given in ha.cf: {@code chk_nginx}, {@code eth1}. */
 public record CheckName(String text) implements Comparable<CheckName> {
     private static final Pattern FORM = Pattern.compile("[!-~]{1,64}");
 

@@ -2,7 +2,7 @@ package heartbeat4j.core;
 
 import java.time.Duration;
 
-/** Compares durations in words, and multiplies them without the decimals of {@link Duration}. */
+/** Duration comparisons, and arithmetic that avoids the BigDecimal use of {@link Duration}. */
 public final class Durations {
     private Durations() {}
 

@@ -9,13 +9,13 @@ import java.util.stream.Stream;
 public final class Formats {
     private Formats() {}
 
-    /** {@code 1.25 s}; milliseconds are kept, what is finer is cut. */
+    /** {@code 1.25 s}; truncated to milliseconds. */
     public static String seconds(Duration duration) {
         long millis = duration.toMillis();
         if (millis % 1000 == 0) {
             return millis / 1000 + " s";
         }
-        // Said often, so without a formatter.
+        // Called often, so it avoids a Formatter.
         String text = Long.toString(millis % 1000 + 1000);
         int end = text.length();
         while (text.charAt(end - 1) == '0') {
@@ -24,7 +24,7 @@ public final class Formats {
         return millis / 1000 + "." + text.substring(1, end) + " s";
     }
 
-    /** {@code 1.3 s}: as exact as an observer's ear; {@code 15 ms} where that would be nothing. */
+    /** {@code 1.3 s}, in tenths of a second; {@code 15 ms} below one tenth. */
     public static String tenths(Duration duration) {
         long millis = duration.toMillis();
         if (0 < millis && millis < 100) {
@@ -48,7 +48,7 @@ public final class Formats {
         return seconds >= 60 && seconds % 60 == 0 ? seconds / 60 + " min" : seconds(duration);
     }
 
-    /** One after the other; those that are empty or were said already are left out. */
+    /** Joins clauses with semicolons, omitting empty and repeated ones. */
     public static String clauses(String... clauses) {
         return Stream.of(clauses)
                 .filter(it -> !it.isEmpty())

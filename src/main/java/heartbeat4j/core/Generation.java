@@ -2,7 +2,7 @@ package heartbeat4j.core;
 
 import static heartbeat4j.core.Invariants.check;
 
-/** Counts the lives of a node's daemon; it grows with every start. 0 means "not known". */
+/** A number that increases each time a node's daemon starts or rejoins; 0 means unknown. */
 public record Generation(long number) implements Comparable<Generation> {
     public static final Generation UNKNOWN = new Generation(0);
 
@@ -10,7 +10,7 @@ public record Generation(long number) implements Comparable<Generation> {
         check(number >= 0, "negative generation %d", number);
     }
 
-    // What Java makes for a record is slow in code that is translated quickly, as the daemon's is.
+    // A record's generated equals and hashCode are slow under C1, the daemon's JIT compiler.
     @Override
     public boolean equals(Object other) {
         return other instanceof Generation that && number == that.number;

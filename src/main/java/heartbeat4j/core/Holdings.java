@@ -3,8 +3,8 @@ package heartbeat4j.core;
 import java.util.Optional;
 
 /**
- * Which groups a node holds, from its own viewpoint: its local ones (whose haresources line names
- * it), the foreign ones, both or none. The wire's word is {@code rsc_hold}.
+ * Which resource sets a node holds, from its own viewpoint: its local groups (whose haresources
+ * line names it), the foreign ones, both or none. The wire field is {@code rsc_hold}.
  */
 public enum Holdings {
     NONE("none"),
@@ -59,7 +59,7 @@ public enum Holdings {
         return !(local() && other.local()) && !(foreign() && other.foreign());
     }
 
-    /** The same groups from the other node's viewpoint: my local is the peer's foreign. */
+    /** The same groups from the peer's viewpoint: local and foreign are exchanged. */
     public Holdings swapped() {
         return of(foreign(), local());
     }
@@ -68,7 +68,7 @@ public enum Holdings {
         return word;
     }
 
-    /** What hb_takeover asks for, from the taker's viewpoint; failback means its own groups. */
+    /** Parses the argument of hb_takeover, from the taker's viewpoint; failback means local. */
     public static Optional<Holdings> asked(String word) {
         return word.equals("failback")
                 ? Optional.of(LOCAL)

@@ -1,6 +1,6 @@
 package heartbeat4j.core;
 
-/** Stops the daemon on what only our own mistake can cause; a peer then takes over. */
+/** Assertions that stay on in production: a violation stops the daemon, and a peer takes over. */
 public final class Invariants {
     private Invariants() {}
 

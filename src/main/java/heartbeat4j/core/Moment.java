@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * A point on the monotonic clock that also runs while the machine is suspended (CLOCK_BOOTTIME), in
- * nanoseconds. It decides everything; wall time is only shown.
+ * nanoseconds. All decisions use it; wall-clock time is only displayed.
  */
 public record Moment(long nanos) implements Comparable<Moment> {
     /** Later than any moment that occurs; means "no deadline". */
@@ -34,7 +34,7 @@ public record Moment(long nanos) implements Comparable<Moment> {
         return one.compareTo(other) >= 0 ? one : other;
     }
 
-    // What Java makes for a record is slow in code that is translated quickly, as the daemon's is.
+    // A record's generated equals and hashCode are slow under C1, the daemon's JIT compiler.
     @Override
     public boolean equals(Object other) {
         return other instanceof Moment that && nanos == that.nanos;

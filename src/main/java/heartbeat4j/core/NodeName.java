@@ -33,7 +33,7 @@ public record NodeName(String text) implements Comparable<NodeName> {
                 && text.indexOf(0) < 0;
     }
 
-    // What Java makes for a record is slow in code that is translated quickly, as the daemon's is.
+    // A record's generated equals and hashCode are slow under C1, the daemon's JIT compiler.
     @Override
     public boolean equals(Object other) {
         return other instanceof NodeName that && text.equals(that.text);

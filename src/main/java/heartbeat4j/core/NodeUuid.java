@@ -4,7 +4,7 @@ import static heartbeat4j.core.Invariants.check;
 
 import java.util.UUID;
 
-/** The 16 bytes that identify a host over changes of its name; all zero means "not known". */
+/** The 16 bytes that identify a host even if it is renamed; all zero means unknown. */
 public record NodeUuid(long high, long low) {
     public static final NodeUuid UNKNOWN = new NodeUuid(0, 0);
     public static final int BYTES = 16;

@@ -1,10 +1,10 @@
 package heartbeat4j.core;
 
 /**
- * A fact that operators are told, once.
+ * A log message for operators.
  *
  * @param line Heartbeat's wording where Heartbeat has the line, since monitoring matches it
- * @param because our own sentence of why; may be empty
+ * @param because the reason, appended to the line; may be empty
  */
 public record Notice(Level level, String line, String because) {
     /** As in Heartbeat's log lines. */

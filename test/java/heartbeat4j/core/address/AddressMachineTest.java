@@ -138,7 +138,7 @@ class AddressMachineTest implements ClusterView {
         pass(seconds(1));
 
         assertRefused("is used by " + OTHER_MAC);
-        assertRefused("it waits for " + FIRST);
+        assertRefused("it depends on " + FIRST);
     }
 
     @ParameterizedTest
@@ -155,7 +155,7 @@ class AddressMachineTest implements ClusterView {
         assertEquals("", failures());
 
         pass(seconds(5));
-        assertRefused("its daemon lives");
+        assertRefused("the peer is probably running");
     }
 
     @ParameterizedTest
@@ -168,7 +168,7 @@ class AddressMachineTest implements ClusterView {
         wanted = false;
         endHook();
 
-        assertRefused("given up meanwhile");
+        assertRefused("released meanwhile");
     }
 
     @ParameterizedTest
@@ -195,7 +195,7 @@ class AddressMachineTest implements ClusterView {
         pass(seconds(2));
 
         assertEquals(List.of(FIRST), added());
-        assertLogged("rc.d/status has not ended for 30 s");
+        assertLogged("rc.d/status is still running after 30 s");
     }
 
     @Test
@@ -232,7 +232,7 @@ class AddressMachineTest implements ClusterView {
         settle();
         pass(seconds(1));
 
-        assertRefused("given up meanwhile");
+        assertRefused("released meanwhile");
         assertEquals(1, all(AddressAction.Report.class).size());
     }
 
@@ -247,7 +247,7 @@ class AddressMachineTest implements ClusterView {
         pass(seconds(1));
 
         assertEquals(List.of(FIRST), added());
-        assertLogged("perhaps bob, which is dead");
+        assertLogged("possibly bob, which is dead");
     }
 
     @Test
@@ -263,7 +263,7 @@ class AddressMachineTest implements ClusterView {
         start(FIRST);
         pass(seconds(1));
 
-        assertRefused("is used by " + OTHER_MAC + " on eth0; it is not taken");
+        assertRefused("is used by " + OTHER_MAC + " on eth0; not acquiring it");
     }
 
     @Test
@@ -277,7 +277,7 @@ class AddressMachineTest implements ClusterView {
         pass(seconds(1));
 
         assertEquals(List.of(BOBS_IP), all(AddressAction.Probe.class).getFirst().sources());
-        assertLogged(BOBS_MAC + ", bob on eth0; it is waited for");
+        assertLogged(BOBS_MAC + ", bob on eth0; waiting up to");
     }
 
     @Test
@@ -285,7 +285,7 @@ class AddressMachineTest implements ClusterView {
         network.put(FIRST, reply(BOBS_MAC));
         start(FIRST);
         beat(3, 5);
-        assertRefused("never heard here");
+        assertRefused("no heartbeat was ever received");
         assertEquals(List.of(), reports(Event.ObstacleGone.class));
 
         network.clear();
@@ -317,7 +317,7 @@ class AddressMachineTest implements ClusterView {
         start(FIRST);
         pass(seconds(3));
 
-        assertRefused("its daemon lives");
+        assertRefused("the peer is probably running");
     }
 
     @Test

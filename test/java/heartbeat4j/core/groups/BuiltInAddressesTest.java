@@ -149,7 +149,7 @@ class BuiltInAddressesTest {
         }
 
         assertEquals(GroupState.BLOCKED, runner.state());
-        assertEquals("10.0.0.4 did not stop", runner.reason());
+        assertEquals("10.0.0.4 failed to stop", runner.reason());
         assertTrue(running.contains("web"));
     }
 }

@@ -81,7 +81,7 @@ class ChecksTest {
 
         assertEquals(HealthPenalty.UNFIT, board.points().of(WEB));
         assertFalse(board.undecided(START));
-        assertEquals(List.of("check chk_nginx is bad"), Fixture.lines(outbox.drain()));
+        assertEquals(List.of("Health check chk_nginx is failing"), Fixture.lines(outbox.drain()));
     }
 
     @Test
@@ -125,7 +125,7 @@ class ChecksTest {
         assertEquals(HealthPenalty.NONE, board.points());
         assertEquals(List.of(), board.views(START));
         assertEquals(
-                List.of("check disk is bad", "check disk is good again"),
+                List.of("Health check disk is failing", "Health check disk has recovered"),
                 Fixture.lines(outbox.drain()));
     }
 
@@ -147,7 +147,7 @@ class ChecksTest {
 
         answer(board, NGINX, true);
         assertEquals(HealthPenalty.NONE, board.points());
-        assertEquals("check chk_nginx is good again", outbox.decisions().getLast().what());
+        assertEquals("Health check chk_nginx has recovered", outbox.decisions().getLast().what());
     }
 
     @Test
@@ -159,7 +159,9 @@ class ChecksTest {
 
         assertEquals(70, board.points().of(WEB));
         assertEquals(20, board.points().of(MAIL));
-        assertEquals("check chk_nginx is bad, check disk is bad", board.against(WEB));
+        assertEquals(
+                "health check chk_nginx is failing, health check disk is failing",
+                board.against(WEB));
     }
 
     @Test

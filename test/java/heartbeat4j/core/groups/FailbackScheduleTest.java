@@ -32,7 +32,9 @@ class FailbackScheduleTest {
         FailbackSchedule homecoming = new FailbackSchedule(AFTER_A_MINUTE);
 
         assertEquals(
-                Optional.of("held 18 s more: groups go home when alice has been well for 1 min"),
+                Optional.of(
+                        "failback is delayed for another 18 s, until alice has been healthy"
+                                + " for 1 min"),
                 homecoming.held(after(seconds(42)), ALICE, START));
         assertEquals(after(seconds(60)), homecoming.wakeAt(after(seconds(42)), START));
         assertEquals(Optional.empty(), homecoming.held(after(seconds(60)), ALICE, START));
@@ -42,7 +44,7 @@ class FailbackScheduleTest {
     void theHoursAreClosedUntilSomebodySaysOtherwise() {
         FailbackSchedule homecoming = new FailbackSchedule(AT_NIGHT);
         assertEquals(
-                Optional.of("held: groups go home between 02:00 and 04:00"),
+                Optional.of("failback is allowed only between 02:00 and 04:00"),
                 homecoming.held(START, ALICE, START));
 
         homecoming.window(true);

@@ -33,8 +33,12 @@ class FlapDampingTest {
 
         move(FOUR, 0);
 
-        assertEquals("held 300 s more: 4 moves in 5 min", damping.words(START, FOUR));
-        assertEquals("held 42 s more: 4 moves in 5 min", damping.words(after(seconds(258)), FOUR));
+        assertEquals(
+                "flap damping holds it for another 300 s, after 4 moves in 5 min",
+                damping.words(START, FOUR));
+        assertEquals(
+                "flap damping holds it for another 42 s, after 4 moves in 5 min",
+                damping.words(after(seconds(258)), FOUR));
         assertFalse(damping.held(after(seconds(300)), FOUR));
         assertEquals(Moment.NEVER, damping.wakeAt(after(seconds(300)), FOUR));
     }

@@ -180,7 +180,7 @@ class ServiceWatchTest {
         pass(Wish.WANTED, seconds(20));
 
         assertEquals(
-                Optional.of("web does not run: web is stopped (exit code 3), 2 times in a row"),
+                Optional.of("web is not running: web is stopped (exit code 3), 2 times in a row"),
                 runner.services().unfit());
         assertEquals(1, calls.stream().filter("start web"::equals).count());
         assertEquals(GroupState.RUNNING, runner.state(), "it stays while no better node is there");
@@ -214,7 +214,8 @@ class ServiceWatchTest {
         pass(Wish.WANTED, seconds(10));
         assertEquals(
                 Optional.of(
-                        "web does not answer: its status was killed after 3 s, 2 times in a row"),
+                        "web does not respond: its status call timed out after 3 s,"
+                                + " 2 times in a row"),
                 runner.services().unfit());
     }
 

@@ -53,7 +53,9 @@ class LocalHealthTest {
 
         assertEquals(1, health.score());
         assertEquals(seconds(1), health.widened(seconds(1)));
-        assertEquals("own health 1 of 4: eth1 has no carrier", health.words(START, TIMING));
+        assertEquals(
+                "local health is degraded (level 1 of 4): eth1 has no carrier",
+                health.words(START, TIMING));
     }
 
     @Test
@@ -88,13 +90,16 @@ class LocalHealthTest {
                                 Formats.seconds(TIMING.deadtime()));
 
         assertEquals(
-                Optional.of("own health 2 of 4: loop 1.3 s late; " + deadtime),
+                Optional.of(
+                        "local health is degraded (level 2 of 4): event loop was 1.3 s late; "
+                                + deadtime),
                 health.news(START, TIMING));
         assertEquals(Optional.empty(), health.news(START, TIMING));
         assertEquals(
-                "own health 2 of 4: loop 1.3 s late 20 s ago; " + deadtime,
+                "local health is degraded (level 2 of 4): event loop was 1.3 s late 20 s ago; "
+                        + deadtime,
                 health.words(after(seconds(20)), TIMING));
         health.settle(START.plus(LocalHealth.clean(TIMING).multipliedBy(2)), TIMING);
-        assertEquals(Optional.of("own health is back to normal"), health.news(START, TIMING));
+        assertEquals(Optional.of("local health is back to normal"), health.news(START, TIMING));
     }
 }

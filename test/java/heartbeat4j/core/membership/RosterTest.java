@@ -139,7 +139,7 @@ class RosterTest {
 
         assertEquals(50, alice.weight(Fixture.BOB));
         assertEquals(100, alice.weight(Fixture.ALICE));
-        assertTrue(Fixture.lines(seen).contains("weight \"\" of node bob is no number"));
+        assertTrue(Fixture.lines(seen).contains("weight \"\" of node bob is not a number"));
         assertTrue(Fixture.lines(seen).contains("there is no node \"nobody\" in the cluster"));
     }
 }

@@ -308,7 +308,7 @@ class NodeTest {
         give(new Event.ScriptSaid(List.of(new Message.Text("t", "shutdone"))));
         assertEquals(List.of(), Fixture.sent(seen));
         assertEquals(
-                List.of("message [shutdone] ignored: the daemon itself sends such messages"),
+                List.of("message [shutdone] ignored: only the daemon may send this message type"),
                 Fixture.lines(seen));
     }
 

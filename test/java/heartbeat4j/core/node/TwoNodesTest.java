@@ -43,7 +43,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 class TwoNodesTest {
-    private static final String ALONE = "Each group moves by itself.";
+    private static final String ALONE = "Groups move independently.";
     private static final String TOGETHER = "The groups of a node move together.";
     private static final String OLD = "Groups move as with Heartbeat 3.";
     private static final ConfigDigest SPEAKS =

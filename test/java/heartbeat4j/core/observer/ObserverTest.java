@@ -49,9 +49,9 @@ class ObserverTest {
 
         assertEquals(
                 List.of(
-                        "WARN: Difference: nobody announces group ip 4.0 s after both nodes were"
+                        "WARN: Difference: no node announces group ip 4.0 s after both nodes were"
                                 + " active; heartbeat4j: on alice at once",
-                        "WARN: Difference: nobody announces group mail 4.0 s after both nodes were"
+                        "WARN: Difference: no node announces group mail 4.0 s after both nodes were"
                                 + " active; heartbeat4j: on bob at once",
                         "WARN: Difference: alice took group ip 10.5 s after both nodes were"
                                 + " active; heartbeat4j: at once",
@@ -95,7 +95,7 @@ class ObserverTest {
         wire.kill(ALICE).run(10);
         assertEquals(
                 List.of(
-                        "WARN: Difference: nobody announces group ip 9.0 s after alice's last"
+                        "WARN: Difference: no node announces group ip 9.0 s after alice's last"
                                 + " heartbeat; heartbeat4j: on bob after 5.0 s"),
                 wire.differences());
         assertEquals(1, wire.observer.observation(wire.now).differences().size());
@@ -233,9 +233,10 @@ class ObserverTest {
         wire.asks(BOB, Holdings.ALL, Step.ME).run(20);
 
         assertEquals(
-                List.of("WARN: Difference: bob waits for alice to answer its hand-over request"),
+                List.of("WARN: Difference: bob waits for alice to answer its handover request"),
                 wire.differences());
-        assertTrue(wire.log.contains("info: Given up: bob handing over [all]"), wire.log::toString);
+        assertTrue(
+                wire.log.contains("info: Timed out: bob handing over [all]"), wire.log::toString);
     }
 
     @Test
@@ -268,8 +269,8 @@ class ObserverTest {
 
         assertEquals(
                 List.of(
-                        "WARN: No node is heard: nothing is compared.",
-                        "info: The cluster is heard again.",
+                        "WARN: No heartbeats are received: comparison is suspended.",
+                        "info: Heartbeats are received again.",
                         "info: Status update for node alice: status active",
                         "info: Status update for node bob: status active"),
                 wire.log);
@@ -294,8 +295,7 @@ class ObserverTest {
         wire.say(ALICE, status).say(ALICE, status);
 
         assertEquals(
-                List.of("WARN: alice wants to be judged dead after 30 s; ha.cf here says 5 s"),
-                wire.log);
+                List.of("WARN: alice advertises a deadtime of 30 s; ha.cf here has 5 s"), wire.log);
     }
 
     @Test
@@ -306,7 +306,9 @@ class ObserverTest {
         wire.run(30);
 
         assertEquals(
-                List.of("WARN: The observer was stalled (15.3 s late): hearing the backlog first."),
+                List.of(
+                        "WARN: The observer was stalled (15.3 s late): processing the backlog"
+                                + " first."),
                 wire.log);
     }
 

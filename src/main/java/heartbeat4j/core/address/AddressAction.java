@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** What {@link AddressMachine} wants done, in order. */
+/** An output of {@link AddressMachine}, to be performed in order. */
 public sealed interface AddressAction {
     /** Run the script of a resource that is not an address. */
     record Run(Action.RunScript job) implements AddressAction {}
@@ -46,18 +46,18 @@ public sealed interface AddressAction {
         RETRY
     }
 
-    /** Find out whether they are configured here; the jobs end like scripts. */
+    /** Query whether the addresses are configured here; the jobs end like scripts. */
     record Query(List<Action.RunScript> jobs) implements Command {}
 
     /**
-     * Add them and announce them at once; the jobs end like scripts.
+     * Add the addresses and announce them immediately; the jobs end like scripts.
      *
      * @param leased with a lifetime, counted from the last heartbeat
      * @param force even if the kernel's duplicate address detection fails
      */
     record Add(List<Action.RunScript> jobs, boolean leased, boolean force) implements Command {}
 
-    /** Stop announcing them, then remove them; the jobs end like scripts. */
+    /** Stop announcing the addresses, then remove them; the jobs end like scripts. */
     record Remove(List<Action.RunScript> jobs) implements Command {}
 
     /** Announce the first periodically, leave the second as they are, and announce no others. */
@@ -72,9 +72,9 @@ public sealed interface AddressAction {
      */
     record Renew(OptionalInt seconds, List<Vip> held, List<Vip> adding) implements Command {}
 
-    /** Let them live until then, for the next daemon; done before the process ends. */
+    /** Extend the leases until then, for the next daemon; done before the process exits. */
     record Extend(List<Vip> vips, Moment until) implements Command {}
 
-    /** Remove them at once, ahead of their stop jobs. */
+    /** Remove the addresses immediately, ahead of their stop jobs. */
     record Drop(List<Vip> vips) implements Command {}
 }

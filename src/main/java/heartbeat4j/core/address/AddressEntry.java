@@ -54,7 +54,7 @@ final class AddressEntry {
         }
     }
 
-    /** The daemon renews it and notices its loss. */
+    /** Whether the daemon renews the address and detects its loss. */
     boolean managed() {
         return supportsLease && (state == State.ADDING || state == State.HELD);
     }

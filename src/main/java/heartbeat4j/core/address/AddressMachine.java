@@ -50,7 +50,7 @@ public final class AddressMachine {
     /** The exit code of a start that came too long after the last heartbeat to get a lease. */
     public static final int TOO_LATE = 75;
 
-    /** After so many late attempts the start has failed. */
+    /** The start fails after this many late attempts. */
     private static final int LATE_ADDS_MAX = 5;
 
     private static final Duration LATE_ADD_PAUSE = Duration.ofMillis(100);
@@ -180,7 +180,7 @@ public final class AddressMachine {
         unavailable.released(group);
     }
 
-    /** A heartbeat has gone out, after which addresses may live for so many seconds. */
+    /** Records a sent heartbeat, with the lease that may be granted after it. */
     public void heartbeatSent(Moment now, OptionalInt lease) {
         leases.heartbeatSent(now, lease);
         unavailable.poll(now);
@@ -191,7 +191,7 @@ public final class AddressMachine {
         leases.drop();
     }
 
-    /** The daemon ends for a planned restart. */
+    /** Extends the leases before the daemon exits for a planned restart. */
     public void leaveRunning(Moment until) {
         leases.extend(until);
     }
@@ -317,9 +317,9 @@ public final class AddressMachine {
     private void giveUp(RunScript job) {
         String what =
                 context.vip(job.resource())
-                        .map("address %s is not taken"::formatted)
-                        .orElse(job.resource() + " is not started");
-        String reason = what + ": its group was given up meanwhile";
+                        .map("address %s was not acquired"::formatted)
+                        .orElse(job.resource() + " was not started");
+        String reason = what + ": its group was released meanwhile";
         context.log(INFO, reason);
         refuse(job, reason);
     }
@@ -337,7 +337,7 @@ public final class AddressMachine {
         } else if (limit.isPresent() && start.heldByHook) {
             context.log(
                     WARN,
-                    "rc.d/status has not ended for %d s; starting resources without it"
+                    "rc.d/status is still running after %d s; starting resources anyway"
                             .formatted(STATUS_HOOK_MAX.toSeconds()));
             pending.values().forEach(it -> it.heldByHook = false);
         }
@@ -357,8 +357,7 @@ public final class AddressMachine {
         for (Vip vip : vips) {
             Optional<String> down = context.host.interfaceDown(vip);
             if (down.isPresent()) {
-                verdicts.put(
-                        vip.id(), ConflictRules.noInterface(vip, down.get(), "that has changed"));
+                verdicts.put(vip.id(), ConflictRules.noInterface(vip, down.get(), "that changes"));
             } else if (context.rules.probe().isEmpty()) {
                 verdicts.put(vip.id(), AddressVerdict.FREE);
             } else {
@@ -403,7 +402,7 @@ public final class AddressMachine {
             AddressVerdict verdict =
                     vip.isPresent() ? verdicts.get(vip.get().id()) : AddressVerdict.FREE;
             if (refused.isPresent()) {
-                refuse(job, "it waits for " + refused.get());
+                refuse(job, "it depends on " + refused.get());
             } else if (verdict instanceof AddressVerdict.Take(Optional<Notice> notice)) {
                 notice.ifPresent(it -> context.emit(new AddressAction.Log(it)));
                 start.sentinel.ifPresent(_ -> probes.shorten(now, job.group()));
@@ -495,7 +494,7 @@ public final class AddressMachine {
 
     // ---- output ----
 
-    /** What is to be done, in order. */
+    /** Returns the pending actions, in order. */
     public List<AddressAction> drain() {
         flushJobs();
         if (!finished.isEmpty()) {

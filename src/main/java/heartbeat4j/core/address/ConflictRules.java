@@ -52,9 +52,10 @@ final class ConflictRules {
     AddressVerdict evaluate(Moment now, GroupName group, Vip vip, ProbeResult result) {
         return switch (result) {
             case ProbeResult.Free _ -> AddressVerdict.FREE;
-            case ProbeResult.NoInterface(String why) -> noInterface(vip, why, "there is one");
+            case ProbeResult.NoInterface(String why) ->
+                    noInterface(vip, why, "an interface is available");
             case ProbeResult.Failed(String why) ->
-                    unverified(now, "nobody could be asked who uses %s: %s".formatted(vip, why));
+                    unverified(now, "cannot probe for address %s: %s".formatted(vip, why));
             case ProbeResult.Proxied(String mac, String on) ->
                     unverified(
                             now,
@@ -66,7 +67,8 @@ final class ConflictRules {
 
     static AddressVerdict noInterface(Vip vip, String why, String when) {
         return new AddressVerdict.Refuse(
-                "address %s has no place here: %s; it is added when %s".formatted(vip, why, when),
+                "address %s has no usable interface: %s; it will be added when %s"
+                        .formatted(vip, why, when),
                 AddressVerdict.Retry.WHEN_INTERFACE_EXISTS);
     }
 
@@ -79,7 +81,7 @@ final class ConflictRules {
         if (now.reached(expiry)) {
             return take(INFO, line);
         }
-        context.log(INFO, line + "; a dead node's lease is waited for");
+        context.log(INFO, line + "; waiting for the lease of a silent peer to expire");
         return new AddressVerdict.Wait(expiry);
     }
 
@@ -97,17 +99,17 @@ final class ConflictRules {
         Optional<Peer> suspect = suspect(it);
         if (suspect.isEmpty()) {
             return probing && !waitIsOver(it, Moment.LONG_AGO)
-                    ? await(it, Moment.LONG_AGO, it.describe("asked for", mac) + " too")
+                    ? await(it, Moment.LONG_AGO, it.describe("being probed", mac) + " too")
                     : usedByOtherHost(it);
         }
-        String who = mac + ", perhaps " + suspect.get().name();
+        String who = mac + ", possibly " + suspect.get().name();
         if (probing || suspect.get().known()) {
             return usedByPeer(it, suspect.get(), who + ", which is dead,");
         }
-        // A peer that was never heard may be serving clients behind a firewall.
+        // A peer that never sent a heartbeat may be serving clients behind a firewall.
         return context.rules.takeOnConflict()
                 ? usedByOtherHost(it)
-                : leave(it.describe("used", who + ", which was never heard here,"));
+                : leave(it.describe("used", who + ", from which no heartbeat was ever received,"));
     }
 
     /** Of the silent peers that the MAC address does not rule out, the last to lose its lease. */
@@ -128,21 +130,24 @@ final class ConflictRules {
         // Only a running daemon keeps an address beyond its lease.
         boolean renewed = !expiry.equals(Moment.LONG_AGO) && context.host.supportsLease(it.vip());
         if (renewed && !context.rules.takeOnConflict()) {
-            return leave(used + ": its daemon lives, though it is not heard");
+            return leave(
+                    used
+                            + " after its lease should have expired: the peer is"
+                            + " probably running, check the heartbeat links");
         }
         double waited = it.now().since(waitingSince.get(it.group())).toMillis() / 1000.0;
         return take(
                 WARN,
-                "address %s is taken although %s still answers for it on %s after %.1f s"
+                "acquiring address %s although %s still answers for it on %s after %.1f s"
                         .formatted(it.vip(), who, it.conflict().on(), waited));
     }
 
     private AddressVerdict usedByOtherHost(Case it) {
         String used = it.describe("used", it.conflict().mac());
         return context.rules.takeOnConflict()
-                ? take(WARN, used + "; it is taken (ha.cf: address_conflict take)")
+                ? take(WARN, used + "; acquiring it anyway (ha.cf: address_conflict take)")
                 : new AddressVerdict.Refuse(
-                        used + "; it is not taken", AddressVerdict.Retry.LIKE_ANY_FAILED_START);
+                        used + "; not acquiring it", AddressVerdict.Retry.LIKE_ANY_FAILED_START);
     }
 
     private boolean waitIsOver(Case it, Moment expiry) {
@@ -157,7 +162,7 @@ final class ConflictRules {
             context.log(
                     WARN,
                     line
-                            + "; it is waited for, at most %d s"
+                            + "; waiting up to %d s for its release"
                                     .formatted(Math.ceilDiv(millis, 1000)));
         }
         return new AddressVerdict.Wait(
@@ -170,11 +175,11 @@ final class ConflictRules {
 
     private static AddressVerdict leave(String line) {
         return new AddressVerdict.Refuse(
-                line + "; it is not taken as long as that answers",
+                line + "; not acquiring it while that host answers",
                 AddressVerdict.Retry.WHEN_UNUSED);
     }
 
-    /** Long ago for a peer that is heard, has shut down cleanly, or has no lease. */
+    /** Long ago for a peer that is not silent, has shut down cleanly, or has no lease. */
     private Moment leaseExpiry(Moment now, Peer peer) {
         return silent(now, peer) && !peer.departed()
                 ? peer.addressesGone().map(peer.lastStatus()::plus).orElse(Moment.LONG_AGO)

@@ -136,7 +136,7 @@ final class LeaseRenewal {
         long age = entry.renewedAt.map(at -> now.since(at).toSeconds()).orElse(0L);
         // The kernel counts whole seconds, and the first lifetime may be one second shorter.
         boolean expired = seconds.isPresent() && age >= Math.max(1, seconds.getAsInt() - 1);
-        String cause = expired ? whyExpired(entry) : "another program has removed it from " + from;
+        String cause = expired ? whyExpired(entry) : "another program removed it from " + from;
         entry.enter(State.ABSENT);
         entry.unrenewable = entry.renewalError.isPresent();
         entry.losses++;
@@ -144,8 +144,8 @@ final class LeaseRenewal {
     }
 
     private String whyExpired(AddressEntry entry) {
-        String stalled = "this node stood still or was too busy to refresh it";
-        return "its lease of %d s was over: %s"
+        String stalled = "this node stalled or was too busy to renew it";
+        return "its lease of %d s expired: %s"
                 .formatted(seconds.getAsInt(), entry.renewalError.orElse(stalled));
     }
 

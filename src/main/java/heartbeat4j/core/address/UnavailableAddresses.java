@@ -77,12 +77,12 @@ final class UnavailableAddresses {
         Skipped it = skipped.computeIfAbsent(vip.id(), _ -> new Skipped(vip, group));
         it.reason =
                 result.complaint().isEmpty()
-                        ? "its script ended with code " + result.exitCode()
+                        ? "its script exited with code " + result.exitCode()
                         : result.complaint();
         it.nextProbe = now.plus(PAUSE.multipliedBy(1L << it.failures));
         it.failures = Math.min(it.failures + 1, DOUBLINGS_MAX);
         it.available = false;
-        String line = "group %s goes on without its address %s (ha.cf: dual_stack any): %s";
+        String line = "group %s continues without its address %s (ha.cf: dual_stack any): %s";
         context.log(ERROR, line.formatted(group, vip, it.reason));
         return true;
     }
@@ -157,16 +157,16 @@ final class UnavailableAddresses {
                     if (result.noHostFound() && it.vip().id().equals(vip.id())) {
                         String because =
                                 it.inUse()
-                                        ? "nobody answers for its address %s any more"
+                                        ? "no other host answers for its address %s any more"
                                                 .formatted(vip)
-                                        : "there is an interface for its address " + vip;
+                                        : "an interface is now available for its address " + vip;
                         context.report(new Event.ObstacleGone(group, because));
                     }
                 });
         Skipped it = skipped.get(vip.id());
         if (it != null && (result.noHostFound() || result instanceof ProbeResult.Failed)) {
             it.available = true;
-            String how = "the group had to start without it, and it can be had now";
+            String how = "the group started without it, and it can now be added";
             context.report(new Event.AddressLost(it.group, vip.address(), how, false));
         }
     }

@@ -27,9 +27,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Knows what this node has found of all that it watches, and how fit it is for each group. */
+/** Tracks the results of this node's health checks and derives its health for each group. */
 public final class Checks {
-    /** One that has not answered by then may never do: nobody waits for it any more. */
+    /** How long the first result of a check is awaited; after that it may never come. */
     private static final Duration ANSWER_MAX = Duration.ofMinutes(1);
 
     private final ResourceTable resources;
@@ -41,7 +41,7 @@ public final class Checks {
     private Colocation colocation = Colocation.NONE;
     private List<GroupName> failedStarts = List.of();
 
-    /** What is known of one check; before its first answer it speaks against nothing. */
+    /** The state of one check; before its first result it carries no penalty. */
     private static final class Found {
         Check check;
         Optional<Boolean> good = Optional.empty();
@@ -70,15 +70,13 @@ public final class Checks {
         setRules(now, rules);
     }
 
-    /** What is known of a check stays known when a line beside its name changes. */
+    /** Applies a reload; a check that keeps its name keeps its state. */
     public void setRules(Moment now, HealthRules rules) {
         ordered = rules.checks();
         arrange(now);
     }
 
-    /**
-     * The interfaces of floating addresses; one that a line of ha.cf names is judged as it says.
-     */
+    /** Sets the implicit interface checks; a check of the same name in ha.cf overrides one. */
     public void watch(Moment now, Event.AddressInterfaces known) {
         interfaces = known.checks();
         arrange(now);
@@ -111,11 +109,11 @@ public final class Checks {
         }
     }
 
-    /** The first answer decides; after that as many in a row as ha.cf says. */
+    /** Records a result. The first sets the state; later changes need fall or rise in a row. */
     public void answered(Moment now, Event.CheckAnswered answer) {
         Found found = board.get(answer.name());
         if (found == null) {
-            // It was under way when a reload took its line away.
+            // A reload removed the check while it was running.
             return;
         }
         found.words = answer.words();
@@ -140,18 +138,19 @@ public final class Checks {
             return;
         }
         String times =
-                first ? "at its first answer" : found.row == 1 ? "" : found.row + " times in a row";
+                first ? "on its first run" : found.row == 1 ? "" : found.row + " times in a row";
         outbox.decide(
                 answer.good() ? INFO : WARN,
-                "check %s is %s".formatted(answer.name(), answer.good() ? "good again" : "bad"),
+                "Health check %s %s"
+                        .formatted(answer.name(), answer.good() ? "has recovered" : "is failing"),
                 answer.words().isEmpty() || times.isEmpty()
                         ? answer.words() + times
                         : answer.words() + ", " + times);
     }
 
     /**
-     * What hits all nodes at once is found a little earlier by one of them: nothing is given to a
-     * node before it knows.
+     * Whether a check has no result yet, or has begun to fail. One node notices a cluster-wide
+     * fault slightly before the others, so no group is moved to a node that is still undecided.
      */
     public boolean undecided(Moment now) {
         for (Found found : board.values()) {
@@ -163,7 +162,7 @@ public final class Checks {
         return false;
     }
 
-    /** It has addresses, and none of them is on an interface that leads anywhere. */
+    /** Whether the group has virtual IPs and the checks of all their interfaces fail. */
     boolean unreachable(GroupName group) {
         List<Check> its = interfaces.stream().filter(check -> check.concerns(group)).toList();
         return !its.isEmpty() && its.stream().allMatch(check -> board.get(check.name()).bad());
@@ -193,7 +192,7 @@ public final class Checks {
         return colocation.affectedBy(failed);
     }
 
-    /** How much worse this node is by what is bad now. */
+    /** This node's penalty from the checks and monitors that are failing now. */
     public HealthPenalty points() {
         Set<GroupName> unfit = new TreeSet<>(resources.ailing().keySet());
         unfit.addAll(colocatedFailures(unfit).keySet());
@@ -236,7 +235,7 @@ public final class Checks {
                 : HealthPenalty.sum(points, check.weight().getAsInt());
     }
 
-    /** Why this node should not have a group at all, a clause; as things are now. */
+    /** For each group, why this node is currently unhealthy for it, as a clause. */
     public Function<GroupName, Optional<String>> unfit() {
         HealthPenalty now = points(resources.ailing().keySet());
         return group ->
@@ -245,12 +244,12 @@ public final class Checks {
                         : Optional.empty();
     }
 
-    /** What speaks against this node for a group, a clause; empty when nothing does. */
+    /** The failures that count against this node for a group, as a clause; empty if none. */
     public String against(GroupName group) {
         List<String> reasons = new ArrayList<>();
         for (Found found : board.values()) {
             if (found.badFor(group)) {
-                reasons.add("check %s is bad".formatted(found.check.name()));
+                reasons.add("health check %s is failing".formatted(found.check.name()));
             }
         }
         resources.ailing(group).ifPresent(reasons::add);

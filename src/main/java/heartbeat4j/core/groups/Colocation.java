@@ -15,7 +15,7 @@ import java.util.TreeMap;
 
 /**
  * The groups that are owned separately but fail over together: those with the same order of nodes.
- * A failure of one makes the node unfit for all, so placement chooses the same node for each.
+ * A failure of one makes the node unhealthy for all, so placement chooses the same node for each.
  */
 final class Colocation {
     static final Colocation NONE = new Colocation(new TreeMap<>());

@@ -36,15 +36,15 @@ import java.util.stream.Stream;
 
 /**
  * Detects haresources mismatches between nodes, and holds back starts that are unsafe during one.
- * Nodes tell each other sides or group names, which mean the same only then. While the files
- * differ, each tells besides which resources may run there and which it wants, and starts none that
- * another one may run, nor any that the others have not heard it wants.
+ * Resource sets and group names are comparable only when the files match, so during a mismatch each
+ * node also advertises its possibly running and its desired resources. A resource may start only if
+ * no peer may be running it and the peers have acknowledged the intent to start it.
  */
 public final class ConfigConsistency {
     /**
-     * What was heard of that node last.
+     * The relevant part of a peer's last heartbeat.
      *
-     * @param alike its files say the same as ours: found out once, for it is asked in every step
+     * @param alike its checksums equal this node's; cached, because every step needs it
      */
     private record Heard(
             Generation life,
@@ -57,14 +57,14 @@ public final class ConfigConsistency {
         }
     }
 
-    /** What is to be thought of a difference. */
+    /** The format of a mismatch warning. */
     private static final String NORMAL =
-            "%s; while the files are being changed that is normal for a minute";
+            "%s; this is expected only while a change is being rolled out";
 
-    /** Asked for in every step. */
+    /** The modes by checksum; precomputed, because every step needs them. */
     private static final NavigableMap<String, GroupMoves> MOVES = movesBySum();
 
-    /** So many groups are named; the others are counted. */
+    /** How many groups a warning names; the rest are counted. */
     private static final int NAMED_MAX = 3;
 
     private final Collection<Peer> peers;
@@ -89,7 +89,7 @@ public final class ConfigConsistency {
         read(policy);
     }
 
-    /** What belonged to others until now may still run there, where nobody tells. */
+    /** Applies a reload. A peer without checksums may still run resources that were its own. */
     public void setPolicy(Policy changed) {
         Set<String> ownNow = sums(changed, true);
         theirs.retainAll(ownNow);
@@ -120,9 +120,9 @@ public final class ConfigConsistency {
                         .toList());
     }
 
-    // ---- what others say ----
+    // ---- peers' reports ----
 
-    /** Only the newest heartbeat of that node counts. */
+    /** Records a message if it is the peer's newest heartbeat. */
     public void heard(Peer peer, Message message) {
         if (message.body() instanceof Body.Status status
                 && message.header().sequence() == peer.lastStatusSequence()) {
@@ -157,7 +157,7 @@ public final class ConfigConsistency {
         return others;
     }
 
-    /** Of those that live; asked several times in every step. */
+    /** Whether any live peer matches; called several times per step. */
     private boolean any(Predicate<Peer> rule) {
         for (Peer peer : members) {
             if (!peer.dead() && !peer.leaves() && rule.test(peer)) {
@@ -172,7 +172,7 @@ public final class ConfigConsistency {
                 .filter(word -> word.life().equals(peer.generation()));
     }
 
-    /** Its last heartbeat reports another haresources. */
+    /** Whether the peer's last heartbeat reports a different haresources. */
     public boolean differs(Peer peer) {
         return said(peer)
                 .filter(word -> !word.alike())
@@ -191,7 +191,7 @@ public final class ConfigConsistency {
                 && !said.get(kind).equals(sums.get(kind));
     }
 
-    /** How that node would move groups; absent before the first heartbeat of its life. */
+    /** The peer's mode of moving groups; absent before the first heartbeat of its generation. */
     public Optional<GroupMoves> moves(Peer peer) {
         return said(peer)
                 .map(
@@ -209,18 +209,18 @@ public final class ConfigConsistency {
         return moves;
     }
 
-    /** It says nothing of its files, and lives as it did before ours changed. */
+    /** Whether the peer advertises no checksums and has not restarted since the last reload. */
     private boolean keepsSilent(Peer peer) {
         boolean silent = said(peer).filter(word -> !word.files().sums().isEmpty()).isEmpty();
         return silent && peer.generation().equals(before.get(peer.name()));
     }
 
-    /** Another node does not tell what it has read, and lives as it did before ours changed. */
+    /** Whether any live peer advertises no checksums and has not restarted since the reload. */
     boolean silence() {
         return any(this::keepsSilent);
     }
 
-    /** Another node says that it may run that group. */
+    /** Whether a live peer reports that it may run the group. */
     boolean occupied(GroupName group) {
         return others().stream()
                 .flatMap(peer -> said(peer).stream())
@@ -233,19 +233,19 @@ public final class ConfigConsistency {
         return sums.get(ConfigDigest.GROUPS);
     }
 
-    /** All others that live have read the same haresources. */
+    /** Whether all live peers have read the same haresources. */
     public boolean agreed() {
         return !any(peer -> differs(peer) || keepsSilent(peer));
     }
 
-    /** There are others, and all their files say what ours say, to programs like this one. */
+    /** Whether there are live peers, and all are heartbeat4j nodes with identical checksums. */
     public boolean alike() {
         return sums.containsKey(ConfigDigest.MOVES)
                 && any(_ -> true)
                 && !any(peer -> said(peer).filter(Heard::alike).isEmpty());
     }
 
-    /** All have read the same haresources, and run what it says: nothing of ours has to wait. */
+    /** Whether all nodes have read and applied the same haresources, so that no start must wait. */
     boolean complete() {
         return agreed()
                 && !any(peer -> said(peer).flatMap(word -> word.files().held()).isPresent());
@@ -267,7 +267,7 @@ public final class ConfigConsistency {
                 });
     }
 
-    /** Why that resource must not be started here now, a clause. */
+    /** Why the resource must not be started here now, as a clause. */
     Optional<String> elsewhere(Resource resource) {
         for (Peer peer : others()) {
             for (String sum : checksums(resource)) {
@@ -284,7 +284,7 @@ public final class ConfigConsistency {
         if (keepsSilent(peer)) {
             return theirs.contains(sum)
                     ? Optional.of(
-                            "it was %s's until haresources changed here; restart heartbeat there"
+                            "it belonged to %s before the reload; restart heartbeat there"
                                     .formatted(peer.name()))
                     : Optional.empty();
         }
@@ -294,38 +294,39 @@ public final class ConfigConsistency {
         }
         Heard word = last.get();
         if (word.ourBeat() == 0 && word.voice().isPresent()) {
-            // It receives nothing from this node, so it cannot be asked. The ownership rules hold
-            // back all starts while such a peer may run anything by another file.
+            // The peer receives nothing from this node, so it cannot acknowledge. The ownership
+            // rules hold back all starts while such a peer may run anything under another file.
             return Optional.empty();
         }
         if (word.ourBeat() <= changedAfter && changedAfter > 0) {
-            return Optional.of(peer.name() + " is to hear of the changed haresources first");
+            return Optional.of(peer.name() + " has not yet acknowledged the changed haresources");
         }
         if (!differs(peer)) {
-            // It may still have to stop what the file has taken from it.
+            // The peer may still have to stop a resource that the new file has taken from it.
             return word.files().held().filter(held -> Held.names(held.runs(), sum)).isPresent()
-                    ? Optional.of(peer.name() + " stops it first")
+                    ? Optional.of(peer.name() + " must stop it first")
                     : Optional.empty();
         }
         if (word.files().held().isEmpty()
                 || word.ourBeat() < toldFrom.getOrDefault(sum, Long.MAX_VALUE)) {
             return Optional.of(
-                    "%s has another haresources and is asked first".formatted(peer.name()));
+                    "%s has a different haresources and has not yet acknowledged the start"
+                            .formatted(peer.name()));
         }
         Held held = word.files().held().get();
         boolean theirTurn = peer.name().compareTo(policy.self()) < 0;
         boolean busy = Held.names(held.runs(), sum) || (theirTurn && Held.names(held.wants(), sum));
         return busy
-                ? Optional.of("%s has it by its own haresources".formatted(peer.name()))
+                ? Optional.of("%s claims it under a different haresources".formatted(peer.name()))
                 : Optional.empty();
     }
 
-    /** Its haresources differs, and it has yet to notice that and list its resources. */
+    /** Whether the peer's haresources differs and it has not yet listed its resources. */
     public boolean owesResources(Peer peer) {
         return differs(peer) && said(peer).orElseThrow().files().held().isEmpty();
     }
 
-    /** Those of these resources that are meant for one node, and that the peer runs and keeps. */
+    /** Selects the resources that are meant for one node and that the peer runs and keeps. */
     public List<Resource> alsoActiveOn(Peer peer, List<Resource> resources) {
         Optional<Held> held = said(peer).flatMap(word -> word.files().held());
         return resources.stream()
@@ -361,7 +362,7 @@ public final class ConfigConsistency {
         };
     }
 
-    // ---- what this node says ----
+    // ---- this node's report ----
 
     public ConfigDigest words(ResourceTable resources) {
         if (resources.changing() || any(this::differs)) {
@@ -384,7 +385,7 @@ public final class ConfigConsistency {
         return sums;
     }
 
-    /** A heartbeat has gone out with these words. */
+    /** Records that a heartbeat with this digest was sent. */
     public void sent(ConfigDigest files, long beat) {
         lastBeat = beat;
         SortedSet<String> told = new TreeSet<>();
@@ -394,9 +395,9 @@ public final class ConfigConsistency {
         told.forEach(sum -> toldFrom.putIfAbsent(sum, beat));
     }
 
-    // ---- what operators see ----
+    // ---- messages for operators ----
 
-    /** Says once what differs, and once that it is over. */
+    /** Logs each mismatch once, and logs when none is left. */
     public void news(Outbox outbox) {
         List<String> now = differences();
         if (now.equals(told)) {
@@ -406,12 +407,12 @@ public final class ConfigConsistency {
                 .filter(line -> !told.contains(line))
                 .forEach(line -> outbox.announce(WARN, line));
         if (now.isEmpty()) {
-            outbox.announce(INFO, "The files of all live nodes say the same again.");
+            outbox.announce(INFO, "The configuration now matches on all live nodes.");
         }
         told = now;
     }
 
-    /** What differs from other nodes' files, a sentence for each. */
+    /** The mismatches with peers' files, one sentence each. */
     public List<String> differences() {
         List<String> all = new ArrayList<>();
         for (Peer peer : others()) {
@@ -428,10 +429,10 @@ public final class ConfigConsistency {
                 .filter(kind -> differs(files.sums(), kind))
                 .forEach(kinds::add);
         if (kinds.contains(ConfigDigest.GROUPS)) {
-            // It may follow from haresources.
+            // The default mode is derived from haresources.
             kinds.remove(ConfigDigest.MOVES);
         }
-        // Which lines differ is told with the next heartbeat.
+        // The peer lists its lines only with its next heartbeat.
         if (kinds.remove(ConfigDigest.GROUPS) && files.held().isPresent()) {
             String lines = lines(files.held().get());
             all.add(
@@ -444,7 +445,7 @@ public final class ConfigConsistency {
         }
     }
 
-    /** Those that only this node has; the other one names its own. */
+    /** Names the lines that only this node has; the peer logs its own. */
     private String lines(Held held) {
         List<String> names =
                 lines.entrySet().stream()
@@ -454,6 +455,8 @@ public final class ConfigConsistency {
         String first = String.join(", ", names.subList(0, Math.min(NAMED_MAX, names.size())));
         String more =
                 names.size() > NAMED_MAX ? " and %d more".formatted(names.size() - NAMED_MAX) : "";
-        return names.isEmpty() ? "it has a line that is not here" : "the line of " + first + more;
+        return names.isEmpty()
+                ? "the peer has a line that is missing here"
+                : "the line of " + first + more;
     }
 }

@@ -20,24 +20,24 @@ public final class FailbackSchedule {
     }
 
     public void setRules(HealthRules changed) {
-        // New hours have not begun before somebody says so.
+        // A new window is closed until an event reports it open.
         open &= rules.failbackHours().isPresent();
         rules = changed;
     }
 
-    /** The hours have begun, or are over. */
+    /** Records that the failback window has opened or closed. */
     public void window(boolean isOpen) {
         open = isOpen;
     }
 
     /**
-     * Why groups do not go home now.
+     * Why failback is deferred now; empty if it is allowed.
      *
-     * @param wellSince since then that node has been no worse than the one that holds them
+     * @param wellSince since when the preferred node has been at least as healthy as the owner
      */
     public Optional<String> held(Moment now, NodeName home, Moment wellSince) {
         if (rules.failbackHours().isPresent() && !open) {
-            return rules.failbackHours().map(hours -> "held: groups go home between " + hours);
+            return rules.failbackHours().map(hours -> "failback is allowed only between " + hours);
         }
         Moment from = wellSince.plus(rules.preemptDelay());
         if (now.reached(from)) {
@@ -45,7 +45,7 @@ public final class FailbackSchedule {
         }
         Duration left = from.since(now).plusMillis(999);
         return Optional.of(
-                "held %d s more: groups go home when %s has been well for %s"
+                "failback is delayed for another %d s, until %s has been healthy for %s"
                         .formatted(left.toSeconds(), home, Formats.round(rules.preemptDelay())));
     }
 

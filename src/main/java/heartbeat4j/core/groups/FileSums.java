@@ -20,11 +20,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Sums over the meaning of what the nodes' files must agree in. Comments, the order of lines and
- * how an address is written do not count, nor what belongs to one node alone.
+ * Checksums of the settings that must match on all nodes. Comments, line order, the spelling of an
+ * address and node-local settings do not affect them.
  */
 public final class FileSums {
-    /** Of 64 letters each: enough for some thousand resources. */
+    /** Base64 characters per checksum: enough for a few thousand resources. */
     private static final int LETTERS = 6;
 
     private FileSums() {}
@@ -39,7 +39,7 @@ public final class FileSums {
                         "%s %s %s"
                                 .formatted(
                                         timing.keepalive(), timing.deadtime(), timing.initdead())));
-        // Among more than two, their order says who follows whom.
+        // With more than two nodes, their order determines the successor.
         List<NodeName> nodes =
                 policy.nodes().size() > 2
                         ? policy.nodes()
@@ -55,8 +55,8 @@ public final class FileSums {
             sums.put(ConfigDigest.MOVES, sum(policy.moves().advertised().name()));
         }
         if (policy.nodes().size() > 2 && limitsSpreading(policy)) {
-            // Nodes spread groups only while all sums are equal. This one stops a release that
-            // would spread every line, and is not reported there as a difference.
+            // Nodes spread groups only while all checksums match. This one stops an earlier release
+            // that would spread every line, and is not reported there as a mismatch.
             sums.put("colocation", sum(policy.moves().name()));
         }
         return sums;
@@ -82,7 +82,7 @@ public final class FileSums {
         return policy.groups().stream().map(group -> line(policy, group)).toList();
     }
 
-    /** Among more than two nodes they vote on a group by its name, as it is written. */
+    /** With more than two nodes, votes name a group as written, so its spelling counts. */
     static String line(Policy policy, Group group) {
         String nodes = group.order().stream().map(NodeName::text).collect(Collectors.joining(","));
         String name = policy.nodes().size() > 2 ? group.name().text() : "";
@@ -100,7 +100,7 @@ public final class FileSums {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
             return Base64.getUrlEncoder().encodeToString(digest).substring(0, LETTERS);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("the JVM lacks SHA-256", e);
         }
     }
 }

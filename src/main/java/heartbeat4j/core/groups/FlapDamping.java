@@ -9,9 +9,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Holds the moves of a group that nobody needs while it has moved too often. Each move adds one to
- * its penalty, which halves in half of the period. From so many moves in one period on the group is
- * held, until its penalty is down to one.
+ * Suppresses the optional moves of a group that has moved too often. Each move adds one to its
+ * penalty, which halves in half the period. Once the limit of moves per period is reached, the
+ * group is held until the penalty has decayed to one.
  */
 public final class FlapDamping {
     private static final double REUSE = 1;
@@ -22,7 +22,7 @@ public final class FlapDamping {
     private Moment heldUntil = Moment.LONG_AGO;
     private int counted;
 
-    /** The group has come here or gone from here, whoever wanted it. */
+    /** Records a move of the group to or from this node, whatever its cause. */
     public void moved(Moment now, FlapLimit limit) {
         if (limit.off()) {
             return;
@@ -45,7 +45,7 @@ public final class FlapDamping {
             return 0;
         }
         double lives = now.since(penaltyAt).toNanos() / (double) limit.halfLife().toNanos();
-        // The strict one: every machine and every run of the simulator must agree.
+        // StrictMath gives the same result on every machine and in every simulation run.
         return penalty * StrictMath.pow(0.5, lives);
     }
 
@@ -62,13 +62,13 @@ public final class FlapDamping {
         return held(now, limit) ? heldUntil : Moment.NEVER;
     }
 
-    /** Empty while nothing is held. */
+    /** The explanation for operators; empty while the group is not held. */
     public String words(Moment now, FlapLimit limit) {
         if (!held(now, limit)) {
             return "";
         }
         long seconds = heldUntil.since(now).plusMillis(999).toSeconds();
-        return "held %d s more: %d moves in %s"
+        return "flap damping holds it for another %d s, after %d moves in %s"
                 .formatted(seconds, counted, Formats.round(limit.period()));
     }
 }

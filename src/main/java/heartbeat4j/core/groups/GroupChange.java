@@ -10,9 +10,7 @@ import heartbeat4j.core.step.Outbox;
 
 import java.util.List;
 
-/**
- * Follows a changed haresources with one group: its line, and what comes from or goes to others.
- */
+/** Applies a haresources change to one group, including resources that move between groups. */
 final class GroupChange {
     private final boolean leftRunning;
     private final GroupLine line;
@@ -37,7 +35,7 @@ final class GroupChange {
         this.outbox = outbox;
     }
 
-    /** What runs is changed as soon as the scripts are at rest; all else counts at once. */
+    /** Sets the new line. It applies at once to a stopped, idle group; otherwise when idle. */
     void want(Group changed, List<Monitor> changedMonitors) {
         monitors = changedMonitors;
         if (!changed.equals(line.wanted())) {
@@ -47,12 +45,12 @@ final class GroupChange {
         alignMonitors();
     }
 
-    /** A group that stops takes its wanted line, in which its resources have other positions. */
+    /** Updates the monitors' indexes, which change when the group adopts its wanted line. */
     void alignMonitors() {
         services.setRules(line.here().resources(), monitors);
     }
 
-    /** Takes the wanted line, if that is due; returns whether something of it is to be started. */
+    /** Adopts the wanted line if that is due; returns whether a resource has to be started. */
     boolean grow(Moment now) {
         List<Resource> before = line.here().resources();
         boolean more = line.grow(now, scripts.states().unproven());
@@ -62,12 +60,12 @@ final class GroupChange {
         return more;
     }
 
-    /** Something of it may be running here, as far as is known before its scripts were asked. */
+    /** Whether a resource may be running here; before the first probe, the marker decides. */
     boolean holds() {
         return standing.mayRun() || (leftRunning && standing.is(GroupState.UNKNOWN));
     }
 
-    /** Nothing is under way here, so that a resource may change its line. */
+    /** Whether no operation is in progress, so that a resource may move to another group. */
     boolean atRest() {
         return switch (standing.state()) {
             case RUNNING, STOPPED, FAILED, BLOCKED -> !scripts.busy();
@@ -76,22 +74,24 @@ final class GroupChange {
         };
     }
 
-    /** All of its line was started here, or is being started. */
+    /** Whether the group is fully started, or is in a state other than running. */
     boolean sure() {
         return standing.complete() || !standing.is(GroupState.RUNNING);
     }
 
-    /** What runs here belongs to another line now. */
+    /** Removes running resources that now belong to another group. */
     void give(List<Resource> moved) {
-        remain(line.drop(moved, List.of()), "its resources belong to another group now");
+        remain(line.drop(moved, List.of()), "its resources now belong to another group");
     }
 
-    /** These have stopped, and those have not. */
+    /** Records which resources have stopped and which have failed to. */
     void stopped(List<Resource> stopped, List<Resource> stuck) {
-        remain(line.drop(stopped, stuck), "its line in haresources has nothing of what ran");
+        remain(
+                line.drop(stopped, stuck),
+                "none of its running resources remains in its haresources line");
     }
 
-    /** That resource runs here, and belongs to this line now. */
+    /** Adopts a running resource from another group. */
     void receive(Resource resource, GroupChange from) {
         boolean alone = !standing.mayRun();
         scripts.states().assumeActive(resource);
@@ -99,7 +99,8 @@ final class GroupChange {
         boolean started = from.standing.complete() && !from.line.unstarted(resource);
         standing.complete(started && (standing.complete() || alone));
         if (alone) {
-            standing.enter(GroupState.RUNNING, "its resources ran here as part of another group");
+            standing.enter(
+                    GroupState.RUNNING, "its resources were already running here in another group");
         }
         remain(true, "");
     }

@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The members of one group that may run here, as they were written when they were started, beside
- * the line of haresources that is wanted now. What is the same in both is not touched.
+ * The current and the wanted haresources line of one group. The current line lists the resources
+ * that may run here, as written when they were started. Resources in both lines are not touched.
  *
  * <pre>
  * here:   a b c      surplus: b, stopped first     missing: d, started then
@@ -42,20 +42,20 @@ final class GroupLine {
         wanted = line;
     }
 
-    /** What its scripts are run for. */
+    /** The current line, for which the scripts are run. */
     Group here() {
         return here;
     }
 
-    /** What haresources wants of it now. */
+    /** The line that haresources now specifies. */
     Group wanted() {
         return wanted;
     }
 
     /**
-     * The line has changed.
+     * Sets the wanted line.
      *
-     * @param free nothing of the group runs here, so that the new line counts at once
+     * @param free none of the group's resources runs here, so the new line applies immediately
      */
     void want(Group line, boolean free) {
         if (!line.equals(wanted)) {
@@ -68,7 +68,7 @@ final class GroupLine {
             added = List.of();
             unstarted.clear();
         } else if (!here.order().equals(line.order())) {
-            // The node to which it belongs may change while it runs.
+            // The group's nodes may change while it runs.
             here = new Group(here.name(), line.order(), here.resources());
         }
         compare();
@@ -88,14 +88,14 @@ final class GroupLine {
         return line.resources().stream().anyMatch(resource::same);
     }
 
-    /** Something is to be stopped or started now, and not only after a failure. */
+    /** Whether a stop or start is pending, not counting retries after a failure. */
     boolean pending() {
         return changed
                 && ((stopFrom.equals(Moment.LONG_AGO) && !surplus().isEmpty())
                         || (startFrom.equals(Moment.LONG_AGO) && !missing().isEmpty()));
     }
 
-    /** Places of what is to be stopped now, right to left. */
+    /** The indexes of the resources to stop now, right to left. */
     List<Integer> toStop(Moment now) {
         return changed && now.reached(stopFrom) ? surplus() : List.of();
     }
@@ -108,13 +108,13 @@ final class GroupLine {
         startFrom = from;
     }
 
-    /** The next {@link #grow} starts it like a resource that was added. */
+    /** Makes the next {@link #grow} start the resource as if it had been added. */
     void notStarted(Resource resource) {
         unstarted.add(resource);
         compare();
     }
 
-    /** Leaves what was being added to the next {@link #grow}; returns false if nothing was. */
+    /** Defers the current additions to the next {@link #grow}; returns false if there are none. */
     boolean postpone() {
         boolean wasGrowing = growing();
         unstarted.addAll(added);
@@ -132,29 +132,29 @@ final class GroupLine {
                         .toList();
     }
 
-    /** It is a member, but may not have been started. */
+    /** Whether the resource is a member that may not have been started. */
     boolean unstarted(Resource resource) {
         return unstarted.contains(resource);
     }
 
-    /** When a failed change is due again. */
+    /** When a failed change is to be retried. */
     Moment wakeAt() {
         Moment stop = changed && !surplus().isEmpty() ? stopFrom : Moment.NEVER;
         return changed && !missing().isEmpty() ? Moment.earlier(stop, startFrom) : stop;
     }
 
-    /** All places from the last one to that. */
+    /** The indexes from the last resource down to the given one. */
     List<Integer> downTo(int at) {
         int last = here.resources().size() - 1;
         return IntStream.rangeClosed(at, last).mapToObj(i -> last - (i - at)).toList();
     }
 
-    /** Places of its addresses, right to left. */
+    /** The indexes of the addresses, right to left. */
     List<Integer> addresses() {
         return downTo(0).stream().filter(i -> isAddress(here.resources().get(i))).toList();
     }
 
-    /** Places of what runs here and is not wanted any more, right to left. */
+    /** The indexes of the resources that the wanted line no longer has, right to left. */
     private List<Integer> surplus() {
         return downTo(0).stream().filter(i -> !names(wanted, here.resources().get(i))).toList();
     }
@@ -167,7 +167,7 @@ final class GroupLine {
     }
 
     /**
-     * Takes the wanted order, and what is missing with it; returns whether something is.
+     * Adopts the wanted order and adds the missing resources; returns whether there are any.
      *
      * @param unproven members that may never have been started: nothing is added on top of them
      */
@@ -185,25 +185,25 @@ final class GroupLine {
         for (Resource resource : wanted.resources()) {
             next.add(here.resources().stream().filter(resource::same).findFirst().orElse(resource));
         }
-        // What could not be stopped stays known.
+        // A resource that failed to stop stays in the line.
         here.resources().stream().filter(r -> !names(wanted, r)).forEach(next::add);
         here = new Group(here.name(), here.order(), next);
         compare();
         return growing();
     }
 
-    /** Only what was added is looked at and started. */
+    /** Whether resources are being added, so that only those are checked and started. */
     boolean growing() {
         return !added.isEmpty();
     }
 
-    /** All of it is looked at, or has been started. */
+    /** Ends the addition: later checks and starts cover the whole line. */
     void whole() {
         addressRemoved = false;
         added = List.of();
     }
 
-    /** The next place from there on that is to be looked at; the size when there is none. */
+    /** The next index to check, starting at the given one; the line's size if there is none. */
     int next(int from) {
         int at = from;
         while (at < here.resources().size() && unchanged(at) && !followsReplacedAddress(at)) {
@@ -228,7 +228,7 @@ final class GroupLine {
         return AddressArgument.of(resource).isPresent();
     }
 
-    /** Places of what was added, from there to the left. */
+    /** The indexes of the added resources, from the given one leftwards. */
     List<Integer> addedDownFrom(int at) {
         return IntStream.rangeClosed(0, at)
                 .map(i -> at - i)
@@ -238,10 +238,10 @@ final class GroupLine {
     }
 
     /**
-     * These have stopped or belong to another group, and what else was added is not started;
-     * returns false when nothing is left, and then knows the wanted line only.
+     * Removes resources that have stopped or moved to another group, and cancels the other
+     * additions. If none is left, adopts the wanted line and returns false.
      *
-     * @param stuck what did not stop
+     * @param stuck the resources that failed to stop
      */
     boolean drop(List<Resource> gone, List<Resource> stuck) {
         List<Resource> rest = new ArrayList<>(here.resources());
@@ -256,7 +256,7 @@ final class GroupLine {
         return !rest.isEmpty();
     }
 
-    /** A resource that runs here has come from another line; alone, or beside what runs. */
+    /** Adopts a running resource from another line, as the only member or as a further one. */
     void receive(Resource resource, List<NodeName> order, boolean alone) {
         List<Resource> all = new ArrayList<>(alone ? List.of() : here.resources());
         if (all.stream().noneMatch(resource::same)) {

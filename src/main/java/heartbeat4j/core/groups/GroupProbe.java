@@ -44,7 +44,7 @@ final class GroupProbe {
         return requested.isPresent();
     }
 
-    /** The calls so far belong to the present request. */
+    /** Whether the calls so far belong to the current request. */
     boolean begun() {
         return begun;
     }
@@ -86,17 +86,17 @@ final class GroupProbe {
         return ResourceIdentity.of(resource).kind() == kind;
     }
 
-    /** A status said in so many words that its resource runs. */
+    /** Whether a status call explicitly reported a running resource. */
     boolean found() {
         return found;
     }
 
-    /** A status showed neither that, nor that its resource is stopped. */
+    /** Whether a status call reported neither running nor stopped. */
     boolean inconclusive() {
         return !inconclusive.isEmpty();
     }
 
-    /** Of those, storage counts as active until a stop succeeds. */
+    /** Storage with an inconclusive status, which counts as active until a stop succeeds. */
     List<Resource> doubtfulStorage() {
         return inconclusive.stream().filter(it -> is(it, ResourceIdentity.Kind.STORAGE)).toList();
     }

@@ -34,9 +34,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Works off the difference between what is wanted of one group and what its scripts have achieved:
- * one script at a time, started left to right, stopped right to left. Built-in addresses that stand
- * side by side count as one.
+ * The state machine that brings one group to its target state. It runs one script at a time,
+ * starting left to right and stopping right to left. Adjacent built-in addresses count as one.
  *
  * <pre>
  * UNKNOWN --status of the first--> STOPPED | RUNNING
@@ -47,19 +46,18 @@ import java.util.function.Supplier;
  * RUNNING --its line has changed--> STOPPING what was taken out --> STARTING what was added
  * STARTING, RUNNING --ownership lost--> the running call is aborted --> STOPPING
  * STOPPED --probed after maintenance, found--> RUNNING --probed, all gone--> STOPPING
- * FAILED, BLOCKED: tried again after RETRY, and at once when the wish changes
+ * FAILED, BLOCKED: retried after RETRY, and at once when the target state changes
  * </pre>
  */
 public final class GroupRunner {
-    /** Between two tries to start a failed group, or to stop a blocked one. */
+    /** The interval between attempts to start a failed group or to stop a blocked one. */
     public static final Duration RETRY = Duration.ofSeconds(60);
 
     /** Between status calls for an unmonitored resource whose status is unknown. */
     static final Duration RECHECK = Duration.ofSeconds(10);
 
-    private static final String CHANGED = "its line in haresources has changed";
-
-    private static final String CUT_OFF = "its interface leads nowhere, and no other node is heard";
+    private static final String CHANGED = "its haresources line has changed";
+    private static final String CUT_OFF = "its interface is down and no peer is reachable";
 
     private final Outbox outbox;
     private final boolean leftRunning;
@@ -81,9 +79,7 @@ public final class GroupRunner {
     /** Part of the line is held back, because a node with another haresources may run it. */
     private boolean truncated;
 
-    /**
-     * The whole line has run since this node acquired the group, so more is a reload's addition.
-     */
+    /** The whole line has run since the group was acquired; anything more came from a reload. */
     private boolean established = true;
 
     /** The resources that have run together here without the group being given up since. */
@@ -136,7 +132,6 @@ public final class GroupRunner {
         return standing.reason();
     }
 
-    /** Something of the group may be running here. */
     boolean mayRun() {
         return standing.mayRun();
     }
@@ -146,7 +141,7 @@ public final class GroupRunner {
         return mayRun() || (busy() && standing.is(GroupState.UNKNOWN));
     }
 
-    /** Nothing is left to do for the present wish, or nothing can be done before a retry. */
+    /** Whether the target state is reached, or nothing can be done before a retry. */
     boolean settled() {
         return switch (standing.state()) {
             case RUNNING -> wish != Wish.UNWANTED && (whole() || wish != Wish.WANTED);
@@ -156,12 +151,12 @@ public final class GroupRunner {
         };
     }
 
-    /** All of it has been started, or was found running, and no address has gone since. */
+    /** Whether all resources were started or found running, and none has been lost since. */
     boolean whole() {
         return standing.complete() && !lost && !line.pending();
     }
 
-    /** Put back as soon as it may be, with whatever else of the group does not run any more. */
+    /** Schedules a lost address to be restored, with any other resource that has stopped. */
     void lost(String address, String how, boolean expired) {
         withdrawn.lost(withKey(address), expired);
         withKey(address).forEach(scripts.states()::lost);
@@ -179,8 +174,8 @@ public final class GroupRunner {
             standing.complete(false);
             starts.again();
             standing.because(
-                    "its %s %s is gone: %s".formatted(kind.toLowerCase(Locale.ROOT), name, how));
-            outbox.decide(WARN, "%s %s is gone".formatted(kind, name), how);
+                    "its %s %s was lost: %s".formatted(kind.toLowerCase(Locale.ROOT), name, how));
+            outbox.decide(WARN, "%s %s was lost".formatted(kind, name), how);
         }
     }
 
@@ -204,15 +199,16 @@ public final class GroupRunner {
         group().resources().stream().filter(resource::same).forEach(scripts.states()::assumeActive);
     }
 
-    /** A failed start is due at once where it is still wanted. */
+    /** Retries a failed start immediately if the group is still wanted. */
     void tryAgain(String because) {
         if (standing.is(GroupState.FAILED) && wish == Wish.WANTED && !busy()) {
-            outbox.decide(INFO, "Group %s can be started now".formatted(group().name()), because);
+            outbox.decide(
+                    INFO, "Retrying the start of group %s".formatted(group().name()), because);
             standing.retryNow();
         }
     }
 
-    /** It is, or would be if nothing spoke against it. */
+    /** Whether the group has not been given up; its start may still be held back. */
     boolean wanted() {
         return wish != Wish.UNWANTED;
     }
@@ -224,7 +220,7 @@ public final class GroupRunner {
         wish = next;
     }
 
-    /** Nothing more is started until the next wish. */
+    /** Starts nothing more until the next {@link #wish}. */
     void holdBack() {
         wish = wish == Wish.WANTED ? Wish.UNDECIDED : wish;
     }
@@ -236,7 +232,7 @@ public final class GroupRunner {
         }
     }
 
-    /** Follows haresources, where something of it has changed. */
+    /** Applies a reload. */
     void redefine(Group changed, ScriptLimits changedLimits, List<Monitor> monitors) {
         limits = changedLimits.retaining(limits, group(), changed);
         change.want(changed, monitors);
@@ -273,11 +269,11 @@ public final class GroupRunner {
         return services;
     }
 
-    /** An operator has seen to it: old failures count no more, and what waits is tried now. */
+    /** Clears the recorded failures and retries any pending start now. */
     void clear() {
         services.clear();
         line.startAgain(Moment.LONG_AGO);
-        tryAgain("an operator has cleared it");
+        tryAgain("an operator cleared its failures");
     }
 
     GroupProbe probe() {
@@ -309,12 +305,12 @@ public final class GroupRunner {
             case UNKNOWN -> scripts.run(group(), Work.PROBE, 0, limits.of(Verb.STATUS));
             case STOPPED -> {
                 if (wish == Wish.WANTED) {
-                    beginStarting("it is wanted here");
+                    beginStarting(GroupStanding.OWNED);
                 }
             }
             case RUNNING -> {
                 if (wish == Wish.UNWANTED) {
-                    beginStopping(GroupState.STOPPED, "it is not wanted here");
+                    beginStopping(GroupState.STOPPED, GroupStanding.RELEASED);
                 } else if (wish == Wish.WANTED) {
                     settleWanted(now);
                 } else if (wish == Wish.CUT_OFF && !unaddressed) {
@@ -326,7 +322,8 @@ public final class GroupRunner {
             case STOPPING -> stops.settle(now);
             case FAILED -> settleFailed(now);
             case BLOCKED -> settleBlocked(now);
-            case STARTING -> throw new IllegalStateException("starting without a script");
+            case STARTING ->
+                    throw new IllegalStateException("state STARTING without a running script");
         }
     }
 
@@ -349,7 +346,7 @@ public final class GroupRunner {
         if (!mayRun()) {
             surveyedElsewhere();
         } else if (probe.allStopped()) {
-            // The stop scripts still run, since a status may lie.
+            // The stop scripts still run, since a status may be wrong.
             beginStopping(GroupState.STOPPED, "it was stopped during maintenance");
         } else if (probe.missing().isPresent()) {
             restore("Resource", probe.missing().get().text(), "it stopped during maintenance");
@@ -407,13 +404,13 @@ public final class GroupRunner {
         }
     }
 
-    /** They are put back as lost ones are, when that may be. */
+    /** Removes the addresses; they are restored like lost ones when the isolation ends. */
     private void giveUpAddresses() {
         unaddressed = true;
         List<Integer> places = line.addresses();
         withdrawn.addAll();
         if (!places.isEmpty()) {
-            outbox.decide(WARN, "Giving up the address of group " + group().name(), CUT_OFF);
+            outbox.decide(WARN, "Removing the virtual IPs of group " + group().name(), CUT_OFF);
             beginStops(GroupStops.Kind.AGAIN, GroupState.RUNNING, places, CUT_OFF);
         }
     }
@@ -439,34 +436,32 @@ public final class GroupRunner {
         return Optional.empty();
     }
 
-    /** What stands to the left, such as the address, stays as it is. */
+    /** Restarts from that index on; resources to its left, such as the address, keep running. */
     private void restartFrom(int at, String because) {
         Resource died = group().resources().get(at);
-        outbox.decide(
-                WARN, "Starting %s again, in group %s".formatted(died, group().name()), because);
+        outbox.decide(WARN, "Restarting %s in group %s".formatted(died, group().name()), because);
         GroupState after = at == 0 ? GroupState.STOPPED : GroupState.RUNNING;
-        beginStops(
-                GroupStops.Kind.AGAIN, after, line.downTo(at), died + " had to be started again");
+        beginStops(GroupStops.Kind.AGAIN, after, line.downTo(at), died + " had to be restarted");
     }
 
     private void settleFailed(Moment now) {
         if (wish == Wish.UNWANTED) {
-            standing.enter(GroupState.STOPPED, "it is not wanted here; its last start failed");
+            standing.enter(GroupState.STOPPED, "this node released it after a failed start");
         } else if (wish == Wish.WANTED && standing.dueAgain(now)) {
-            beginStarting("its failed start is tried again");
+            beginStarting("its failed start is being retried");
         }
     }
 
     private void settleBlocked(Moment now) {
         if (wish == Wish.WANTED) {
-            beginStarting("it is wanted here again");
+            beginStarting("this node owns it after a failed stop");
         } else if (wish == Wish.UNWANTED && standing.dueAgain(now)) {
-            beginStopping(GroupState.STOPPED, "its failed stop is tried again");
+            beginStopping(GroupState.STOPPED, "its failed stop is being retried");
         }
     }
 
     private void beginStarting(String because) {
-        outbox.decide(INFO, "Acquiring resource group: " + group().line(), because);
+        standing.announce("Acquiring resource group: ", because);
         standing.complete(false);
         lost = false;
         established &= mayRun();
@@ -480,7 +475,7 @@ public final class GroupRunner {
 
     private void beginStopping(GroupState after, String because) {
         if (after == GroupState.STOPPED && wish == Wish.UNWANTED) {
-            outbox.decide(INFO, "Releasing resource group: " + group().line(), because);
+            standing.announce("Releasing resource group: ", because);
         }
         line.whole();
         withdrawn.clear();
@@ -538,7 +533,7 @@ public final class GroupRunner {
         standing.probed(leftRunning, running || failed);
     }
 
-    /** A start that was skipped while the status was unknown is made up for. */
+    /** Triggers a start that was skipped while the status was unknown. */
     private void rechecked(Moment now) {
         recheckAt = now.plus(RECHECK);
         switch (scripts.status(only().getKey())) {
@@ -553,7 +548,7 @@ public final class GroupRunner {
 
     private void checked() {
         if (wish == Wish.UNWANTED) {
-            beginStopping(GroupState.STOPPED, "it is not wanted here any more");
+            beginStopping(GroupState.STOPPED, "it was released while it was starting");
         } else {
             started(starts.checked(wish == Wish.WANTED));
         }
@@ -565,7 +560,7 @@ public final class GroupRunner {
             case GOING_ON -> {}
             case HELD_BACK -> {
                 standing.complete(line.postpone());
-                // What was running before is not proved stopped by a status that may lie.
+                // A status may be wrong, so it does not prove that a started resource stopped.
                 boolean active =
                         standing.knownToRun()
                                 || group().resources().stream()
@@ -608,14 +603,14 @@ public final class GroupRunner {
             line.startAgain(now.plus(RETRY));
         }
         if (wish == Wish.UNWANTED) {
-            beginStopping(GroupState.STOPPED, "it is not wanted here any more");
+            beginStopping(GroupState.STOPPED, "it was released while it was starting");
         } else {
             standing.started();
             started(starts.next());
         }
     }
 
-    /** A slip in a changed line must not end what runs: only what was added is given up. */
+    /** An error in a changed line must not stop running resources: only additions are undone. */
     private void giveUp(Moment now, String because) {
         if (line.growing() && established) {
             standing.complete(!lost);
@@ -631,7 +626,7 @@ public final class GroupRunner {
         switch (progress) {
             case GOING_ON -> {}
             case BLOCKED -> {
-                standing.enter(GroupState.BLOCKED, stops.member() + " did not stop");
+                standing.enter(GroupState.BLOCKED, stops.member() + " failed to stop");
                 standing.retry(now.plus(RETRY));
             }
             case DONE -> {
@@ -645,11 +640,11 @@ public final class GroupRunner {
     }
 
     private void stopped(Moment now, GroupState after) {
-        // What stands to the left runs on, and the rest is missing now.
+        // The resources to the left keep running; the rest must be started again.
         lost |= after == GroupState.RUNNING;
         standing.enter(
                 after,
-                after == GroupState.STOPPED ? "all its resources stopped" : standing.reason());
+                after == GroupState.STOPPED ? "all its resources have stopped" : standing.reason());
         if (after == GroupState.FAILED) {
             standing.retry(now.plus(RETRY));
         }
@@ -672,7 +667,7 @@ public final class GroupRunner {
         if (wanted && toRecheck().isPresent()) {
             change = Moment.earlier(change, recheckAt);
         }
-        // Nothing is tried again while it is open whether it should run here.
+        // There is no retry while the target state is undecided.
         Moment again =
                 wish == Wish.WANTED || wish == Wish.UNWANTED ? standing.retryAt() : Moment.NEVER;
         Moment retry = standing.is(GroupState.STOPPING) ? stops.wakeAt() : again;

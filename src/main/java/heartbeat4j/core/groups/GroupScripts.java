@@ -27,11 +27,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Runs the scripts of one group, one at a time, and remembers what each of them said last. Built-in
- * addresses that stand side by side have their turn together.
+ * Runs the scripts of one group, one at a time, and records the last result of each. Adjacent
+ * built-in addresses run as one batch.
  */
 final class GroupScripts {
-    /** What a script is run for. */
+    /** The purpose of a script run. */
     enum Work {
         PROBE(Verb.STATUS),
         CHECK(Verb.STATUS),
@@ -42,7 +42,7 @@ final class GroupScripts {
         RECHECK(Verb.STATUS),
         /** One call of a {@link GroupProbe}. */
         SURVEY(Verb.STATUS),
-        /** Puts an address back during maintenance. */
+        /** Restores an address during maintenance. */
         RESTORE(Verb.START),
         MONITOR(Verb.STATUS);
 
@@ -67,10 +67,10 @@ final class GroupScripts {
     private List<Resource> resources = List.of();
     private boolean aborted;
 
-    /** Places of those that have not ended. */
+    /** The resource index of each running job. */
     private final Map<JobId, Integer> open = new TreeMap<>();
 
-    /** By their places, of those that have. */
+    /** The results of the finished jobs, by resource index. */
     private final NavigableMap<Integer, ScriptResult> results = new TreeMap<>();
 
     GroupScripts(
@@ -98,12 +98,12 @@ final class GroupScripts {
         return work.isPresent();
     }
 
-    /** Of the turn that has ended, from left to right. */
+    /** The results of the last batch, left to right. */
     NavigableMap<Integer, ScriptResult> results() {
         return results;
     }
 
-    /** How many of them, from the first one on, are built-in addresses with no script between. */
+    /** The size of the next batch: the leading built-in addresses with no script between, or 1. */
     int together(Group group, List<Integer> places) {
         int count = 1;
         while (count < places.size()
@@ -123,9 +123,9 @@ final class GroupScripts {
     }
 
     /**
-     * All at once.
+     * Runs the scripts concurrently.
      *
-     * @param places one, or such as may have their turn {@link #together}
+     * @param places one index, or several that may run {@link #together}
      */
     void run(Group group, Work next, List<Integer> places, ScriptLimits limits) {
         run(group, next, places, resource -> limits.of(resource, next.verb()));
@@ -165,12 +165,12 @@ final class GroupScripts {
         return aborted;
     }
 
-    /** It belongs to the present turn of this group. */
+    /** Whether the job belongs to this group's current batch. */
     boolean runs(JobId job) {
         return open.containsKey(job);
     }
 
-    /** Returns what they were run for when all of them have ended. */
+    /** Records a result; returns the batch's purpose once all its jobs have ended. */
     Optional<Work> ended(JobId job, ScriptResult result) {
         int at = open.remove(job);
         results.put(at, result);
@@ -207,12 +207,12 @@ final class GroupScripts {
         };
     }
 
-    /** The verb and the verdict of that resource's last script; empty before the first. */
+    /** The operation and result of the resource's last script; empty before the first. */
     String said(Resource resource) {
         return said.getOrDefault(resource, "");
     }
 
-    /** What has left the line is forgotten. */
+    /** Forgets the resources that have left the line. */
     void keep(List<Resource> resources) {
         said.keySet().retainAll(resources);
         states.retain(resources);

@@ -1,16 +1,20 @@
 package heartbeat4j.core.groups;
 
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.Notice;
 import heartbeat4j.core.status.Status.GroupState;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
 
-/** What the scripts of one group have achieved here, why it is so, and when to try again. */
+/** The state of one group on this node, the reason for it, and the time of the next retry. */
 final class GroupStanding {
+    static final String OWNED = "this node is its owner";
+    static final String RELEASED = "this node is releasing it";
+
     private final GroupLine line;
     private final Outbox outbox;
     private GroupState state = GroupState.UNKNOWN;
-    private String reason = "its scripts have not been asked yet";
+    private String reason = "it has not been probed yet";
     private boolean knownToRun;
     private boolean complete;
     private Moment retryAt = Moment.NEVER;
@@ -36,18 +40,24 @@ final class GroupStanding {
         reason = words;
     }
 
-    /** Something of the group may be running here. */
+    /** Whether a resource of the group may be running here. */
     boolean mayRun() {
         return state.mayRun();
     }
 
-    /** Something was started, and not all of that has been stopped. */
+    /** Whether resources were started and not all of them have been stopped. */
     boolean knownToRun() {
         return knownToRun;
     }
 
     void started() {
         knownToRun = true;
+    }
+
+    /** Logs a start or stop. The cause of a change of owner is the ownership protocol's to log. */
+    void announce(String prefix, String because) {
+        boolean plain = because.equals(OWNED) || because.equals(RELEASED);
+        outbox.decide(Notice.Level.INFO, prefix + line.here().line(), plain ? "" : because);
     }
 
     void enter(GroupState next, String because) {
@@ -67,10 +77,10 @@ final class GroupStanding {
         }
     }
 
-    /** The first answer after the start of the daemon. */
+    /** Sets the state from the first probe after daemon startup. */
     void probed(boolean leftRunning, boolean running) {
         if (leftRunning) {
-            enter(GroupState.RUNNING, "it was running when the daemon last ended");
+            enter(GroupState.RUNNING, "it was running when the previous daemon exited");
         } else if (running) {
             enter(GroupState.RUNNING, "its first resource was running when the daemon started");
         } else {
@@ -78,7 +88,7 @@ final class GroupStanding {
         }
     }
 
-    /** All of it has been started, or was found running. */
+    /** Whether all resources were started or found running. */
     boolean complete() {
         return complete;
     }
@@ -91,7 +101,7 @@ final class GroupStanding {
         retryAt = from;
     }
 
-    /** What failed is due at once. */
+    /** Makes a failed operation due immediately. */
     void retryNow() {
         retryAt = Moment.NEVER;
     }

@@ -15,16 +15,16 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Starts members of one group, one after the other from left to right: each is asked first, and
- * what runs is left alone. Built-in addresses side by side are asked and then started together.
+ * Starts the resources of one group from left to right. Each one's status is checked first, and a
+ * running one is skipped. Adjacent built-in addresses are checked and started as one batch.
  */
 final class GroupStarts {
-    /** How far it has come. */
+    /** The progress of the start sequence. */
     enum Progress {
         GOING_ON,
-        /** All run. */
+        /** All resources are running. */
         DONE,
-        /** The next of them does not run, and must not be started now. */
+        /** The next resource is not running and must not be started now. */
         HELD_BACK
     }
 
@@ -56,7 +56,7 @@ final class GroupStarts {
         check(line.next(0));
     }
 
-    /** Asks the one at that place, and with it those beside it that can be started together. */
+    /** Checks the status of the resource at that index and of the rest of its batch. */
     private void check(int at) {
         List<Integer> places = new ArrayList<>();
         for (int i = at; i < line.here().resources().size(); i = line.next(i + 1)) {
@@ -80,7 +80,7 @@ final class GroupStarts {
         }
     }
 
-    /** What was started already may be gone: all are asked once more. */
+    /** Has all resources checked again, because a started one may have been lost. */
     void again() {
         again = true;
     }
@@ -113,7 +113,7 @@ final class GroupStarts {
         return Progress.GOING_ON;
     }
 
-    /** What makes the status unknown would fail the start too, and so stop a working group. */
+    /** The cause of an unknown status would fail the start too, and so stop a working group. */
     private boolean skipAsUnknown(int at) {
         Resource resource = line.here().resources().get(at);
         if (!scripts.states().unknown().contains(resource)) {
@@ -126,7 +126,7 @@ final class GroupStarts {
         return skipUnproven;
     }
 
-    /** Those that were started run, or they were asked and did. */
+    /** Continues after a batch that was started or found running. */
     Progress next() {
         int at = again ? 0 : line.next(scripts.results().lastKey() + 1);
         if (again) {

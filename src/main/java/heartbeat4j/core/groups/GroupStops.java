@@ -20,27 +20,26 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Stops members of one group, one after the other, and built-in addresses side by side together. A
- * stop that fails is tried again a few times; then its status decides whether the resource still
- * runs.
+ * Stops the resources of one group in sequence, and adjacent built-in addresses as one batch. A
+ * failed stop is retried a few times; then a status call decides whether the resource still runs.
  */
 final class GroupStops {
-    /** Why they stop. */
+    /** The reason for the stop. */
     enum Kind {
-        /** The group is not wanted here, or did not start. */
+        /** The group is released, or failed to start. */
         WHOLE,
-        /** One of them has died, or is of no use now: they are started again. */
+        /** A resource has failed or is unusable for now; the resources will be started again. */
         AGAIN,
-        /** They do not belong to the line any more, or could not be added to it. */
+        /** The resources were removed from the line, or could not be added to it. */
         PART
     }
 
-    /** How far it has come. */
+    /** The progress of the stop sequence. */
     enum Progress {
         GOING_ON,
-        /** All have stopped; of a part, some may not have. */
+        /** All resources have stopped; in a partial stop, some may have failed to. */
         DONE,
-        /** One still runs, so that those to its left do too. */
+        /** A resource still runs, so those to its left are not stopped. */
         BLOCKED
     }
 
@@ -54,7 +53,7 @@ final class GroupStops {
     private final List<Resource> stopped = new ArrayList<>();
     private final List<Resource> stuck = new ArrayList<>();
 
-    /** So many of those that are left are being stopped. */
+    /** The size of the current batch, at the head of the remaining indexes. */
     private int turn;
 
     private int failures;
@@ -68,10 +67,10 @@ final class GroupStops {
     }
 
     /**
-     * Stops the first of them.
+     * Begins the sequence with the first batch.
      *
-     * @param next what the group is afterwards
-     * @param places in the line, right to left
+     * @param next the group's state afterwards
+     * @param places the indexes in the line, right to left
      */
     void begin(Kind why, GroupState next, Group of, List<Integer> places, ScriptLimits rules) {
         kind = why;
@@ -112,7 +111,7 @@ final class GroupStops {
         return stuck;
     }
 
-    /** Tries a failed stop again, when it is time. */
+    /** Retries a failed stop when it is due. */
     void settle(Moment now) {
         if (now.reached(retryAt)) {
             run(Work.STOP);
@@ -123,7 +122,7 @@ final class GroupStops {
         return retryAt;
     }
 
-    /** Their stops have ended. */
+    /** Handles the results of a batch of stops. */
     Progress stopped(Moment now) {
         for (Map.Entry<Integer, ScriptResult> each : scripts.results().entrySet()) {
             if (each.getValue().succeeded()) {
@@ -150,7 +149,7 @@ final class GroupStops {
                         .formatted(member(at), scripts.results().get(at).explained(Verb.STOP)));
     }
 
-    /** The one whose stop is under way, or has failed. */
+    /** The resource whose stop is running or has failed. */
     Resource member() {
         return member(left.getFirst());
     }
@@ -173,7 +172,7 @@ final class GroupStops {
         return Progress.GOING_ON;
     }
 
-    /** They could not be stopped, and were asked whether they still run. */
+    /** Handles the status calls that follow the last failed retry. */
     Progress checked() {
         for (int at : List.copyOf(left.subList(0, turn))) {
             if (inactive(at)) {
@@ -188,7 +187,7 @@ final class GroupStops {
             }
             outbox.decide(
                     CRIT,
-                    "Resource STOP failure: %s %s; group %s is kept from starting elsewhere"
+                    "Resource STOP failure: %s %s; group %s is blocked from starting elsewhere"
                             .formatted(
                                     member(at),
                                     scripts.status(at) == ResourceStatus.RUNNING

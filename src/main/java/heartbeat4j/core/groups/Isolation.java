@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Knows of which groups an address is of no use here and may be taken by another node: no client
- * reaches it, and nobody is heard to whom the group could be handed over.
+ * Finds the groups whose virtual IPs must be removed because this node is isolated: no client can
+ * reach them, no peer is reachable for a handover, and a peer may take them over.
  */
 public final class Isolation {
     private final Collection<Peer> peers;
@@ -32,10 +32,11 @@ public final class Isolation {
     }
 
     /**
-     * None in Heartbeat's legacy mode: nobody tells there what it holds, so that a group that was
-     * not started would be when the other node is back, and runs it.
+     * Selects the isolated groups. There are none in Heartbeat's legacy mode, where nodes do not
+     * report what they hold: a deferred start would happen when the peer is back, running the
+     * group.
      *
-     * @param bySides the only peer knows only sides
+     * @param bySides the only peer knows only local and foreign resource sets
      */
     public Predicate<GroupName> at(Moment now, Policy policy, boolean bySides) {
         boolean told = !bySides || policy.failback() != Failback.LEGACY;
@@ -65,7 +66,7 @@ public final class Isolation {
                 .map(it -> ResourceIdentity.of(it).name());
     }
 
-    /** All others have been silent for so long that they may be about to take what runs here. */
+    /** Whether all peers have been silent for so long that they may be about to take over. */
     private boolean alone(Moment now, Timing timing) {
         Duration hold = VoteLease.holdOf(timing.deadtime());
         return !peers.isEmpty()

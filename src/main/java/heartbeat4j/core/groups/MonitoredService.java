@@ -17,21 +17,21 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * One resource whose {@code status} is asked again and again while its group runs here.
+ * The monitor state of one resource, whose {@code status} is polled while its group runs here.
  *
  * <pre>
- * WELL --fall bad answers--> DOWN --started again, while restarts are left--> WELL
+ * HEALTHY --fall failures--> DOWN --restart, while restarts are left--> HEALTHY
  *                             |
- *                             +--none are left--> this node is UNFIT --rise good answers--> WELL
- * UNFIT: started again every RETRY as long as the group stays; forgotten PAST after it has left
- * after each start: bad answers do not count until a good one, or the end of the grace period
+ *                             +--none left--> node is UNHEALTHY --rise successes--> HEALTHY
+ * UNHEALTHY: restarted every RETRY while the group stays; expires {@link #PAST} after it has left
+ * after each start: failures do not count until a success, or the end of the grace period
  * </pre>
  */
 final class MonitoredService {
-    /** After so long without trouble, here or elsewhere, restarts and failures are forgotten. */
+    /** Restarts and failures are forgotten after this long without a failure. */
     static final Duration PAST = HealthReport.UNFIT_FOR;
 
-    /** Of what a status says, so much is shown. */
+    /** The maximum length of the status output that is shown. */
     private static final int WORDS_MAX = 120;
 
     private static final int NAME_MAX = 64;
@@ -55,9 +55,9 @@ final class MonitoredService {
     private boolean starting;
 
     /**
-     * Has never answered.
+     * Creates a monitor without results.
      *
-     * @param index its place in the group
+     * @param index the resource's index in the group
      */
     MonitoredService(int index, Resource resource, Monitor monitor) {
         this.index = index;
@@ -85,16 +85,16 @@ final class MonitoredService {
         return monitor.timeout();
     }
 
-    /** The same rule for the same resource, so that what is known of it holds. */
+    /** Whether resource and rule are the same, so that a reload may keep this state. */
     boolean equivalent(MonitoredService other) {
         return index == other.index
                 && resource.equals(other.resource)
                 && monitor.equals(other.monitor);
     }
 
-    // ---- what happens ----
+    // ---- input ----
 
-    /** When its status is to be asked; the first time an interval after its start. */
+    /** When the next status call is due; the first is one interval after the start. */
     Moment due(Moment now) {
         due = due.equals(Moment.NEVER) ? now.plus(monitor.interval()) : due;
         return due;
@@ -141,7 +141,7 @@ final class MonitoredService {
         well = !well;
         turnedAt = now;
         if (!well) {
-            String what = result.timedOut() ? "does not answer" : "does not run";
+            String what = result.timedOut() ? "does not respond" : "is not running";
             String often = row > 1 ? ", %d times in a row".formatted(row) : "";
             failure = "%s %s: %s%s".formatted(resource, what, words, often);
             retryAt = now.plus(GroupRunner.RETRY);
@@ -151,7 +151,7 @@ final class MonitoredService {
 
     private String words(ScriptResult result) {
         if (result.timedOut()) {
-            return "its status was killed after " + Formats.seconds(monitor.timeout());
+            return "its status call timed out after " + Formats.seconds(monitor.timeout());
         }
         String said = result.output().isBlank() ? result.complaint() : result.output();
         String line = said.strip().lines().reduce("", (_, last) -> last.strip());
@@ -163,7 +163,7 @@ final class MonitoredService {
         return shown.isEmpty() ? code : "%s (%s)".formatted(shown, code);
     }
 
-    /** It is to be started again now. */
+    /** Whether a restart is due. */
     boolean awaitsRestart(Moment now) {
         return !well && down && (!exhausted() || now.reached(retryAt));
     }
@@ -172,12 +172,12 @@ final class MonitoredService {
         return restarts >= monitor.restarts();
     }
 
-    /** It is about to be started again because of that; returns why, and how often yet. */
+    /** Counts a restart; returns its reason, with the restart count or the next attempt. */
     String restart(Moment now) {
         String left;
         if (exhausted()) {
             retryAt = now.plus(GroupRunner.RETRY);
-            left = "next time in " + Formats.round(GroupRunner.RETRY);
+            left = "next attempt in " + Formats.round(GroupRunner.RETRY);
         } else {
             restarts++;
             well = true;
@@ -188,7 +188,7 @@ final class MonitoredService {
         return "%s; %s".formatted(failure, left);
     }
 
-    /** It is being started, or does not run for now, by our own hand. */
+    /** Suspends monitoring while the cluster itself starts or stops the resource. */
     void interrupted() {
         well |= !exhausted();
         due = Moment.NEVER;
@@ -198,7 +198,7 @@ final class MonitoredService {
     }
 
     /**
-     * Lets the past be the past.
+     * Expires old failures and restart counts.
      *
      * @param here the group may be running on this node
      */
@@ -216,7 +216,7 @@ final class MonitoredService {
         }
     }
 
-    /** An operator has seen to it. */
+    /** Clears the recorded failures on an operator's command. */
     void clear() {
         well = true;
         row = 0;
@@ -224,22 +224,22 @@ final class MonitoredService {
         restarts = 0;
     }
 
-    // ---- what follows ----
+    // ---- derived state ----
 
-    /** It has failed too often: another node should have the group. */
+    /** Whether the resource has failed with no restart left, so that the group should move. */
     boolean unfit() {
         return !well && exhausted();
     }
 
-    /** How it failed last, a clause. */
+    /** The last failure, as a clause. */
     String failure() {
         return failure;
     }
 
     /**
-     * When something follows without a script's end.
+     * The next timer deadline.
      *
-     * @param asked its group runs here, and its status is asked
+     * @param asked the group runs here and is being monitored
      */
     Moment wakeAt(boolean asked) {
         if (asked) {

@@ -21,13 +21,13 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Compares what runs here with what haresources wants: after a reload, and after a restart with
- * another file. A resource that has changed its line goes to the group of that line and runs on;
- * what no line names any more is left to its group, which stops it. What another node may run by
- * another file is not started, nor what stands to its right.
+ * Reconciles the running resources with haresources after a reload, or a restart with a changed
+ * file. A resource that has changed lines moves to its new group and keeps running; one that no
+ * line names stays in its old group, which stops it. A resource that a peer may run under a
+ * different file is not started, nor are those to its right.
  */
 final class Regrouping {
-    private static final String LEAVES = "the group goes to another node by now";
+    private static final String LEAVES = "haresources now assigns the group to another node";
 
     private final Map<GroupName, GroupRunner> runners;
     private final ConfigConsistency consistency;
@@ -88,12 +88,12 @@ final class Regrouping {
                                 .setFirstShared(uses.get(line.resources().getFirst().key()) > 1));
     }
 
-    /** A resource of that group waits for the scripts of its old or its new one. */
+    /** Whether a resource of the group waits for the scripts of its old or new group. */
     boolean moving(GroupName group) {
         return moving.contains(group);
     }
 
-    /** Nothing of it may be started. */
+    /** Whether no resource of the group may be started. */
     boolean barred(GroupName group) {
         return barred.contains(group);
     }
@@ -108,12 +108,12 @@ final class Regrouping {
                 : runner -> runner.anyNotYetRun(consistency::activeOnPeer);
     }
 
-    /** What runs is not yet divided into groups as haresources says, or not yet stopped. */
+    /** Whether running resources have yet to be regrouped or stopped to match haresources. */
     boolean changing() {
         return keeps || !moving.isEmpty() || !leaving.isEmpty();
     }
 
-    /** Another node may own this group already, so votes do not protect what runs of it here. */
+    /** Marks a group that a peer may already own, so that no votes protect its resources here. */
     void inherit(GroupName group) {
         unconfirmed.add(group);
     }
@@ -130,22 +130,22 @@ final class Regrouping {
                                 || owned.test(it));
     }
 
-    /** A resource is about to come to that group from another one. */
+    /** Whether a resource is about to move into the group. */
     boolean receives(GroupName group) {
         return receiving.contains(group);
     }
 
-    /** Why the group, or what its line has more than runs, is not started; a sentence. */
+    /** Why the group, or the rest of its line, is not started, as a sentence. */
     Optional<String> heldBack(GroupName group) {
         return Optional.ofNullable(heldBack.get(group));
     }
 
-    /** Counts the changes of haresources, and of the nodes of a group. */
+    /** Counts the changes to haresources and to the nodes of a group. */
     long revision() {
         return revision;
     }
 
-    /** Comes after every event. */
+    /** Called after every event. */
     void settle() {
         if (unfinished || !consistency.complete()) {
             regroup();
@@ -172,7 +172,7 @@ final class Regrouping {
         }
     }
 
-    /** Returns false while something has to wait. */
+    /** Moves resources to their new groups; returns false while one has to wait. */
     private boolean move(GroupRunner from) {
         boolean done = true;
         List<Resource> moved = new ArrayList<>();
@@ -198,7 +198,7 @@ final class Regrouping {
         return done;
     }
 
-    /** The group in whose line it stands; its present one when that is so, or when none has it. */
+    /** The group whose line names the resource; the current group if it does, or if none does. */
     private GroupName homeOf(GroupName present, Resource resource) {
         Group line = lines.get(present);
         boolean stays = line != null && GroupLine.names(line, resource);
@@ -214,7 +214,7 @@ final class Regrouping {
             if (here && (runner.change().sure() || obstacle(line.name(), resource).isEmpty())) {
                 now.add(resource);
             } else if (here) {
-                // It may run here or there: that is found out first.
+                // The resource may run here or on a peer; that must be resolved first.
                 now.add(resource);
                 barred.add(line.name());
                 unfinished = true;
@@ -245,8 +245,8 @@ final class Regrouping {
     }
 
     /**
-     * A group whose line names other nodes runs on as before until all have read the file: they
-     * would hand it to and fro.
+     * A group whose nodes have changed keeps its old ones until all nodes have read the new file;
+     * otherwise they would hand it back and forth.
      */
     private boolean staysWhereItIs(GroupRunner runner, Group line) {
         boolean changes = !runner.group().order().equals(line.order());
@@ -256,16 +256,16 @@ final class Regrouping {
 
     private Optional<String> obstacle(GroupName group, Resource resource) {
         if (!leaving.isEmpty() && leaving.contains(ResourceIdentity.of(resource).name())) {
-            return Optional.of(resource + " has to stop first as part of another group");
+            return Optional.of(resource + " must first be stopped in its previous group");
         }
         boolean waits = heldBack.containsKey(group) && consistency.occupied(group);
         return consistency
                 .elsewhere(resource)
-                .or(() -> waits ? Optional.of("another node stops it first") : Optional.empty())
+                .or(() -> waits ? Optional.of("another node must stop it first") : Optional.empty())
                 .map(why -> "%s is not started: %s".formatted(resource, why));
     }
 
-    /** What runs here, and stops because no line wants it so. */
+    /** Finds the running resources that must stop because their line no longer names them. */
     private void findLeaving() {
         leaving.clear();
         for (GroupRunner runner : runners.values()) {

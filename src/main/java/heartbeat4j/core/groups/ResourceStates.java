@@ -19,7 +19,7 @@ import java.util.Set;
 /** The last known state of each resource of a group, for when its status is inconclusive. */
 final class ResourceStates {
     private sealed interface State {
-        /** Its start succeeded, or its status said that it runs. */
+        /** Its start succeeded, or its status reported it running. */
         record Started() implements State {}
 
         /** A start or stop did not succeed, or a previous daemon may have started it. */
@@ -44,7 +44,7 @@ final class ResourceStates {
         states.putIfAbsent(resource, new State.PossiblyActive());
     }
 
-    /** It has gone without this group's stop, so its start no longer shows that it runs. */
+    /** The resource went away without this group's stop, so its start no longer proves it runs. */
     void lost(Resource resource) {
         states.replace(resource, new State.PossiblyActive());
     }

@@ -28,7 +28,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** All groups of haresources on this node, split into the local and the foreign ones. */
+/** The runners of all resource groups on this node, addressable by name or by resource set. */
 public final class ResourceTable {
     private final Map<GroupName, GroupRunner> runners = new LinkedHashMap<>();
     private final Regrouping regrouping;
@@ -41,13 +41,13 @@ public final class ResourceTable {
     private BuiltInAddresses builtIn = BuiltInAddresses.NONE;
     private long lastJob;
 
-    /** Scripts that run, and the groups that wait for their ends. */
+    /** The group of each running job. */
     private final Map<JobId, GroupName> jobs = new TreeMap<>();
 
     /**
-     * Begins with what a former daemon left running here, which may have read another haresources.
+     * Starts from what the previous daemon left running, possibly under a different haresources.
      *
-     * @param leftRunning of these groups these resources, as their marks tell
+     * @param leftRunning those groups and their resources, according to their markers
      */
     public ResourceTable(
             Policy policy, List<Group> leftRunning, ConfigConsistency consistency, Outbox outbox) {
@@ -57,7 +57,7 @@ public final class ResourceTable {
         this.regrouping = new Regrouping(policy, runners, consistency, shared);
         for (Group group : leftRunning) {
             add(group, true);
-            // A reload may have put it there. Only with fencing are reports of groups relayed.
+            // A reload may have put it there. Ownership reports are relayed only with fencing.
             if (policy.quorum().selfFence()) {
                 regrouping.inherit(group.name());
             }
@@ -103,12 +103,12 @@ public final class ResourceTable {
         return next;
     }
 
-    /** From now on; what is under way goes on as it began. */
+    /** Applies to new jobs; running ones are not affected. */
     public void setBuiltIn(BuiltInAddresses addresses) {
         builtIn = addresses;
     }
 
-    /** What no line names any more is stopped; new groups are asked for their state. */
+    /** Applies a reload: removed groups are stopped, and new groups are probed. */
     public void setPolicy(Policy changed) {
         policy = changed;
         vanished.addAll(runners.keySet());
@@ -119,19 +119,19 @@ public final class ResourceTable {
         regrouping.setPolicy(changed);
     }
 
-    // ---- what other nodes are told while their haresources is another ----
+    // ---- reported to peers during a haresources mismatch ----
 
-    /** What runs is not yet divided into groups as haresources says. */
+    /** Whether running resources have yet to be regrouped to match haresources. */
     boolean changing() {
         return regrouping.changing();
     }
 
-    /** Peers are told of each resource that a reload or restart left in a group until then. */
+    /** Ends the advertising of resources that a reload or restart left in a group now owned. */
     public void confirmOwnership(Predicate<GroupName> owned) {
         regrouping.confirmOwnership(owned);
     }
 
-    /** The lines of haresources; one that goes to another node has its old one until then. */
+    /** The lines of haresources; a group whose reassignment is pending keeps its old nodes. */
     public List<Group> lines() {
         return policy.groups().stream()
                 .map(
@@ -148,7 +148,7 @@ public final class ResourceTable {
         return regrouping.revision();
     }
 
-    /** What may be running here. */
+    /** The resources that may be running here. */
     public List<Resource> running() {
         return runners.values().stream()
                 .filter(runner -> runner.change().holds() || runner.state() == GroupState.UNKNOWN)
@@ -156,14 +156,14 @@ public final class ResourceTable {
                 .toList();
     }
 
-    /** What may be running here in groups that are {@link #inherited}. */
+    /** The resources that may be running here in groups that are {@link #inherited}. */
     List<Resource> unconfirmed() {
         List<Resource> active = new ArrayList<>();
         regrouping.unconfirmed().forEach(name -> active.addAll(active(name)));
         return active;
     }
 
-    /** What is or would be started here. */
+    /** The resources of the groups that this node has not given up. */
     List<Resource> wanted() {
         return policy.groups().stream()
                 .filter(group -> runners.get(group.name()).wanted())
@@ -171,7 +171,7 @@ public final class ResourceTable {
                 .toList();
     }
 
-    // ---- what is wanted ----
+    // ---- target states ----
 
     private boolean configured(GroupRunner runner) {
         return !vanished.contains(runner.group().name());
@@ -185,7 +185,7 @@ public final class ResourceTable {
         return local(runner) ? scope.local() : scope.foreign();
     }
 
-    /** Every group that haresources still names is wanted as that says. */
+    /** Sets the target state of every configured group; removed groups are stopped. */
     public void wantEach(Function<GroupName, Wish> wishes) {
         onHold.clear();
         Predicate<GroupRunner> mustWait = regrouping.conflictsWithPeer().or(this::awaitsAddress);
@@ -206,7 +206,7 @@ public final class ResourceTable {
         }
     }
 
-    /** A failed or blocked group waits for no address: a changed wish would make it retry. */
+    /** A failed or blocked group waits for no address: a new target state would make it retry. */
     private boolean awaitsAddress(GroupRunner runner) {
         boolean retries =
                 runner.state() == GroupState.FAILED || runner.state() == GroupState.BLOCKED;
@@ -219,9 +219,9 @@ public final class ResourceTable {
     }
 
     /**
-     * Before it is decided what is wanted: what runs may have come to another group, or side.
+     * Call before {@link #wantEach}: a running resource may have changed its group or resource set.
      *
-     * @param isolated these must not have an address here, whoever owns them
+     * @param isolated the groups that must have no address here, whichever node owns them
      */
     public void regroup(Predicate<GroupName> isolated) {
         cutOff = isolated;
@@ -263,7 +263,7 @@ public final class ResourceTable {
                                         || runner.change().holds())
                 .forEach(runner -> runner.settle(now));
         finishSkippedStops(now);
-        // A stop may just have begun, and the next status result arrives before the next wish.
+        // A stop may just have begun, and the next status result precedes the next wantEach.
         if (shared.stopping()) {
             runners.values().stream().filter(this::awaitsAddress).forEach(GroupRunner::holdBack);
         }
@@ -304,7 +304,7 @@ public final class ResourceTable {
                 .ifPresent(runner -> runner.finished(now, job, result));
     }
 
-    /** An address of that group has gone without its script. */
+    /** Handles an address that has disappeared without a stop. */
     public void lost(Event.AddressLost lost) {
         find(lost.group())
                 .ifPresent(runner -> runner.lost(lost.address(), lost.how(), lost.expired()));
@@ -314,7 +314,7 @@ public final class ResourceTable {
         find(gone.group()).ifPresent(runner -> runner.tryAgain(gone.because()));
     }
 
-    /** An operator has repaired what failed here; returns why that is not accepted, if not. */
+    /** Clears a group's failures on this node; returns the error if there is no such group. */
     public Optional<String> clear(GroupName name) {
         find(name).ifPresent(GroupRunner::clear);
         return runners.containsKey(name)
@@ -322,7 +322,7 @@ public final class ResourceTable {
                 : Optional.of(name.notAmong(runners.keySet()));
     }
 
-    /** That has happened since it was started here last. */
+    /** Whether an operator has cleared the group since its last start here. */
     public boolean cleared(GroupName name) {
         return find(name).filter(runner -> runner.services().cleared()).isPresent();
     }
@@ -353,7 +353,7 @@ public final class ResourceTable {
         return find(name).map(GroupRunner::takeDiscovered).orElse(false);
     }
 
-    /** The groups that do not simply run as wanted, or rest as not wanted. */
+    /** The groups that are not in their target state. */
     public SortedMap<GroupName, GroupState> transitions() {
         SortedMap<GroupName, GroupState> states = new TreeMap<>();
         for (GroupRunner runner : runners.values()) {
@@ -365,7 +365,7 @@ public final class ResourceTable {
         return states;
     }
 
-    /** All groups have been asked whether they run. */
+    /** Whether the initial probe of every group has ended. */
     public boolean probed() {
         for (GroupRunner runner : runners.values()) {
             if (runner.state() == GroupState.UNKNOWN) {
@@ -375,7 +375,7 @@ public final class ResourceTable {
         return true;
     }
 
-    /** The sides of which something may be running here. */
+    /** The resource sets of which a resource may be running here. */
     public Holdings held() {
         boolean local = false;
         boolean foreign = false;
@@ -401,18 +401,18 @@ public final class ResourceTable {
         return runner != null && within(runner, scope);
     }
 
-    /** Absent when haresources does not name it, and nothing of it is left here. */
+    /** Absent if the group is not in haresources and none of its resources is left here. */
     Optional<GroupRunner> find(GroupName name) {
         return Optional.ofNullable(runners.get(name));
     }
 
-    /** Nothing of this group runs here. */
+    /** Whether no resource of the group runs here. */
     public boolean released(GroupName name) {
         GroupRunner runner = runners.get(name);
         return runner == null || !runner.present();
     }
 
-    /** All scripts for the groups of these sides have done what can be done now. */
+    /** Whether the groups of these resource sets have no work left that can be done now. */
     public boolean settled(Holdings scope) {
         for (GroupRunner runner : runners.values()) {
             boolean waits = regrouping.barred(runner.group().name()) && !runner.busy();
@@ -423,7 +423,7 @@ public final class ResourceTable {
         return true;
     }
 
-    /** Nothing of these sides runs here. */
+    /** Whether no resource or script of these resource sets runs here. */
     public boolean released(Holdings scope) {
         for (GroupRunner runner : runners.values()) {
             if (within(runner, scope) && (runner.mayRun() || runner.busy())) {
@@ -433,13 +433,13 @@ public final class ResourceTable {
         return true;
     }
 
-    /** Something of these sides runs here, or is on its way to, and could be stopped. */
+    /** Whether a group of these resource sets runs or is starting here, and is not blocked. */
     public boolean runs(Holdings scope) {
         return runners.values().stream()
                 .anyMatch(r -> within(r, scope) && r.present() && r.state() != GroupState.BLOCKED);
     }
 
-    /** A group of these sides cannot be stopped. */
+    /** A group of these resource sets that failed to stop. */
     public Optional<GroupName> blocked(Holdings scope) {
         return first(scope, GroupState.BLOCKED);
     }
@@ -453,7 +453,7 @@ public final class ResourceTable {
         return in(name, GroupState.BLOCKED);
     }
 
-    /** Something of it was started or found here, and is not stopped yet. */
+    /** Whether a resource of the group was started or found here and has not stopped yet. */
     public boolean holds(GroupName name) {
         GroupRunner runner = runners.get(name);
         return runner != null && runner.change().holds();
@@ -469,7 +469,7 @@ public final class ResourceTable {
         return holds(name) ? runners.get(name).group().resources() : List.of();
     }
 
-    /** It was not given up, though it may have to wait. */
+    /** Whether the group has not been given up; its start may still have to wait. */
     public boolean wanted(GroupName name) {
         return find(name).filter(GroupRunner::wanted).isPresent();
     }
@@ -479,7 +479,7 @@ public final class ResourceTable {
         return find(name).filter(GroupRunner::proven).isPresent();
     }
 
-    /** It is not given up, but another node may run it: nothing of it may start for now. */
+    /** Whether the group is kept but may start nothing for now, because a peer may run it. */
     public boolean onHold(GroupName name) {
         return onHold.contains(name);
     }
@@ -493,7 +493,7 @@ public final class ResourceTable {
         return in(name, GroupState.RUNNING);
     }
 
-    /** All groups of these sides do. */
+    /** Whether all groups of these resource sets are running. */
     public boolean run(Holdings scope) {
         return names(scope).stream().allMatch(this::running);
     }
@@ -523,7 +523,7 @@ public final class ResourceTable {
         return Optional.empty();
     }
 
-    /** Groups for which this node is unfit by what their monitors found, and why, a clause each. */
+    /** The groups for which failed monitors make this node unhealthy, each with the reason. */
     SortedMap<GroupName, String> ailing() {
         SortedMap<GroupName, String> ailing = new TreeMap<>();
         runners.forEach(
@@ -543,7 +543,7 @@ public final class ResourceTable {
                 .toList();
     }
 
-    /** A group of that name is wanted here, or runs here. */
+    /** Whether this node claims the group of that name. */
     public boolean claims(String name) {
         return views().stream().anyMatch(view -> view.claimed() && view.name().text().equals(name));
     }

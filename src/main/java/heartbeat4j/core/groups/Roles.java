@@ -15,8 +15,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Tells the operator's programs what this node is for each group, once for each change. The role is
- * derived anew after every step; while scripts are at work the last word stands.
+ * Notifies the operator's programs once of each change in this node's role for a group. The role is
+ * derived again after every step, and does not change while a start or stop is in progress.
  */
 public final class Roles {
     private final ResourceTable resources;
@@ -26,10 +26,10 @@ public final class Roles {
     private Policy policy;
 
     /**
-     * Has told nothing yet.
+     * Creates a notifier that has reported no role yet.
      *
-     * @param unfit asked once for all groups of a step: why this node is unfit for one, a clause;
-     *     empty while it is fit
+     * @param unfit called once per step; gives for each group why this node is unhealthy for it, if
+     *     it is
      */
     public Roles(
             Policy policy,
@@ -47,9 +47,9 @@ public final class Roles {
     }
 
     /**
-     * Says what has changed.
+     * Reports the roles that have changed.
      *
-     * @param ends the daemon is about to end
+     * @param ends the daemon is about to exit
      */
     public void settle(boolean ends) {
         Function<GroupName, Optional<String>> whyUnfit = unfit.get();
@@ -61,7 +61,7 @@ public final class Roles {
         }
         for (GroupName group : List.copyOf(told.keySet())) {
             if (resources.find(group).isEmpty()) {
-                tell(group, Role.STOP, "haresources does not name it any more");
+                tell(group, Role.STOP, "it was removed from haresources");
                 told.remove(group);
             }
         }
@@ -71,7 +71,7 @@ public final class Roles {
             GroupRunner group, Function<GroupName, Optional<String>> whyUnfit, boolean ends) {
         GroupName name = group.group().name();
         if (ends && resources.released(name)) {
-            tell(name, Role.STOP, "the daemon ends");
+            tell(name, Role.STOP, "the daemon is shutting down");
             return;
         }
         switch (group.state()) {

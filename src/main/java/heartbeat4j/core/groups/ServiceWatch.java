@@ -21,15 +21,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The monitored resources of one group: which to ask next, and which to start again. */
+/** The monitored resources of one group: which to check next, and which to restart. */
 final class ServiceWatch {
     private final GroupName group;
     private final Outbox outbox;
     private List<MonitoredService> services = List.of();
 
     /**
-     * When each resource was started that has passed no check since. Kept here, so that a grace
-     * period outlives a reload that changes its rule.
+     * The start time of each resource that has passed no check since. Kept here, so that a grace
+     * period survives a reload that changes its rule.
      */
     private final Map<Resource, Moment> launched = new LinkedHashMap<>();
 
@@ -41,7 +41,7 @@ final class ServiceWatch {
         this.outbox = outbox;
     }
 
-    /** What is watched by the same rule as before keeps its past. */
+    /** Sets the monitors; one whose rule is unchanged keeps its history. */
     void setRules(List<Resource> resources, List<Monitor> monitors) {
         List<MonitoredService> next = new ArrayList<>();
         for (int i = 0; i < resources.size(); i++) {
@@ -56,7 +56,7 @@ final class ServiceWatch {
         unfit = unfit().isPresent();
     }
 
-    /** The resource's own rule counts more than that of the whole group. */
+    /** A resource's own rule overrides that of its group. */
     private Optional<Monitor> of(Resource resource, List<Monitor> monitors) {
         List<Monitor> ours = monitors.stream().filter(m -> m.group().equals(group)).toList();
         return ours.stream()
@@ -65,7 +65,7 @@ final class ServiceWatch {
                 .or(() -> ours.stream().filter(m -> m.resource().isEmpty()).findFirst());
     }
 
-    /** The one whose status is due, the longest waiting first, and from left to right. */
+    /** The resource whose check is most overdue; the leftmost on a tie. */
     Optional<MonitoredService> due(Moment now) {
         return services.stream()
                 .filter(service -> now.reached(service.due(now)))
@@ -82,9 +82,9 @@ final class ServiceWatch {
     }
 
     void answered(Moment now, int index, ScriptResult result) {
-        // A reload may have ended the watch meanwhile.
+        // A reload may have removed the monitor meanwhile.
         services.stream().filter(s -> s.index() == index).forEach(s -> answered(now, s, result));
-        tell("its services answer well");
+        tell("its monitored resources pass their checks");
     }
 
     private void answered(Moment now, MonitoredService service, ScriptResult result) {
@@ -115,19 +115,19 @@ final class ServiceWatch {
         }
     }
 
-    /** The leftmost that is to be started again; whatever stands to its right depends on it. */
+    /** The leftmost resource to restart; all resources to its right depend on it. */
     Optional<MonitoredService> broken(Moment now) {
         return services.stream().filter(service -> service.awaitsRestart(now)).findFirst();
     }
 
-    /** The whole group is looked at and started where it does not run. */
+    /** Suspends monitoring while the whole group is checked and started. */
     void started() {
         cleared = false;
         services.forEach(MonitoredService::interrupted);
     }
 
     /**
-     * Comes after every event.
+     * Called after every event.
      *
      * @param here the group may be running on this node
      */
@@ -136,7 +136,7 @@ final class ServiceWatch {
             launched.clear();
         }
         services.forEach(service -> service.settle(now, here));
-        tell("its failure there is long ago");
+        tell("its last failure on this node has expired");
     }
 
     private void tell(String whyFit) {
@@ -145,30 +145,31 @@ final class ServiceWatch {
             unfit = why.isPresent();
             outbox.decide(
                     unfit ? ERROR : INFO,
-                    "This node is %s for group %s".formatted(unfit ? "unfit" : "fit again", group),
+                    "This node is %s for group %s"
+                            .formatted(unfit ? "unhealthy" : "healthy again", group),
                     why.orElse(whyFit));
         }
     }
 
-    /** An operator has seen to them. */
+    /** Clears the recorded failures on an operator's command. */
     void clear() {
         services.forEach(MonitoredService::clear);
         unfit = false;
         cleared = true;
         outbox.decide(
                 INFO,
-                "What failed here with group %s is forgotten".formatted(group),
-                "an operator has cleared it");
+                "Cleared the failures of group %s on this node".formatted(group),
+                "an operator ran ha clear");
     }
 
-    /** That has happened since the last start. */
+    /** Whether the failures were cleared since the last start. */
     boolean cleared() {
         return cleared;
     }
 
     /** Why another node should have the group, a clause. */
     Optional<String> unfit() {
-        // Asked for each group several times in each step.
+        // Called several times per group and step.
         for (MonitoredService service : services) {
             if (service.unfit()) {
                 return Optional.of(service.failure());
@@ -178,9 +179,9 @@ final class ServiceWatch {
     }
 
     /**
-     * When something follows without a script's end.
+     * The next timer deadline.
      *
-     * @param asked the group runs here, and its services are asked
+     * @param asked the group runs here and is being monitored
      */
     Moment wakeAt(boolean asked) {
         Moment wake = Moment.NEVER;

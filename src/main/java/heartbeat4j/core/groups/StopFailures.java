@@ -19,8 +19,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What follows when a resource of this node does not stop. Its group is blocked in any case: nobody
- * else takes it before it has stopped, or this machine is off.
+ * Applies {@code on_stop_failure} when a resource fails to stop on this node. Its group is blocked
+ * in any case: no peer takes it over until it has stopped or this machine is off.
  */
 public final class StopFailures {
     private final ResourceTable resources;
@@ -42,7 +42,7 @@ public final class StopFailures {
         policy = changed;
     }
 
-    /** Acts on each stop that has failed for good since it was called last. */
+    /** Acts on each group that has become blocked since the last call. */
     public void settle() {
         List<GroupName> found = resources.in(GroupState.BLOCKED);
         blocked.retainAll(found);
@@ -62,15 +62,15 @@ public final class StopFailures {
                 outbox.decide(
                         CRIT,
                         "Resource STOP failure. Reboot required!",
-                        "group %s does not stop, and on_stop_failure is reboot".formatted(group));
+                        "group %s failed to stop, and on_stop_failure is reboot".formatted(group));
                 outbox.announce(CRIT, "Killing heartbeat ungracefully!");
-                outbox.add(new Action.Reboot("group %s does not stop".formatted(group)));
+                outbox.add(new Action.Reboot("group %s failed to stop".formatted(group)));
             }
             case FENCE_ME ->
                     outbox.decide(
                             ERROR,
-                            "This node wants to be reset",
-                            "group %s does not stop, and on_stop_failure is fence-me; %s"
+                            "This node requests to be fenced",
+                            "group %s failed to stop, and on_stop_failure is fence-me; %s"
                                     .formatted(group, byWhom()));
         }
     }
@@ -79,7 +79,7 @@ public final class StopFailures {
         return policy.fencing().stopFailure();
     }
 
-    /** Said in each heartbeat, until nothing runs any more of what did not stop. */
+    /** Advertised in each heartbeat until the groups that failed to stop are released. */
     public boolean wantsFence() {
         return rule() == StopFailure.FENCE_ME && !stuck.isEmpty();
     }
@@ -87,11 +87,11 @@ public final class StopFailures {
     private String byWhom() {
         Optional<Peer> able =
                 peers.stream().filter(peer -> peer.alive() && peer.fence().able()).findFirst();
-        return able.map(peer -> "%s can reset it".formatted(peer.name()))
-                .orElse("no live node has a device to reset it, so it stays blocked");
+        return able.map(peer -> "%s can fence it".formatted(peer.name()))
+                .orElse("no live peer has a fence device, so the group stays blocked");
     }
 
-    /** For operators. */
+    /** Adds the stop failure's consequence to a group's reason. */
     public Status.GroupView explained(Status.GroupView view) {
         if (!stuck.contains(view.name())) {
             return view;
@@ -99,8 +99,9 @@ public final class StopFailures {
         return view.because(
                 switch (rule()) {
                     case BLOCK -> view.reason();
-                    case REBOOT -> view.reason() + "; this machine was told to reboot";
-                    case FENCE_ME -> view.reason() + "; this node wants to be reset: " + byWhom();
+                    case REBOOT -> view.reason() + "; a reboot of this machine was initiated";
+                    case FENCE_ME ->
+                            view.reason() + "; this node requests to be fenced: " + byWhom();
                 });
     }
 }

@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Knows the client programs signed on here by name, and passes on what they are to hear. */
+/** Tracks the client programs that are signed on locally, and forwards cluster events to them. */
 public final class ClientPrograms {
     private static final String ONLINE = "online";
     private static final String OFFLINE = "offline";

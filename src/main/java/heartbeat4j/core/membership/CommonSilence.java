@@ -7,8 +7,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Notices when all whom this node watches fall silent at once: then its own network is the more
- * likely cause. The silence of a single one is no evidence about us.
+ * Detects when all peers and ping nodes fall silent at once, which points to a fault in this node's
+ * network. The silence of a single one is no evidence about this node.
  */
 public final class CommonSilence {
     private static final int WATCHED_MIN = 2;
@@ -33,7 +33,7 @@ public final class CommonSilence {
         noticed = silent;
     }
 
-    /** When half of the limit is over for each one that was heard and is not dead. */
+    /** When every live peer and ping node will have been silent for half of its timeout. */
     private Moment from() {
         List<Moment> missedFrom = new ArrayList<>(pings.missedFrom());
         for (Peer peer : membership.peers()) {

@@ -9,11 +9,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a node remembers when it begins a new life, because it stood still for so long that the
- * others have taken over.
+ * The state that a node carries into its next generation when it rejoins, as after a stall during
+ * which its peers took over.
  *
- * @param joined it had joined, so that silent peers are judged by deadtime, not initdead
- * @param peers those that were heard
+ * @param joined the node had joined, so deadtime applies to silent peers instead of initdead
+ * @param peers the peers from which heartbeats were received
  * @param takeoverWait the longest wait for a self-fencing node; it outlives the daemon too
  */
 public record FormerLife(boolean joined, SortedMap<NodeName, Told> peers, Duration takeoverWait) {
@@ -21,9 +21,9 @@ public record FormerLife(boolean joined, SortedMap<NodeName, Told> peers, Durati
     public static final FormerLife NONE = stored(Duration.ZERO);
 
     /**
-     * What a peer has told of its silence: a planned restart takes it longer.
+     * What a peer last advertised; a planned restart lengthens its deadtime and lease.
      *
-     * @param deadtime the silence after which it wants to be judged dead
+     * @param deadtime the silence after which the peer is to be declared dead
      */
     public record Told(Duration deadtime, AddressReport addresses, PeerEndpoints endpoints) {}
 

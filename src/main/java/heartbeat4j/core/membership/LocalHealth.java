@@ -14,17 +14,15 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * How far this node may trust its own ear: each sign that the fault is here makes it judge others
- * later, one step at a time, and each clean stretch of time takes one step back. What this node
- * promises to others is not touched.
+ * Estimates how reliable this node's failure detection is. Each sign of a local fault extends the
+ * timeout for peers by one step, and each period without one takes a step back. The timeouts that
+ * this node advertises are not extended by these steps.
  */
 public final class LocalHealth {
-    /**
-     * On reaching it further signs change nothing: others are judged after three times deadtime.
-     */
+    /** The highest level, at which peers are declared dead after three times deadtime. */
     public static final int WORST = HealthReport.HEALTH_MAX;
 
-    /** So many times deadtime without a sign take one step back. */
+    /** The number of deadtimes without a fault that take one step back. */
     private static final int CLEAN_DEADTIMES = 5;
 
     private static final Duration CLEAN_MIN = Duration.ofSeconds(10);
@@ -54,16 +52,16 @@ public final class LocalHealth {
         return warmAt.isPresent() ? Durations.longer(configured, WARM_UP_DEADTIME) : configured;
     }
 
-    // ---- signs ----
+    // ---- signs of a local fault ----
 
-    /** The event loop was so late that others, or the kernel, may have noticed. */
+    /** Records an event loop delay long enough to affect peers or address leases. */
     void late(Moment now, Duration late) {
-        raise(now, "loop %s late".formatted(Formats.tenths(late)));
+        raise(now, "event loop was %s late".formatted(Formats.tenths(late)));
     }
 
-    /** Everybody who is watched has fallen silent at once. */
+    /** Records that all peers and ping nodes have fallen silent at once. */
     void allSilent(Moment now) {
-        raise(now, "all others silent at once");
+        raise(now, "all other nodes fell silent at once");
     }
 
     private void raise(Moment now, String because) {
@@ -73,7 +71,7 @@ public final class LocalHealth {
         sign = because;
     }
 
-    /** A heartbeat link of this node has a carrier, or has none. */
+    /** Records the carrier state of a local heartbeat link. */
     public void carrier(LinkName link, boolean present, List<LinkName> links) {
         if (present || !links.contains(link)) {
             withoutCarrier.remove(link);
@@ -83,14 +81,14 @@ public final class LocalHealth {
         unplugged = !links.isEmpty() && withoutCarrier.containsAll(links);
     }
 
-    /** None of its heartbeat links has a carrier: it will hear nothing. */
+    /** Whether no heartbeat link has a carrier, so that nothing can be received. */
     public boolean unplugged() {
         return unplugged;
     }
 
-    // ---- what follows ----
+    // ---- derived state ----
 
-    /** Time passes without a sign. */
+    /** Lowers the level for each period that has passed without a fault. */
     public void settle(Moment now, Timing timing) {
         if (warmAt.isPresent() && now.reached(warmAt.get())) {
             warmAt = Optional.empty();
@@ -109,30 +107,30 @@ public final class LocalHealth {
         return steps > 0 ? since.plus(clean(timing)) : Moment.NEVER;
     }
 
-    /** 0 is well; others prefer to give groups to nodes that are no worse than themselves. */
+    /** 0 is healthy. Peers prefer to hand groups to nodes whose score is no worse than theirs. */
     public int score() {
         return Math.min(steps + (withoutCarrier.isEmpty() ? 0 : 1), WORST);
     }
 
-    /** Why the other node is no better place for a group than this one, if it is worse. */
+    /** Why the peer is a worse place for a group than this node, if its score is higher. */
     public Optional<String> worse(Peer other) {
         int theirs = other.fitness().health();
         return theirs > score()
                 ? Optional.of(
-                        "own health of %s is %d, here it is %d"
+                        "the local health of %s is degraded (level %d, here %d)"
                                 .formatted(other.name(), theirs, score()))
                 : Optional.empty();
     }
 
     /**
-     * One link without a carrier says nothing about what the others carry. Where none has one, it
-     * counts once: the peer at the other end of the only cable may have lost its power.
+     * One link without a carrier says nothing about the other links. If none has one, that counts
+     * as one step only: the peer at the other end of the only cable may have lost power.
      */
     private int widening() {
         return Math.min(steps + (unplugged ? 1 : 0), WORST);
     }
 
-    /** After so much silence others are judged. */
+    /** The timeout for peers, extended according to local health. */
     Duration widened(Duration limit) {
         return widened(deadtime(limit), widening());
     }
@@ -142,8 +140,8 @@ public final class LocalHealth {
     }
 
     /**
-     * So much later than this node, which judges by the one limit, one with that score may judge
-     * that goes by the other limit; not negative.
+     * How much later than this node a peer may declare a node dead, given this node's timeout and
+     * the peer's timeout and score; never negative.
      */
     public Duration behind(Duration limit, Duration theirs, int score) {
         Duration latest = widened(theirs, Math.max(score, score()));
@@ -151,22 +149,23 @@ public final class LocalHealth {
     }
 
     /**
-     * When this node heard badly last, its links' carriers apart; those often fail on both ends.
+     * The time of the last local fault. Carrier losses are excluded, as they often affect both
+     * ends.
      */
     public Moment signAt() {
         return signAt;
     }
 
-    /** A sentence when the score has changed since it was asked for last. */
+    /** A log message if the score has changed since the last call. */
     public Optional<String> news(Moment now, Timing timing) {
         if (score() == told) {
             return Optional.empty();
         }
         told = score();
-        return Optional.of(told == 0 ? "own health is back to normal" : words(now, timing));
+        return Optional.of(told == 0 ? "local health is back to normal" : words(now, timing));
     }
 
-    /** Empty when all is well. */
+    /** The description for operators; empty while healthy. */
     public String words(Moment now, Timing timing) {
         if (score() == 0) {
             return "";
@@ -184,7 +183,7 @@ public final class LocalHealth {
                                 .formatted(
                                         Formats.seconds(widened(timing.deadtime())),
                                         Formats.seconds(timing.deadtime()));
-        return "own health %d of %d: %s%s"
+        return "local health is degraded (level %d of %d): %s%s"
                 .formatted(score(), WORST, String.join(", ", signs), widened);
     }
 }

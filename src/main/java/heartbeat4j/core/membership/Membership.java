@@ -29,24 +29,24 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The table of peers: turns arrivals and silence into up, late and dead, and lets each message of
- * each life count once.
+ * The peer table and failure detector. It derives up, late and dead from heartbeats and their
+ * absence, and accepts each message of each generation once.
  */
 public final class Membership {
-    /** What an arrived message is worth. */
+    /** The verdict on a received message. */
     public sealed interface Arrival {
         /**
-         * Not to be acted on.
+         * The message is discarded.
          *
-         * @param why one of a few constant texts, by which they are counted
+         * @param why one of a few constants, which are the keys of the counters in the status JSON
          */
         record Ignored(String why) implements Arrival {}
 
         /**
-         * To be acted on.
+         * The message is to be processed.
          *
          * @param toUs false when it is addressed to another node
-         * @param change what the message says about the sender's life
+         * @param change what the message reveals about the sender's generation
          */
         record Accepted(Peer peer, boolean toUs, LifeChange change) implements Arrival {}
     }
@@ -54,7 +54,7 @@ public final class Membership {
     /** What a heartbeat revealed about its sender. */
     public enum LifeChange {
         NONE,
-        /** Heard for the first time in this life of ours. */
+        /** The first heartbeat that this generation of the local node has received from it. */
         FIRST_HEARD,
         /** Its daemon started again. */
         RESTARTED,
@@ -65,13 +65,13 @@ public final class Membership {
     /** The reason under which a node counts its own looped-back packets. */
     public static final String OWN_PACKET = "our own packet";
 
-    /** Unknown names that are reported; a flood of others is only dropped. */
+    /** The number of unknown node names that are logged; further ones are dropped silently. */
     private static final int STRANGERS_MAX = 16;
 
-    /** Numbers of one peer between two acknowledgements, as of C nodes. */
+    /** The number of a peer's messages per acknowledgement, as in Heartbeat 3. */
     private static final int ACK_EVERY = 10;
 
-    /** The same among many, where each acknowledgement is heard by all; nobody waits for longer. */
+    /** The cap on that interval, which grows with the cluster as every node receives each ack. */
     private static final int ACK_EVERY_MAX = Peer.UNACKNOWLEDGED_MAX / 2;
 
     private final Map<NodeName, Peer> peers = new LinkedHashMap<>();
@@ -111,7 +111,7 @@ public final class Membership {
         policy = changed;
     }
 
-    /** Of each peer that was heard, in this life or in one before. */
+    /** What each known peer last advertised, for this node's next generation. */
     public SortedMap<NodeName, FormerLife.Told> remember() {
         SortedMap<NodeName, FormerLife.Told> all = new TreeMap<>();
         peers().stream().filter(Peer::known).forEach(peer -> all.put(peer.name(), peer.told()));
@@ -125,14 +125,11 @@ public final class Membership {
     public void audit() {
         for (Peer peer : peers.values()) {
             int missing = peer.window().missingCount();
-            check(missing <= ReceiveWindow.MISSING_MAX, "%d missing numbers", missing);
+            check(missing <= ReceiveWindow.MISSING_MAX, "%d missing sequence numbers", missing);
         }
     }
 
-    /**
-     * Whoever might take over from this node asks for addresses before it takes them, as far as it
-     * has ever told.
-     */
+    /** Whether all peers have advertised that they probe for addresses before acquiring them. */
     public boolean asksForAddresses() {
         return !peers().isEmpty() && peers().stream().allMatch(Peer::asks);
     }
@@ -148,7 +145,7 @@ public final class Membership {
         }
     }
 
-    /** Unknown while that node has not been heard. */
+    /** Unknown until a message from that node is received. */
     public NodeUuid uuid(NodeName name) {
         Peer peer = peers.get(name);
         if (name.equals(policy.self())) {
@@ -157,14 +154,14 @@ public final class Membership {
         return peer == null ? NodeUuid.UNKNOWN : peer.uuid();
     }
 
-    /** A node that ha.cf does not name is heard from now on, or one that was dismissed again. */
+    /** Accepts messages from a node that is not in ha.cf, or from one that was dismissed. */
     void admit(Moment now, NodeName name) {
         dismissed.remove(name);
         Jitter jitter = new Jitter(transmitter.generation().number() + peers.size());
         peers.putIfAbsent(name, new Peer(name, now, policy.timing().deadtime(), jitter));
     }
 
-    /** A dead node is not listened to any more; one of ha.cf stays dead for the pair's rules. */
+    /** Ignores a dead node from now on; if it is in ha.cf, it stays in the table as dead. */
     void dismiss(NodeName name) {
         if (policy.nodes().contains(name)) {
             dismissed.add(name);
@@ -173,7 +170,7 @@ public final class Membership {
         }
     }
 
-    /** Neither dead nor only configured. */
+    /** Whether the node has sent heartbeats and is not dead. */
     boolean alive(NodeName name) {
         Peer peer = peers.get(name);
         return peer != null && peer.alive();
@@ -187,7 +184,7 @@ public final class Membership {
         return arrival;
     }
 
-    /** How many messages were not acted on, by reason. */
+    /** The number of discarded messages, by reason. */
     public SortedMap<String, Long> ignored() {
         return new TreeMap<>(ignored);
     }
@@ -277,7 +274,7 @@ public final class Membership {
             outbox.decide(
                     CRIT,
                     "Cluster node %s returning after partition.".formatted(peer.name()),
-                    "it was silent for %s, but it is the same life as before"
+                    "it was silent for %s but has not restarted"
                             .formatted(Formats.seconds(silence)));
         } else if (change == LifeChange.NONE
                 && silence.compareTo(health.widened(policy.timing().warntime())) > 0) {
@@ -293,12 +290,12 @@ public final class Membership {
             outbox.decide(
                     INFO,
                     "Status update for node %s: status %s".formatted(peer.name(), peer.state()),
-                    "its heartbeat says so");
+                    "");
             outbox.add(new Action.RunHandler("status", heartbeat));
         }
     }
 
-    /** Declares dead whom silence has proved dead; called when no input is waiting. */
+    /** Declares peers dead whose timeout has expired; called when no input is waiting. */
     public List<Peer> judge(Moment now, StallDetector pulse) {
         List<Peer> died = new ArrayList<>();
         for (Peer peer : peers.values()) {
@@ -311,7 +308,7 @@ public final class Membership {
         return died;
     }
 
-    /** When its silence has proved it dead. */
+    /** When the peer will be declared dead if it stays silent. */
     public Moment deathOf(Peer peer, StallDetector pulse) {
         return Moment.later(peer.lastStatus().plus(limitFor(peer)), pulse.judgeFrom());
     }
@@ -326,7 +323,7 @@ public final class Membership {
         outbox.decide(
                 WARN,
                 "node %s: is dead".formatted(peer.name()),
-                "no heartbeat for %s, its limit is %s"
+                "no heartbeat was received for %s; the timeout is %s"
                         .formatted(
                                 Formats.seconds(now.since(peer.lastStatus())),
                                 Formats.seconds(limitFor(peer))));
@@ -335,7 +332,7 @@ public final class Membership {
         }
     }
 
-    /** For rc.d/status, once for each end: whoever left in order is silent later as well. */
+    /** Runs rc.d/status once per departure; a clean shutdown is followed by a timeout too. */
     private void tellGone(Peer peer) {
         Body dead = new Body.Status(Peer.DEAD, OptionalLong.empty(), false, Optional.empty());
         outbox.add(new Action.RunHandler("status", Transmitter.madeUp(peer.name(), dead)));
@@ -355,7 +352,7 @@ public final class Membership {
         }
     }
 
-    /** Asks again for what has not arrived. */
+    /** Requests the retransmission of missing messages. */
     public void askForMissing(Moment now) {
         Duration delay = policy.timing().retransmitDelay();
         Duration deadtime = policy.timing().deadtime();
@@ -370,7 +367,7 @@ public final class Membership {
         }
     }
 
-    /** True once every configured node was heard or is dead; stays true. */
+    /** True once every configured node has sent a heartbeat or is dead; stays true. */
     public boolean communicationUp() {
         if (!communicationUp) {
             communicationUp = peers.values().stream().allMatch(p -> p.heard() || p.dead());

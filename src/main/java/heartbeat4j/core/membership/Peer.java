@@ -22,20 +22,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** What is known of one other node: its life, its state, when it was heard and over which links. */
+/** The state of one peer: its generation, status, links and the content of its last heartbeat. */
 public final class Peer {
     public static final String INIT = "init";
     public static final String UP = "up";
     public static final String ACTIVE = "active";
     public static final String DEAD = "dead";
 
-    /** After a cut both need so many heartbeats to hear each other again. */
+    /** The heartbeats that two nodes need after a partition to acknowledge each other again. */
     public static final int DEAF_BEATS = 3;
 
-    /** Half of what can be repeated; from here on client programs wait, as with Heartbeat. */
+    /** Half of the retransmission history; beyond it client programs wait, as in Heartbeat. */
     static final int UNACKNOWLEDGED_MAX = Transmitter.HISTORY_MAX / 2;
 
-    /** What a message is worth; only the first two are acted on. */
+    /** The classification of a message; only the first two kinds are processed. */
     public enum Worth {
         HEARTBEAT,
         NEWS,
@@ -45,10 +45,10 @@ public final class Peer {
         ARRIVED_ELSEWHERE
     }
 
-    /** What a message has changed. */
+    /** The effect of a received message. */
     public record Heard(Worth worth, LifeChange change, boolean linkCameUp) {}
 
-    /** A link of the peer, as heard from here. */
+    /** The reception state of one link to the peer. */
     public static final class LinkHearing {
         private Moment lastHeard;
         private boolean up;
@@ -61,7 +61,7 @@ public final class Peer {
             return up;
         }
 
-        /** Judged by how long the link has been silent. */
+        /** Whether nothing was received on the link for that long. */
         public boolean silentFor(Moment now, Duration limit) {
             return now.reached(lastHeard.plus(limit));
         }
@@ -82,7 +82,7 @@ public final class Peer {
     private Generation generation = Generation.UNKNOWN;
     private String state = INIT;
 
-    /** As the state says; asked for each group and node. */
+    /** Cached from the state, because it is read for each group and node. */
     private boolean dead;
 
     private boolean heard;
@@ -109,7 +109,7 @@ public final class Peer {
         this.window = new ReceiveWindow(jitter);
     }
 
-    /** It was heard in a former life of ours. */
+    /** Restores what an earlier generation of this node knew about the peer. */
     void remember(FormerLife.Told told) {
         remembered = true;
         deadtime = told.deadtime();
@@ -117,7 +117,7 @@ public final class Peer {
         endpoints = told.endpoints();
     }
 
-    /** What a next life of ours has to know of it. */
+    /** What this node's next generation must know about the peer. */
     FormerLife.Told told() {
         return new FormerLife.Told(deadtime, addresses, endpoints);
     }
@@ -142,7 +142,7 @@ public final class Peer {
         return dead;
     }
 
-    /** Heard in this life of ours and not dead. */
+    /** Whether this generation has received its heartbeats, and it is not dead. */
     public boolean alive() {
         return heard && !dead();
     }
@@ -151,7 +151,7 @@ public final class Peer {
         return heard;
     }
 
-    /** Heard in this life of ours or in a former one: what it tells of itself is known. */
+    /** Whether this or an earlier generation has received its heartbeats. */
     public boolean known() {
         return heard || remembered;
     }
@@ -166,39 +166,39 @@ public final class Peer {
         return admin;
     }
 
-    /** Of its program; empty while unknown. */
+    /** Its software version; empty while unknown. */
     public String version() {
         return version;
     }
 
-    /** What it said of resets last. */
+    /** The fencing state from its last heartbeat. */
     public FencingState fence() {
         return fence;
     }
 
-    /** It says that it stops; its last heartbeats may still come. Returns true the first time. */
+    /** Records its shutdown notice, which heartbeats may still follow; true the first time. */
     boolean leave() {
         boolean first = !left;
         left = true;
         return first;
     }
 
-    /** It is silent because it has left in order. */
+    /** Whether it has shut down cleanly. */
     public boolean departed() {
         return departed || left;
     }
 
-    /** By its own words it hears this life of ours, or does not. */
+    /** Records whether the peer reports receiving this generation's heartbeats. */
     public void hears(Moment now, boolean us) {
         deafSince = us ? Moment.NEVER : Moment.earlier(deafSince, now);
     }
 
-    /** It has not heard this life of ours for so long, by its own words. */
+    /** Whether it has reported for that long that it receives no heartbeats of this generation. */
     public boolean deafFor(Moment now, Duration patience) {
         return !deafSince.equals(Moment.NEVER) && now.reached(deafSince.plus(patience));
     }
 
-    /** It has said that it stops, having stopped everything. */
+    /** Whether it has stopped all resources and announced its shutdown, but is not yet dead. */
     public boolean leaves() {
         return left;
     }
@@ -215,63 +215,63 @@ public final class Peer {
         return lastStatusSequence;
     }
 
-    /** What this node tells it of sides, with the newest heartbeat that was heard of it. */
+    /** This node's claim on resource sets, which acknowledges the peer's newest heartbeat. */
     public Body.Claim claim(Holdings held, boolean stable) {
         return alive()
                 ? new Body.Claim(held, stable, generation, lastStatusSequence)
                 : new Body.Claim(held, stable, Generation.UNKNOWN, 0);
     }
 
-    /** A heartbeat of that life and number is newer than all that were heard here. */
+    /** Whether a heartbeat with that generation and sequence number is newer than any received. */
     public boolean isNews(Generation life, long sequence) {
         int later = life.compareTo(generation);
         return later > 0 || (later == 0 && sequence > lastStatusSequence);
     }
 
-    /** The silence after which it wants to be judged dead; its own choice, from its heartbeats. */
+    /** The silence after which it is declared dead, as advertised in its heartbeats. */
     public Duration deadtime() {
         return deadtime;
     }
 
-    /** So many seconds its addresses live without a refresh; it said so in its last heartbeat. */
+    /** The lease of its addresses in seconds, from its last heartbeat. */
     OptionalInt lease() {
         return addresses.lease();
     }
 
-    /** It takes an address only when nobody answers for it any more. */
+    /** Whether it probes for an address and waits until no host answers before acquiring it. */
     public boolean asks() {
         return addresses.asks();
     }
 
-    /** So long after its last heartbeat its addresses are gone for sure; empty for never. */
+    /** The time after its last heartbeat by which its addresses have expired; empty for never. */
     public Optional<Duration> addressesGone() {
         return lease().isPresent()
                 ? Optional.of(AddressLease.gone(lease().getAsInt()))
                 : Optional.empty();
     }
 
-    /** As above, for a node that would otherwise take addresses that are still there. */
+    /** As above, but empty if this node probes for addresses and so need not wait. */
     public Optional<Duration> addressesGone(Policy policy) {
         return policy.asks() ? Optional.empty() : addressesGone();
     }
 
-    /** What it said of itself in its last heartbeat. */
+    /** The health report from its last heartbeat. */
     public HealthReport fitness() {
         return fitness;
     }
 
-    /** From then on it is on the way to be declared dead: half of its deadtime is over. */
+    /** When it becomes suspect: half of its deadtime after its last heartbeat. */
     Moment missedFrom() {
-        // Asked for all the time, and Duration divides by way of decimals.
+        // Called constantly, and Duration.dividedBy uses BigDecimal.
         return lastStatus.plus(Duration.ofNanos(deadtime.toNanos() / 2));
     }
 
-    /** It is not on the way to be declared dead. */
+    /** Whether it is alive and has been silent for less than half of its deadtime. */
     public boolean heardLately(Moment now) {
         return alive() && !now.reached(missedFrom());
     }
 
-    /** It was never heard, is dead, or has sent no heartbeat for that long. */
+    /** Whether it has never sent a heartbeat, is dead, or has been silent for that long. */
     public boolean silentFor(Moment now, Duration limit) {
         return !alive() || now.reached(lastStatus.plus(limit));
     }
@@ -298,7 +298,7 @@ public final class Peer {
         return links;
     }
 
-    /** The one way in for its numbered messages: each of each life counts once. */
+    /** The only entry for its sequenced messages; each is accepted once per generation. */
     public Heard hear(Moment now, Message message, LinkName link, Duration retransmitDelay) {
         Message.Header header = message.header();
         int life = header.generation().compareTo(generation);
@@ -321,7 +321,7 @@ public final class Peer {
             return new Heard(Worth.ARRIVED_ELSEWHERE, change, linkCameUp);
         }
         uuid = header.uuid().known() ? header.uuid() : uuid;
-        // A heartbeat that other messages have overtaken is still news.
+        // A heartbeat counts even if other messages have overtaken it.
         if (message.body() instanceof Body.Status status
                 && header.sequence() > lastStatusSequence) {
             boolean returned = dead() && change == LifeChange.NONE;
@@ -352,13 +352,13 @@ public final class Peer {
         dead = next.equals(DEAD);
     }
 
-    /** Its silence so far proves nothing: nobody was heard. */
+    /** Restarts its timeout: the silence proves nothing, because no node was received. */
     public void listenAnew(Moment now) {
         window.forgetGaps(now);
         lastStatus = now;
     }
 
-    /** It is alive and does not keep up with what is said. */
+    /** Whether it is alive and too far behind with its acknowledgements. */
     public boolean lags(long lastSent) {
         return alive() && lastSent - acknowledged > UNACKNOWLEDGED_MAX;
     }
@@ -370,8 +370,8 @@ public final class Peer {
     }
 
     /**
-     * A higher generation: everything known of the former life is void. Returns true when it is the
-     * first one that is heard here.
+     * Discards the state of the previous generation; returns true if this is the first one
+     * received.
      */
     private boolean beginLife(Generation next) {
         boolean first = generation.equals(Generation.UNKNOWN);
@@ -389,7 +389,7 @@ public final class Peer {
         return first;
     }
 
-    /** Returns true when it had said that it stops. */
+    /** Marks it dead; returns true if it had announced its shutdown. */
     public boolean die(Moment now) {
         boolean said = left;
         enter(DEAD);

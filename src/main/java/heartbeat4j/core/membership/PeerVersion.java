@@ -8,7 +8,7 @@ public final class PeerVersion {
     private static final String FIELD = "h4j_version";
     private static final int LENGTH_MAX = 64;
 
-    /** The releases that advertise no version both have this one. */
+    /** The version of both releases that advertise none. */
     private static final String UNADVERTISED = "4.0.0-SNAPSHOT (heartbeat4j)";
 
     private PeerVersion() {}

@@ -27,8 +27,8 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /**
- * Judges the ping nodes by their answers. They are known to this node only: nothing about them is
- * told to others, who may have different ones.
+ * The failure detector for ping nodes. They are local to this node: peers may be configured with
+ * different ones.
  */
 public final class PingWatch {
     static final String PING = "ping";
@@ -57,28 +57,28 @@ public final class PingWatch {
     private PingNodes policy = PingNodes.NONE;
     private boolean allKnown;
 
-    /** Until all are known, silence counts from {@code initialLimit} on, as it does for peers. */
+    /** Until all are known, the timeout is at least {@code initialLimit}, as it is for peers. */
     public PingWatch(PingNodes policy, Outbox outbox, Moment now, Duration initialLimit) {
         this.outbox = outbox;
         this.initialLimit = initialLimit;
         setPolicy(now, policy);
     }
 
-    /** Those that stay keep their state; new ones have deadping from now on. */
+    /** Applies a reload: existing ping nodes keep their state, and new ones get a full deadping. */
     public void setPolicy(Moment now, PingNodes changed) {
         policy = changed;
         watched.keySet().removeIf(name -> changed.find(name).isEmpty());
         changed.nodes().forEach(node -> watched.putIfAbsent(node.name(), new Watched(node, now)));
     }
 
-    /** Asks each of them, in the name of the ping node, whose answer brings the words back. */
+    /** Pings each node with a message in that node's name, which the reply echoes. */
     public void ask(Moment now) {
         for (PingNodes.PingNode node : policy.nodes()) {
             outbox.add(new Action.Ping(question(now, node.name(), node.kind())));
         }
     }
 
-    /** The answer tells when it was asked. */
+    /** Builds a ping request that carries its send time, so that the reply does too. */
     static Message question(Moment now, NodeName to, String kind) {
         Message words = Transmitter.unnumbered(to, new Body.PingStatus(PING, kind));
         return new Message(
@@ -87,7 +87,7 @@ public final class PingWatch {
                 List.of(new Message.Text(ASKED_AT, Long.toString(now.nanos()))));
     }
 
-    /** When an answer was asked for; long ago when it does not say, or says nonsense. */
+    /** The send time echoed in a reply; long ago if it is missing or invalid. */
     public static Moment askedAt(Moment now, List<Message.Text> echo) {
         String nanos = Message.text(echo, ASKED_AT).orElse("");
         if (!NANOS.matcher(nanos).matches()) {
@@ -97,7 +97,7 @@ public final class PingWatch {
         return now.reached(at) ? at : Moment.LONG_AGO;
     }
 
-    /** For each that answers, when it is missed: half of its limit is over. */
+    /** When each replying ping node becomes suspect: half of deadping after its last reply. */
     List<Moment> missedFrom() {
         Duration half = Durations.part(policy.deadping(), 2);
         List<Moment> missedFrom = new ArrayList<>();
@@ -112,7 +112,7 @@ public final class PingWatch {
     public void answered(Moment now, NodeName name) {
         Watched node = watched.get(name);
         if (node == null) {
-            return; // It was taken out of ha.cf while its answer was under way.
+            return; // A reload removed it while the reply was in flight.
         }
         node.lastAnswer = now;
         if (node.state.equals(PING)) {
@@ -125,13 +125,13 @@ public final class PingWatch {
         outbox.decide(
                 INFO,
                 "Status update for node %s: status ping".formatted(name),
-                first ? "it answers" : "it answers again");
+                first ? "it replies to ping" : "it replies to ping again");
         Body words = new Body.PingStatus(PING, node.node.kind());
         outbox.add(new Action.RunHandler("NS_st", Transmitter.madeUp(name, words)));
         tell(new ClientEvent.Heard(Transmitter.unnumbered(name, words), true));
     }
 
-    /** Declares dead whom silence has proved dead; called when no input is waiting. */
+    /** Declares ping nodes dead whose timeout has expired; called when no input is waiting. */
     public void judge(Moment now, StallDetector pulse) {
         for (Watched node : watched.values()) {
             if (!node.dead() && now.reached(deathOf(node, pulse))) {
@@ -156,7 +156,7 @@ public final class PingWatch {
         outbox.decide(
                 WARN,
                 "node %s: is dead".formatted(name),
-                "no answer to a ping for %s, its limit is %s"
+                "no ping reply was received for %s; the timeout is %s"
                         .formatted(
                                 Formats.seconds(now.since(node.lastAnswer)),
                                 Formats.seconds(pulse.health().widened(limit()))));
@@ -176,8 +176,8 @@ public final class PingWatch {
     }
 
     /**
-     * True once each has answered or is dead, when the members are known too; stays true. As in
-     * Heartbeat a node does not join before.
+     * True once each ping node has replied or is dead, and the members are known too; stays true.
+     * As in Heartbeat, a node does not join earlier.
      */
     public boolean allKnown(boolean membersKnown) {
         allKnown |= watched.values().stream().noneMatch(n -> n.state.equals(Peer.INIT));
@@ -192,7 +192,7 @@ public final class PingWatch {
         return (int) watched.values().stream().filter(n -> n.state.equals(PING)).count();
     }
 
-    /** As members of their own kind; the only link of each has its own name. */
+    /** The status of a ping node; its only link is named after it. */
     public Status.Node view(Moment now, NodeName name) {
         Watched node = watched.get(name);
         boolean answers = node.state.equals(PING);

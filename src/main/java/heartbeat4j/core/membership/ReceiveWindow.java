@@ -10,15 +10,15 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * Knows which sequence numbers of one sender's life have arrived, so that each message counts once,
- * and asks again for those that have not. Numbers are those of Heartbeat 3: from 1, in steps of 1.
+ * Tracks the sequence numbers received from one generation of a sender, to discard duplicates and
+ * request retransmissions. As in Heartbeat 3, they start at 1 and increase by 1.
  */
 public final class ReceiveWindow {
-    /** What to do with a number. */
+    /** The classification of a sequence number. */
     enum Verdict {
         /** The highest so far. */
         NEW,
-        /** A missing one that came after all. */
+        /** A missing one that has arrived late. */
         LATE,
         /** The highest once more: the usual case with several links. */
         DUPLICATE,
@@ -26,19 +26,19 @@ public final class ReceiveWindow {
         OLD
     }
 
-    /** A larger gap is not asked for; the sender could not repeat so much. As in Heartbeat. */
+    /** A larger gap is not requested, as the sender could not resend it all. As in Heartbeat. */
     static final int GAP_MAX = 250;
 
-    /** On reaching it the oldest missing number is given up. */
+    /** At this limit the oldest missing number is given up. */
     static final int MISSING_MAX = 500;
 
     /**
-     * After so many requests, and a while, a number is given up: its packet may be one that we
-     * reject.
+     * A number is given up after this many requests and a timeout: this node may be rejecting its
+     * packet.
      */
     static final int REQUESTS_MAX = 40;
 
-    /** A message comes at most so long after one that has overtaken it. */
+    /** The longest time by which a reordered message is expected to trail. */
     private static final Duration OVERTAKEN = Duration.ofSeconds(1);
 
     private static final long NOTHING_YET = -1;
@@ -59,7 +59,7 @@ public final class ReceiveWindow {
         this.jitter = jitter;
     }
 
-    /** The sender is known to have started again: its numbers begin at 1. */
+    /** Resets the window for a restarted sender, whose numbers begin at 1. */
     void beginLife() {
         missing.clear();
         highest = 0;
@@ -67,7 +67,7 @@ public final class ReceiveWindow {
         resynchronise = false;
     }
 
-    /** The first contact with a sender that may have been running for long. */
+    /** Resets the window for the first contact with a sender that may have been up for long. */
     void meet() {
         missing.clear();
         highest = NOTHING_YET;
@@ -76,8 +76,8 @@ public final class ReceiveWindow {
     }
 
     /**
-     * The sender was silent for long: do not ask for what it said meanwhile. A message that others
-     * have just overtaken may still come, and be the only one that shows that it is back.
+     * Stops requesting what a sender sent during a long silence. Recent gaps are kept: a reordered
+     * message may still arrive, and be the only one that shows that the sender is back.
      */
     void forgetGaps(Moment now) {
         missing.values().removeIf(it -> now.reached(it.since().plus(OVERTAKEN)));
@@ -115,16 +115,16 @@ public final class ReceiveWindow {
         missing.put(sequence, new Missing(now, now.plus(first), 0));
     }
 
-    /** The sender said that this number will not come. */
+    /** Gives up a number that the sender cannot retransmit. */
     public void giveUp(long sequence) {
         missing.remove(sequence);
     }
 
     /**
-     * The numbers to ask for now, each at most once per delay.
+     * The numbers to request now, each at most once per delay.
      *
-     * @param patience a number is asked for at least as long; as long as the sender may be deaf to
-     *     us without taking us for dead
+     * @param patience the minimum time for which a number is requested: as long as the sender may
+     *     receive nothing from this node without declaring it dead
      */
     List<Long> requestsDue(Moment now, Duration retransmitDelay, Duration patience) {
         List<Long> due = new ArrayList<>();
@@ -146,8 +146,9 @@ public final class ReceiveWindow {
     }
 
     /**
-     * What can be acknowledged and was not yet: everything up to it has arrived or is given up. C
-     * nodes keep what is not acknowledged, and under loss there is always some later gap.
+     * The next cumulative acknowledgement, if any: all numbers up to it have arrived or were given
+     * up. Later gaps do not delay it, because Heartbeat 3 retains unacknowledged messages and under
+     * packet loss there is always some gap.
      */
     OptionalLong acknowledgementDue() {
         long upTo = missing.isEmpty() ? highest : missing.firstKey() - 1;
@@ -170,7 +171,7 @@ public final class ReceiveWindow {
         return highest;
     }
 
-    /** Something that was said after that number is known to be on its way. */
+    /** Whether a message with a higher sequence number is known to be missing. */
     public boolean missesAfter(long sequence) {
         return missing.higherKey(sequence) != null;
     }

@@ -19,9 +19,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Who belongs to the cluster beside the nodes of ha.cf: {@code hb_addnode} and {@code hb_delnode}
- * change that while the daemon runs, and a restart forgets it. An added node is a member that owns
- * nothing: the pair goes on as if it were not there.
+ * The member list, which {@code hb_addnode} and {@code hb_delnode} change at run time; a restart
+ * resets it to ha.cf. An added node owns no resources, and the ownership protocol ignores it.
  */
 public final class Roster {
     /** As in Heartbeat; further nodes are refused. */
@@ -89,7 +88,7 @@ public final class Roster {
             if (NodeName.isValid(word)) {
                 names.add(NodeName.of(word));
             } else if (!word.isEmpty()) {
-                outbox.announce(ERROR, "%s: \"%s\" is no name of a node".formatted(type, word));
+                outbox.announce(ERROR, "%s: \"%s\" is not a valid node name".formatted(type, word));
             }
         }
         if (names.isEmpty()) {
@@ -103,7 +102,7 @@ public final class Roster {
             outbox.announce(
                     INFO, "hb_add_one_node: Adding new node[%s] to configuration.".formatted(name));
             if (nodes.contains(name) || nodes.size() == NODES_MAX) {
-                String why = nodes.contains(name) ? "already exists" : "is one too many";
+                String why = nodes.contains(name) ? "already exists" : "exceeds the node limit";
                 outbox.announce(ERROR, "hb_add_one_node: node(%s) %s".formatted(name, why));
                 outbox.announce(ERROR, "Add node %s failed".formatted(name));
             } else {
@@ -113,8 +112,7 @@ public final class Roster {
                 outbox.decide(
                         INFO,
                         "node %s is a member that owns no resources".formatted(name),
-                        "it was added while the daemon runs; resources are a matter of the pair"
-                                + " of ha.cf");
+                        "it was added at run time; only the nodes in ha.cf run resources");
             }
         }
     }
@@ -166,7 +164,8 @@ public final class Roster {
         if (word.matches("\\d{1,9}")) {
             weights.put(node, Integer.parseInt(word));
         } else {
-            outbox.announce(ERROR, "weight \"%s\" of node %s is no number".formatted(word, node));
+            outbox.announce(
+                    ERROR, "weight \"%s\" of node %s is not a number".formatted(word, node));
         }
     }
 }

@@ -19,17 +19,16 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Says why a node may not be heard although its host is there, or does not hear this one. */
+/** Diagnoses missing heartbeats: from a peer whose host is up, or from this node at a peer. */
 public final class SilentNodes {
-    /** A sign is looked for again every few seconds; so long one counts. */
+    /** How long evidence is valid; the probes repeat every few seconds. */
     private static final Duration FRESH = Duration.ofSeconds(20);
 
-    /** So many heartbeats may be missed without a word. */
+    /** The number of heartbeats that may be missed without a warning. */
     private static final int BEATS = 3;
 
     private static final String DEAF =
-            "by its own heartbeats it does not hear this node: look at the firewall there, and at"
-                    + " the way from here to there";
+            "the peer reports a one-way link failure: check its firewall and the route to it";
 
     private static final String IGNORES =
             "it has not responded since this node started: if this node was restored from a backup"
@@ -50,9 +49,9 @@ public final class SilentNodes {
     }
 
     /**
-     * Something was seen of the host of a node.
+     * Records evidence about a node's host.
      *
-     * @param detail what the sentence of the sign names; may be empty
+     * @param detail the value for the evidence's message; may be empty
      */
     public void seen(Moment now, NodeName node, HostEvidence sign, String detail) {
         signs.computeIfAbsent(node, _ -> new EnumMap<>(HostEvidence.class))
@@ -73,7 +72,7 @@ public final class SilentNodes {
         }
     }
 
-    /** Tells each reason once, as long as it lasts. */
+    /** Logs each diagnosis once for as long as it applies. */
     public void settle(Moment now, Collection<Peer> peers, Timing timing) {
         for (Peer peer : peers) {
             Optional<String> words = words(now, peer, timing);
@@ -83,8 +82,9 @@ public final class SilentNodes {
                 outbox.decide(
                         WARN,
                         peer.alive()
-                                ? "Node %s does not hear this node.".formatted(peer.name())
-                                : "Node %s is not heard.".formatted(peer.name()),
+                                ? "Node %s receives no heartbeats from this node."
+                                        .formatted(peer.name())
+                                : "No heartbeats are received from node %s.".formatted(peer.name()),
                         words.get());
             }
         }
@@ -114,12 +114,12 @@ public final class SilentNodes {
                 .findFirst();
     }
 
-    /** What was seen before its last heartbeat tells nothing of the silence after it. */
+    /** Evidence from before the peer's last heartbeat says nothing about the silence since. */
     private static boolean counts(Moment now, Seen sign, Peer peer) {
         return !now.reached(sign.at().plus(FRESH)) && !peer.lastStatus().reached(sign.at());
     }
 
-    /** By the name of the node, for operators. */
+    /** The current diagnoses by node name, for operators. */
     public SortedMap<String, String> words() {
         SortedMap<String, String> words = new TreeMap<>();
         said.forEach((node, sentence) -> words.put(node.text(), sentence));

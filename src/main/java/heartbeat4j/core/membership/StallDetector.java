@@ -13,19 +13,19 @@ import java.util.OptionalInt;
  * one the peers are assumed to have taken over.
  */
 public final class StallDetector {
-    /** How late this node was for the moment it wanted to be woken at. */
+    /** How late the event loop was for its requested wake-up time. */
     public enum Lateness {
-        /** No later than others and the kernel forgive. */
+        /** Within the tolerance of peers and address leases. */
         PUNCTUAL,
-        /** So late that it may have missed something: hear the backlog before judging others. */
+        /** Input may be queued: process the backlog before declaring a peer dead. */
         STALLED,
-        /** Silent for deadtime: others have taken over, release first and ask afterwards. */
+        /** Silent for deadtime: peers have taken over, so release everything before rejoining. */
         AWAY
     }
 
     /**
-     * A delay counts from such a part of the time on after which others take over, or the kernel
-     * takes the addresses away. Two more of them in a row, and it is over.
+     * A delay is a stall if it exceeds this fraction of the time after which peers take over or the
+     * address lease expires. Three such delays in a row would use up that time.
      */
     private static final int PART = 3;
 
@@ -42,13 +42,14 @@ public final class StallDetector {
     }
 
     /**
-     * As below.
+     * As {@link #observe(Moment, Policy)}, and defers failure detection while input is ignored.
      *
-     * @param deaf this node listens to nobody, because it gives up what others have taken over
+     * @param deaf this node ignores all messages while it releases groups that peers have taken
+     *     over
      */
     public Lateness observe(Moment now, Policy policy, boolean deaf) {
         if (deaf) {
-            // Told to leave in order, it would judge others by what it did not hear.
+            // After a shutdown request it would otherwise declare the ignored peers dead.
             Duration deadtime = health.widened(policy.timing().deadtime());
             judgeFrom = Moment.later(judgeFrom, now.plus(deadtime));
         }
@@ -74,12 +75,12 @@ public final class StallDetector {
             health.late(now, late);
         }
         punctualSince = now;
-        // The others count from what they heard last, not from what we wanted to say next.
+        // Peers count from the last heartbeat, not from the missed wake-up time.
         Duration silence = lastBeat.equals(Moment.NEVER) ? late : now.since(lastBeat);
         return silence.compareTo(deadtime) >= 0 ? Lateness.AWAY : Lateness.STALLED;
     }
 
-    /** Keepalive has no say in it: who sends a hundred heartbeats a second can miss some. */
+    /** The longest harmless delay. It ignores keepalive: at a high rate, some may be missed. */
     static Duration harmless(Policy policy, Duration deadtime) {
         OptionalInt lease = policy.lease().seconds(policy.timing());
         Duration limit =
@@ -89,17 +90,17 @@ public final class StallDetector {
         return Durations.part(limit, PART);
     }
 
-    /** By how much it was late when that counted last. */
+    /** The length of the last stall. */
     public Duration late() {
         return late;
     }
 
-    /** How far its judgement of others can be trusted. */
+    /** The reliability of this node's failure detection. */
     public LocalHealth health() {
         return health;
     }
 
-    /** The others hear a heartbeat of ours. */
+    /** Records that a heartbeat was sent. */
     public void beatSent(Moment now) {
         lastBeat = now;
     }
@@ -108,12 +109,12 @@ public final class StallDetector {
         expected = wakeAt;
     }
 
-    /** Since then it has never been so late that it counts. */
+    /** The end of the last stall, or the start time if there was none. */
     public Moment punctualSince() {
         return punctualSince;
     }
 
-    /** Before this moment the silence of others proves nothing. */
+    /** No peer is declared dead before this moment. */
     public Moment judgeFrom() {
         return judgeFrom;
     }

@@ -11,9 +11,7 @@ import heartbeat4j.core.step.Outbox;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/**
- * Asks the tie-breakers of ha.cf together with every heartbeat, and knows since when which answers.
- */
+/** Pings the tie-breakers with every heartbeat, and tracks the latest reply of each. */
 public final class TiebreakerWatch {
     private final Outbox outbox;
     private final Map<NodeName, Moment> answered = new LinkedHashMap<>();
@@ -33,7 +31,7 @@ public final class TiebreakerWatch {
         return policy.tiebreaker();
     }
 
-    /** One that is a ping node too is asked by those who watch that. */
+    /** Pings the tie-breakers, except those that {@link PingWatch} pings anyway. */
     public void ask(Moment now) {
         for (NodeName address : policy().addresses()) {
             if (policy.pings().find(address).isEmpty()) {
@@ -42,19 +40,19 @@ public final class TiebreakerWatch {
         }
     }
 
-    /** What counts is when it was asked: an answer may have been under way for long. */
+    /** Records a reply by the send time of its request, since it may have been delayed. */
     public void answered(NodeName address, Moment askedAt) {
         if (policy().addresses().contains(address)) {
             answered.merge(address, askedAt, Moment::later);
         }
     }
 
-    /** How many have answered what they were asked after that moment. */
+    /** The number of tie-breakers that have replied to a request sent after that moment. */
     public int reached(Moment since) {
         return (int) answered.values().stream().filter(at -> at.compareTo(since) > 0).count();
     }
 
-    /** When one of them was asked last that has answered. */
+    /** The send time of the newest request that was answered. */
     public Moment newest() {
         return answered.values().stream().reduce(Moment.LONG_AGO, Moment::later);
     }

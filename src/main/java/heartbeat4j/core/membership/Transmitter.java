@@ -20,18 +20,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Numbers what this node says, and answers requests for repetition. */
+/** Assigns sequence numbers to this node's messages, and serves retransmission requests. */
 public final class Transmitter {
-    /** Packets kept for repetition; older ones are refused ("seqno too low"). As in Heartbeat. */
+    /** The retransmission history; older packets are refused ("seqno too low"). As in Heartbeat. */
     static final int HISTORY_MAX = 500;
 
-    /** Numbers repeated for one request; the rest is asked for again. As in Heartbeat. */
+    /** The most packets resent per request; the peer requests the rest again. As in Heartbeat. */
     static final int REPEAT_MAX = 50;
 
-    /** Own heartbeats whose time is known; an answer to an older one proves nothing. */
+    /** How many heartbeats' send times are kept; an echo of an older one proves nothing. */
     private static final int BEATS_MAX = 128;
 
-    /** A number is not repeated twice within the asker's delay less this much. */
+    /** A packet is not resent twice within the retransmit delay minus this slack. */
     private static final Duration REPEAT_SLACK = Duration.ofMillis(10);
 
     private final NodeUuid uuid;
@@ -68,12 +68,12 @@ public final class Transmitter {
         emit(body, Optional.empty(), NodeUuid.UNKNOWN);
     }
 
-    /** Returns what is sent, since the own handlers see it too. */
+    /** Returns the sent message, because local handlers receive it too. */
     public Message sendToAll(Body body) {
         return sendForScript(body, Optional.empty(), NodeUuid.UNKNOWN, List.of());
     }
 
-    /** Returns what is sent, since the own handlers see it too. */
+    /** Returns the sent message, because local handlers receive it too. */
     public Message sendForScript(
             Body body, Optional<NodeName> to, NodeUuid toUuid, List<Message.Text> extra) {
         Message sent = message(body, to, toUuid, extra, sequenceFor(body));
@@ -110,12 +110,12 @@ public final class Transmitter {
         return new Message(header, body, extra);
     }
 
-    /** A message as if it came from another node, for handlers; it is never sent. */
+    /** A synthetic message from another node, for handlers; it is never sent. */
     static Message madeUp(NodeName source, Body body) {
         return inNameOf(source, 1, body);
     }
 
-    /** A message in the name of a node that has no software of its own. */
+    /** An unsequenced message in the name of a ping node. */
     static Message unnumbered(NodeName source, Body body) {
         return inNameOf(source, 0, body);
     }
@@ -140,7 +140,7 @@ public final class Transmitter {
         return body.numbered() ? ++lastSent : 0;
     }
 
-    /** Sends a heartbeat and notes when. */
+    /** Sends a heartbeat and records its send time. */
     public void beat(Moment now, Body.Status status) {
         send(status);
         beats.put(lastSent, now);
@@ -154,12 +154,12 @@ public final class Transmitter {
         return beats.getOrDefault(sequence, Moment.NEVER);
     }
 
-    /** Heartbeat 3 would act on a hand-over that was meant for its previous generation. */
+    /** Heartbeat 3 would act on a handover that was meant for its previous generation. */
     void peerRestarted(Peer peer) {
         sentBeforeRestart.put(peer.name(), lastSent);
     }
 
-    /** Repeats what a peer asks for, or says that it cannot. */
+    /** Resends the requested packets, or replies that they are unavailable. */
     public void repeat(Moment now, Peer asker, Body.Retransmit request) {
         long last = Math.min(request.last(), request.first() + REPEAT_MAX - 1);
         for (long sequence = request.first(); sequence <= last; sequence++) {
@@ -177,7 +177,7 @@ public final class Transmitter {
         repeated.keySet().removeIf(sequence -> sequence <= lastSent - HISTORY_MAX);
     }
 
-    /** The request is for something that told what this node held then. */
+    /** Whether the request covers an earlier report of this node's resources. */
     public boolean repeatsReport(Body.Retransmit request) {
         Long first = reports.ceiling(request.first());
         return first != null && first <= request.last();

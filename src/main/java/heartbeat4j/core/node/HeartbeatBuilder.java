@@ -81,19 +81,19 @@ final class HeartbeatBuilder {
         return policy.lease().seconds(policy.timing(), membership.asksForAddresses());
     }
 
-    /** A heartbeat has gone out, and a refresh follows it. */
+    /** Records that a heartbeat was sent, which a lease renewal follows. */
     void sent(Policy policy) {
         lease = ordered(policy);
     }
 
-    /** What was promised before holds until the refresh that follows this heartbeat. */
+    /** The previous lease stays in force until the renewal that follows this heartbeat. */
     private static OptionalInt longer(OptionalInt before, OptionalInt now) {
         return before.isPresent() && now.isPresent() && before.getAsInt() > now.getAsInt()
                 ? before
                 : now;
     }
 
-    /** How long addresses are to live after the last heartbeat; what that tells may be longer. */
+    /** The lease to grant after the last heartbeat, which may have advertised a longer one. */
     OptionalInt lease() {
         return lease;
     }

@@ -66,12 +66,12 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
- * One life of a cluster node as a deterministic function: give it the time and one event, perform
- * the actions it returns, and come back at {@link #wakeAt()} with {@link Event.TimePassed} once all
- * waiting input has been given.
+ * One generation of a cluster node, as a deterministic function: pass it the time and one event,
+ * perform the actions that it returns, and deliver {@link Event.TimePassed} at {@link #wakeAt()},
+ * after all queued input.
  */
 public final class Node implements ClusterView {
-    /** So often what was heard is judged while news wait for each other. */
+    /** How often received heartbeats are evaluated within one batching delay. */
     private static final int LOOKS_PER_ANSWER = 3;
 
     private final NodeUuid uuid;
@@ -108,11 +108,11 @@ public final class Node implements ClusterView {
     private Optional<Body.Status> lastBeat = Optional.empty();
 
     /**
-     * Begins a life.
+     * Begins a generation.
      *
-     * @param generation higher than that of every earlier life, and stored durably
-     * @param leftRunning what bears the mark of a former daemon on this machine
-     * @param former what is known from the life before, in this process
+     * @param generation higher than every earlier one, and stored durably
+     * @param leftRunning the groups that a previous daemon on this machine marked as running
+     * @param former the state carried over from this process's previous generation
      */
     public Node(
             Moment now,
@@ -183,13 +183,13 @@ public final class Node implements ClusterView {
                 : new VotingOwnership(policy, peers, Optional.empty(), context, now);
     }
 
-    /** Takes what was stored last; comes before the first step. */
+    /** Restores the persistent state; call before the first step. */
     public void restore(Moment now, SortedMap<NodeName, Generation> peers, AdminState admin) {
         takeover.fences().restore(peers);
         condition.admin().restore(now, admin);
     }
 
-    /** Takes one event; times must not go back. */
+    /** Processes one event; the time must not go backwards. */
     public List<Action> step(Moment now, Event event) {
         outbox.beginStep(now);
         StallDetector.Lateness lateness = pulse.observe(now, policy, takeover.silent());
@@ -245,8 +245,8 @@ public final class Node implements ClusterView {
     }
 
     /**
-     * Among many nodes heartbeats come in bursts. A node that went through all groups after each
-     * would fall behind, lose its votes for that, and so give the others still more to read.
+     * In a large cluster, heartbeats arrive in bursts. A node that evaluated all groups after each
+     * one would fall behind, lose its votes, and so cause still more traffic for its peers.
      */
     private boolean waitsForMore(Moment now, Event event) {
         return event instanceof Event.MessageArrived(Message message, _, _)
@@ -255,11 +255,11 @@ public final class Node implements ClusterView {
                 && !now.reached(wake);
     }
 
-    /** Derives anew what follows from all that is known. */
+    /** Derives all decisions again from the current state. */
     private void settle(Moment now) {
         resources.regroup(isolation.at(now, policy, takeover.bySides()));
         takeover.heedPings(ipfail.mayFailBack(now), ipfail.mayGiveAway(now));
-        // Before the rules: they may let a group that does not stop run on.
+        // Before the ownership protocol, which may let a blocked group continue to run.
         stopFailures.settle();
         takeover.settle(pings.allKnown(membership.communicationUp()));
         roles.settle(takeover.leaving() && !takeover.phase().rejoins());
@@ -276,7 +276,7 @@ public final class Node implements ClusterView {
         beat(now);
     }
 
-    /** Nothing is decided before every other node was heard, or was silent for long enough. */
+    /** Nothing is decided until every peer has sent a heartbeat or has timed out. */
     private List<Wait> unheard() {
         return membership.peers().stream()
                 .filter(peer -> !peer.heard() && !peer.dead() && !takeover.silent())
@@ -284,8 +284,10 @@ public final class Node implements ClusterView {
                         peer ->
                                 Wait.atMostUntil(
                                         peer.lastStatus().plus(membership.limitFor(peer)),
-                                        "Groups are not taken",
-                                        peer.name() + " was not heard so far, and counts as dead"))
+                                        "Groups are not acquired",
+                                        peer.name()
+                                                + " has sent no heartbeat so far and will"
+                                                + " be declared dead"))
                 .limit(1)
                 .toList();
     }
@@ -304,7 +306,7 @@ public final class Node implements ClusterView {
             case STALLED ->
                     outbox.announce(
                             WARN,
-                            "This node was stalled (%s late): hearing the backlog first."
+                            "This node was stalled (%s late): processing the backlog first."
                                     .formatted(Formats.tenths(pulse.late())));
             case AWAY -> {
                 if (!policy.peers().isEmpty()) {
@@ -389,7 +391,7 @@ public final class Node implements ClusterView {
         return true;
     }
 
-    /** To those parts that it concerns. */
+    /** Dispatches a message by its type. */
     private void deliver(Moment now, Peer peer, Message message) {
         switch (message.body()) {
             case Body.Ack(long sequence) -> peer.acknowledge(sequence, transmitter.lastSent());
@@ -424,7 +426,7 @@ public final class Node implements ClusterView {
         tellRules(peer, message);
     }
 
-    /** A node that ha.cf does not name has no say. */
+    /** Nodes that are not in ha.cf take no part in the ownership protocol. */
     private void tellRules(Peer peer, Message message) {
         if (takeover.concerns(peer)) {
             takeover.arrived(message);
@@ -451,10 +453,10 @@ public final class Node implements ClusterView {
         ipfail.setPolicy(changed);
         condition.setPolicy(now, changed);
         roles.setPolicy(changed);
-        outbox.decide(INFO, "Configuration reloaded.", "an operator asked for it");
+        outbox.decide(INFO, "Configuration reloaded.", "an operator requested it");
     }
 
-    /** Sends the heartbeat when it is due, and at once when what it says has changed. */
+    /** Sends a heartbeat when it is due, and early when its content has changed. */
     private void beat(Moment now) {
         // After a rejoin, peers would log this generation's heartbeat as a replay attack.
         boolean replaced = takeover.phase() instanceof Phase.Left left && left.rejoins();
@@ -500,17 +502,17 @@ public final class Node implements ClusterView {
         pulse.beatSent(now);
     }
 
-    /** Its heart stands still on purpose: it gives up what others have taken over by now. */
+    /** Whether heartbeats are suspended while this node releases groups that were taken over. */
     public boolean silent() {
         return takeover.silent();
     }
 
-    /** How long addresses are to live after a heartbeat; what it tells may be longer. */
+    /** The lease to grant after a heartbeat, which may advertise a longer one. */
     public OptionalInt lease() {
         return words.lease();
     }
 
-    /** When to come back at the latest. */
+    /** The deadline for the next step. */
     public Moment wakeAt() {
         return wake;
     }
@@ -531,9 +533,9 @@ public final class Node implements ClusterView {
     }
 
     /**
-     * What its next life is to know.
+     * The state to carry into the next generation.
      *
-     * @param joined as {@link Action.Rejoin} says
+     * @param joined see {@link Action.Rejoin}
      */
     public FormerLife remember(boolean joined) {
         return new FormerLife(joined, membership.remember(), condition.selfFence().storedWait());
@@ -573,17 +575,17 @@ public final class Node implements ClusterView {
         return transmitter.generation();
     }
 
-    /** Unknown while that node has not been heard. */
+    /** Unknown until a message from that node is received. */
     public NodeUuid uuid(NodeName node) {
         return membership.uuid(node);
     }
 
-    /** So much is unacknowledged that client programs should wait before they send more. */
+    /** Whether so many messages are unacknowledged that client programs should pause. */
     public boolean congested() {
         return membership.peers().stream().anyMatch(p -> p.lags(transmitter.lastSent()));
     }
 
-    /** Messages of this life that were not acted on, by reason; all are harmless. */
+    /** The messages that this generation has discarded, by reason; all are harmless. */
     public SortedMap<String, Long> ignored() {
         return membership.ignored();
     }
@@ -598,7 +600,7 @@ public final class Node implements ClusterView {
         return roster.site(node);
     }
 
-    /** How peers and scripts hear of this node: up or active. */
+    /** The status that peers and scripts see: up or active. */
     public String state() {
         return takeover.active() ? Peer.ACTIVE : Peer.UP;
     }
@@ -618,7 +620,7 @@ public final class Node implements ClusterView {
         return resources.onHold(group);
     }
 
-    /** What the scripts have achieved here: far less work than a whole status. */
+    /** The groups' local states; much cheaper than a full {@link #status}. */
     @Override
     public List<Status.GroupView> groups() {
         return resources.views();
@@ -642,7 +644,7 @@ public final class Node implements ClusterView {
                 outbox);
     }
 
-    /** Whether this node would reset that one by itself now, and why not; a sentence. */
+    /** Whether this node would fence that node automatically now, or why not, as a sentence. */
     public String fenceAdvice(Moment now, NodeName name) {
         return FenceLog.refusal(policy, name)
                 .map(why -> "no: " + why)

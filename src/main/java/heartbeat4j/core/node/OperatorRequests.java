@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Passes an operator's command to the part that carries it out, and answers it. */
+/** Dispatches an operator's command and replies to it. */
 record OperatorRequests(
         OwnershipProtocol takeover,
         ResourceTable resources,
@@ -38,7 +38,7 @@ record OperatorRequests(
         Answer answer =
                 switch (order) {
                     case Order.Standby(Holdings scope) ->
-                            moved(takeover.begin(scope, Motive.ORDER, "an operator asked for it"));
+                            moved(takeover.begin(scope, Motive.ORDER, "an operator requested it"));
                     case Order.Takeover(String scope) -> moved(takeover.askForTakeover(scope));
                     case Order.Move(GroupName name, NodeName to, Duration left, String reason) ->
                             moved(
@@ -67,7 +67,7 @@ record OperatorRequests(
                 : command.apply(found.isEmpty() ? name : found.getFirst().name());
     }
 
-    /** The command outranks what the ping nodes have asked for so far. */
+    /** An accepted command overrides any move that ipfail has requested so far. */
     private Answer moved(Optional<String> refusal) {
         if (refusal.isEmpty()) {
             ipfail.keepEverything();

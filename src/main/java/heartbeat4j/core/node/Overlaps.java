@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Works out for how long two nodes can have one address, for each kind of failure. */
+/** Computes how long two nodes can hold the same address, for each kind of failure. */
 final class Overlaps {
     private Overlaps() {}
 
-    /** None in a cluster of one node. */
+    /** Empty unless the cluster has exactly one peer. */
     static List<Status.Overlap> of(Policy policy, Optional<OnlyPeer> node) {
         List<Status.Overlap> all = new ArrayList<>();
         node.ifPresent(
@@ -30,7 +30,7 @@ final class Overlaps {
     }
 
     private static Status.Overlap ours(Policy policy, OnlyPeer other) {
-        String when = "this node stands still or its daemon dies";
+        String when = "this node stalls or its daemon dies";
         boolean asked = other.peer().asks();
         OptionalInt lease = policy.lease().seconds(policy.timing(), asked);
         Duration deadtime = policy.timing().deadtime();
@@ -38,7 +38,7 @@ final class Overlaps {
             String why =
                     policy.lease() instanceof AddressLease.Off
                             ? "address_lease is off"
-                            : "deadtime %s leaves no room for an address lease"
+                            : "deadtime %s is too short for an address lease"
                                     .formatted(Formats.seconds(deadtime));
             return new Status.Overlap(when, Optional.empty(), why);
         }
@@ -49,7 +49,7 @@ final class Overlaps {
         Duration beyond = gone.minus(deadtime);
         if (other.plain() && beyond.isPositive()) {
             String why =
-                    "its addresses are gone after %s, and a Heartbeat waits for deadtime only"
+                    "its addresses expire after %s, but Heartbeat 3 waits only for deadtime"
                             .formatted(Formats.seconds(gone));
             return new Status.Overlap(when, Optional.of(beyond), why);
         }
@@ -58,9 +58,9 @@ final class Overlaps {
 
     private static Status.Overlap theirs(Policy policy, OnlyPeer other) {
         Optional<Duration> gone = other.peer().addressesGone();
-        String when = "%s stands still or its daemon dies".formatted(other.name());
+        String when = "%s stalls or its daemon dies".formatted(other.name());
         if (gone.isEmpty()) {
-            String why = "it does not say that its addresses have a lease";
+            String why = "it advertises no address lease";
             return new Status.Overlap(when, Optional.empty(), why);
         }
         return policy.asks()
@@ -72,12 +72,12 @@ final class Overlaps {
         return new Status.Overlap(
                 when,
                 Optional.of(Duration.ZERO),
-                "its addresses go by themselves, %s after its last heartbeat at the latest, and are"
+                "its addresses expire at most %s after its last heartbeat, and are"
                                 .formatted(Formats.seconds(gone))
-                        + " not taken while it answers for them");
+                        + " not acquired while it answers for them");
     }
 
-    /** Lost heartbeats before the silence count: the taker does not know of their refreshes. */
+    /** Lost heartbeats before the silence matter: the taker does not know of their renewals. */
     private static Status.Overlap leased(
             String when, Policy policy, Duration gone, Duration deadtime) {
         Duration wait = Durations.longer(deadtime, gone);
@@ -85,13 +85,13 @@ final class Overlaps {
         return new Status.Overlap(
                 when,
                 Optional.of(Duration.ZERO),
-                "its addresses are gone %s after its last heartbeat and taken after %s; %s"
+                "its addresses expire %s after its last heartbeat and are acquired after %s; %s"
                         .formatted(
                                 Formats.seconds(gone),
                                 Formats.seconds(wait),
                                 lost == 0
-                                        ? "a lost last heartbeat adds a keepalive"
-                                        : "up to %d lost heartbeats before that do not matter"
+                                        ? "a lost last heartbeat adds one keepalive interval"
+                                        : "up to %d lost heartbeats before that are tolerated"
                                                 .formatted(lost)));
     }
 
@@ -101,10 +101,10 @@ final class Overlaps {
                 ? new Status.Overlap(
                         when,
                         Optional.of(Duration.ZERO),
-                        "each node resets the other one before it takes anything")
+                        "each node fences its peer before it takes over")
                 : new Status.Overlap(
                         when,
                         Optional.empty(),
-                        "neither node can know whether the other one lives");
+                        "neither node can tell whether its peer is still running");
     }
 }

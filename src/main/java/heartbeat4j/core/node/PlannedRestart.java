@@ -24,20 +24,20 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * A restart of the daemon that moves nothing. It tells the others for how long this node may be
- * silent, and when all of them have heard that, it leaves everything running for the next daemon.
+ * A daemon restart that moves no resources. It advertises how long this node may be silent, and
+ * once all peers have acknowledged that, exits with everything running for the next daemon.
  *
  * <pre>
- * none --asked--> announced --settled, and heard by all--> left running
+ * none --asked--> announced --settled, and acknowledged by all--> left running
  *   ^                 |
- *   +-----refused-----+  when somebody has not heard it in time, or this node stops
+ *   +-----refused-----+  when a peer does not acknowledge in time, or this node stops
  * </pre>
  */
 final class PlannedRestart {
-    /** By then this node is settled and everybody has heard of it, or nothing comes of it. */
+    /** The restart is refused unless this node is settled and acknowledged within this time. */
     static final Duration PATIENCE = Duration.ofSeconds(15);
 
-    /** Heartbeats that announce it where no answer can be expected. */
+    /** The heartbeats that announce the restart when no peer is alive to acknowledge it. */
     private static final int TOLD_TO_NOBODY = 3;
 
     private static final String LEFT = "its resources stay running";
@@ -50,10 +50,10 @@ final class PlannedRestart {
     private Optional<Announced> announced = Optional.empty();
 
     /**
-     * What the heartbeats say from that one on.
+     * A restart that the heartbeats announce from {@code firstBeat} on.
      *
-     * @param within so long the addresses live without a daemon
-     * @param alone no other node lived then
+     * @param within how long the addresses remain without a daemon
+     * @param alone no peer was alive when it was requested
      */
     private record Announced(
             RequestId request, Duration within, long firstBeat, boolean alone, Moment began) {
@@ -81,7 +81,7 @@ final class PlannedRestart {
 
     void ask(Moment now, RequestId request, int seconds) {
         if (announced.isPresent()) {
-            reply(request, Optional.of("a restart is under way already"));
+            reply(request, Optional.of("a restart is already in progress"));
             return;
         }
         int bound = AddressLease.restartSeconds(seconds, policy.timing());
@@ -89,7 +89,7 @@ final class PlannedRestart {
             reply(
                     request,
                     Optional.of(
-                            "initdead (%s) leaves no time for it"
+                            "initdead (%s) is too short for a restart"
                                     .formatted(Formats.seconds(policy.timing().initdead()))));
             return;
         }
@@ -100,15 +100,15 @@ final class PlannedRestart {
                         new Announced(request, within, transmitter.lastSent() + 1, alone(), now));
         outbox.decide(
                 INFO,
-                "A restart is announced to the other nodes.",
-                "an operator asked for one; it may take up to " + Formats.seconds(within));
+                "Announcing a restart to the peers.",
+                "an operator requested it; it may take up to " + Formats.seconds(within));
     }
 
     private boolean alone() {
         return takeover.listeners().heardBeat() == PeerAcknowledgements.NOBODY;
     }
 
-    /** Comes after everything else that follows from an event. */
+    /** Called after all other consequences of an event. */
     void settle(Moment now) {
         if (announced.isEmpty()) {
             return;
@@ -119,28 +119,28 @@ final class PlannedRestart {
         if (refusal.isPresent()) {
             announced = Optional.empty();
             selfFence.planRestart(Duration.ZERO);
-            outbox.announce(WARN, "This node does not restart: " + refusal.get());
+            outbox.announce(WARN, "Restart refused: " + refusal.get());
             reply(restart.request(), refusal);
         } else if (heardAt.isPresent() && takeover.settled() && selfFence.coversRestart()) {
             leave(restart, heardAt.get());
         }
     }
 
-    /** When the newest heartbeat was sent that all have heard, if that is one of those. */
+    /** The send time of the newest announcing heartbeat that all peers have acknowledged. */
     private Optional<Moment> heardAt(Moment now, Announced restart) {
         if (alone()) {
             return saidToNobody(now, restart);
         }
         long heard = takeover.listeners().heardBeat();
         Moment sentAt = transmitter.beatAt(heard);
-        // One that is long past would leave the next daemon too little time.
+        // An old heartbeat would leave the next daemon too little time.
         boolean fresh =
                 !sentAt.equals(Moment.NEVER)
                         && !now.reached(sentAt.plus(Durations.part(restart.within(), 2)));
         return heard >= restart.firstBeat() && fresh ? Optional.of(sentAt) : Optional.empty();
     }
 
-    /** A node that is not heard here may hear this one all the same: it is told a few times. */
+    /** A silent peer may still receive this node's heartbeats, so a few are sent anyway. */
     private Optional<Moment> saidToNobody(Moment now, Announced restart) {
         Duration beats = policy.timing().keepalives(TOLD_TO_NOBODY);
         return now.reached(restart.began().plus(beats))
@@ -151,7 +151,7 @@ final class PlannedRestart {
     private Optional<String> refusal(Moment now, Announced restart, boolean heard) {
         Optional<NodeName> hasty = takeover.listeners().hasty();
         if (takeover.leaving()) {
-            return Optional.of("it stops");
+            return Optional.of("this node is shutting down");
         }
         if (hasty.isPresent()) {
             return Optional.of(
@@ -159,7 +159,7 @@ final class PlannedRestart {
                             .formatted(hasty.get(), Formats.seconds(policy.timing().deadtime())));
         }
         if (alone() && !restart.alone()) {
-            return Optional.of("the other node has died or left meanwhile");
+            return Optional.of("the peer has died or shut down meanwhile");
         }
         if (!now.reached(restart.refusedAt())) {
             return Optional.empty();
@@ -168,19 +168,19 @@ final class PlannedRestart {
             return Optional.of("the watchdog timeout could not be extended for the restart");
         }
         return Optional.of(
-                "in %s %s"
+                "after %s, %s"
                         .formatted(
                                 Formats.seconds(PATIENCE),
                                 heard
-                                        ? "its groups did not come to rest"
-                                        : "not every other node has said that it heard of it"));
+                                        ? "groups are still in transition"
+                                        : "not all peers have acknowledged the restart"));
     }
 
     private void leave(Announced restart, Moment heardAt) {
         outbox.decide(
                 INFO,
                 "Leaving all resources running for the next daemon.",
-                "nothing moves if it starts within " + Formats.seconds(restart.within()));
+                "no group moves if it starts within " + Formats.seconds(restart.within()));
         reply(restart.request(), Optional.empty());
         outbox.add(new Action.LeaveRunning(heardAt.plus(restart.within())));
     }
@@ -189,7 +189,7 @@ final class PlannedRestart {
         outbox.add(new Action.Reply(request, refusal.isEmpty(), refusal.orElse(LEFT)));
     }
 
-    /** What this node says of its silence: the others wait for so long. */
+    /** Extends the heartbeat's deadtime and lease to cover an announced restart. */
     Body.Status announce(Body.Status beat) {
         if (announced.isEmpty()) {
             return beat;

@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Judges what scripts may say through this daemon, and hands on what others' scripts say. */
+/** Validates the messages that local scripts send, and dispatches those of all nodes' scripts. */
 final class ScriptMessages {
     /** Fields that the daemon sets itself in a message that a script sends. */
     private static final List<String> OWN_FIELDS =
@@ -57,7 +57,7 @@ final class ScriptMessages {
         this.ipfail = ipfail;
     }
 
-    /** A script asks this node for something, or has it say something to others. */
+    /** Handles a local script's message: a request to this node, or a message for other nodes. */
     void said(Moment now, List<Message.Text> texts) {
         String type = Message.text(texts, "t").orElse("");
         Optional<String> refusal =
@@ -65,12 +65,12 @@ final class ScriptMessages {
                     case "ask_resources" ->
                             Holdings.asked(Message.text(texts, "rsc_hold").orElse("all"))
                                     .map(scope -> standbyByScript(scope, texts))
-                                    .orElse(Optional.of("unknown resources"));
+                                    .orElse(Optional.of("unknown resource set"));
                     case "hb_takeover" ->
                             takeover.askForTakeover(Message.text(texts, "rsc_hold").orElse("all"));
                     case "resource" -> holdingsByScript(texts);
                     case "starting", "status", "shutdone", "reqnodes", "repnodes" ->
-                            Optional.of("the daemon itself sends such messages");
+                            Optional.of("only the daemon may send this message type");
                     case "ip-request-resp" -> groupByScript(now, texts);
                     default -> {
                         sendForScript(now, type, texts);
@@ -90,21 +90,21 @@ final class ScriptMessages {
                 ? takeover.begin(
                         failback ? Holdings.FOREIGN : scope,
                         Motive.ORDER,
-                        "a local script asked for it")
-                : Optional.of("scripts may only begin a hand-over");
+                        "a local script requested it")
+                : Optional.of("scripts may only initiate a handover");
     }
 
-    /** What mach_down says at its end; our own rules had taken over before it began. */
+    /** Handles the final message of mach_down; the daemon has taken over before that script ran. */
     private Optional<String> holdingsByScript(List<Message.Text> texts) {
         boolean done = takeover.mine() == Holdings.ALL && takeover.settled();
         if (Message.text(texts, "info").orElse("").equals("mach_down") && done) {
             outbox.announce(INFO, "mach_down takeover complete.");
             return Optional.empty();
         }
-        return Optional.of("what this node holds is for the daemon to say");
+        return Optional.of("only the daemon may report which resources this node holds");
     }
 
-    /** To itself: a script wants a group to be started here. To others: it gave a group up. */
+    /** To this node, it requests a group's start; to another, it reports the group's release. */
     private Optional<String> groupByScript(Moment now, List<Message.Text> texts) {
         if (!Message.text(texts, "dest").equals(Optional.of(self.text()))) {
             sendForScript(now, "ip-request-resp", texts);
@@ -129,7 +129,7 @@ final class ScriptMessages {
         }
     }
 
-    /** What a script on some node says, which is not for the daemon itself. */
+    /** Handles a script's message from any node: a roster change, or input for a handler. */
     void heard(Moment now, String type, Message message) {
         if (Roster.changes(type)) {
             roster.told(now, type, message.extra());

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** Writes down what a node knows and has decided, for operators. */
+/** Builds the {@link Status} of a node. */
 final class Snapshot {
     private Snapshot() {}
 
@@ -86,7 +86,7 @@ final class Snapshot {
                 outbox.decisions());
     }
 
-    /** Those that stand behind so many cluster members in ha.cf. */
+    /** Adds the ping nodes that follow that many cluster members in ha.cf. */
     private static void addPings(
             Moment now, Policy policy, PingWatch pings, List<Status.Node> nodes, int members) {
         for (PingNodes.PingNode ping : policy.pings().nodes()) {

@@ -25,7 +25,7 @@ final class TakeoverPredictor {
     private final Membership membership;
     private final Outbox outbox;
 
-    /** The last heartbeat before the silence that was told. */
+    /** For each peer, the last heartbeat before the silence for which a takeover was predicted. */
     private final Map<NodeName, Moment> told = new TreeMap<>();
 
     private List<GroupName> given = List.of();
@@ -49,7 +49,7 @@ final class TakeoverPredictor {
         }
     }
 
-    /** A message has come, and may have been about a hand-over to this node. */
+    /** Checks after each message whether a handover to this node has begun. */
     void heard(OwnershipProtocol takeover) {
         List<GroupName> coming = takeover.coming();
         if (!coming.isEmpty() && !given.containsAll(coming)) {
@@ -62,7 +62,7 @@ final class TakeoverPredictor {
         return !peer.dead() && !peer.lastStatus().equals(told.get(peer.name()));
     }
 
-    /** From then on it is more likely dead than late. */
+    /** When the peer becomes more likely dead than late. */
     private Moment doubtful(Peer peer, Policy policy) {
         Duration half = Durations.part(membership.limitFor(peer), 2);
         Duration usual = Durations.part(policy.timing().keepalives(3), 2);

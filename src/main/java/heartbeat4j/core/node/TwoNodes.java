@@ -22,9 +22,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Puts the translator before the rule book while the other one of two nodes is a Heartbeat, or an
- * older program of ours. The other node's heartbeats tell what it is and what its ha.cf wants. What
- * runs here when that changes runs on, and is found as after a restart.
+ * Selects the ownership protocol of a two-node cluster: {@link Translator} is put in front while
+ * the peer runs Heartbeat 3 or an earlier release. The peer's heartbeats reveal its software and
+ * configured mode. On a switch, local resources keep running and are adopted as after a restart.
  */
 final class TwoNodes extends ForwardingOwnership {
     private final RuleContext context;
@@ -60,16 +60,17 @@ final class TwoNodes extends ForwardingOwnership {
         return rules;
     }
 
-    // ---- which rules hold ----
+    // ---- protocol selection ----
 
     /**
-     * Whoever is about to leave goes on as it began: it says what any node understands.
+     * Switches the protocol if needed. A node that is shutting down keeps its protocol, since any
+     * peer understands its shutdown messages.
      *
-     * @param theirs what the other node says, as far as is known
+     * @param theirs the peer's mode, as far as it is known
      */
     private void choose(GroupMoves theirs) {
         GroupMoves next = wanted.and(theirs);
-        // New rules would not know that an absent peer has left or was reset, and reset it.
+        // A new protocol would not know that an absent peer shut down or was fenced, and fence it.
         if (next == moves || leaving() || peer.dead() || peer.leaves()) {
             return;
         }
@@ -81,7 +82,7 @@ final class TwoNodes extends ForwardingOwnership {
                             case AS_HEARTBEAT -> "Groups move as with Heartbeat 3.";
                             case TOGETHER -> "The groups of a node move together.";
                             case LINKED -> "The groups of a node fail over together.";
-                            case ALONE -> "Each group moves by itself.";
+                            case ALONE -> "Groups move independently.";
                         },
                         because(theirs));
         boolean ordered = rules.retire();
@@ -97,14 +98,14 @@ final class TwoNodes extends ForwardingOwnership {
 
     private String because(GroupMoves theirs) {
         if (moves == GroupMoves.AS_HEARTBEAT) {
-            return peer.name() + " runs it, or an older heartbeat4j";
+            return peer.name() + " runs Heartbeat 3 or an earlier heartbeat4j release";
         }
         return moves.advertised() == theirs
-                ? "%s says the same".formatted(peer.name())
-                : "the configuration says so";
+                ? "%s advertises the same mode".formatted(peer.name())
+                : "this node's configuration requires it";
     }
 
-    /** Only a Heartbeat, and who speaks as one, says such things. */
+    /** Whether only the Heartbeat 3 resource protocol uses this message type. */
     private static boolean speaksOfSides(Body body) {
         return switch (body) {
             case Body.Starting _,

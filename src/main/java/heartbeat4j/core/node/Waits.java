@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Tells operators, once, what a decision waits for when that takes longer than a second: at once
- * where it is certain, otherwise when the second is over.
+ * Logs once what a decision is waiting for, if the wait exceeds a second: immediately if its length
+ * is certain, otherwise after that second.
  */
 final class Waits {
     private static final Duration SHORT = Duration.ofSeconds(1);
@@ -27,7 +27,7 @@ final class Waits {
         this.outbox = outbox;
     }
 
-    /** Takes all that is waited for now; called at the end of each step. */
+    /** Takes all current waits; called at the end of each step. */
     void settle(Moment now, List<Wait> open) {
         if (open.isEmpty() && began.isEmpty()) {
             return;
@@ -46,7 +46,7 @@ final class Waits {
         }
     }
 
-    /** Figures change, and are no news. */
+    /** The identity of a wait; it ignores numbers, which change while the wait lasts. */
     private static String kind(Wait wait) {
         return wait.what() + wait.because().replaceAll("[0-9]+", "");
     }
@@ -57,7 +57,7 @@ final class Waits {
                 : now.reached(began.get(kind(wait)).plus(SHORT));
     }
 
-    /** For operators, with the time that is left. */
+    /** The logged waits that still apply, with their remaining time. */
     List<String> words(Moment now) {
         List<String> words = new ArrayList<>();
         told.values().forEach(wait -> words.add(wait.what() + " yet: " + wait.words(now)));

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Asks the rule book where the groups of a node belong, once enough was heard for that, and adds
- * since when.
+ * Asks {@link Placement} which node should own a node's groups, once enough has been observed, and
+ * determines since when.
  */
 final class Expectations {
     private final Failback failback;
@@ -24,9 +24,9 @@ final class Expectations {
     }
 
     /**
-     * Who should hold the groups of {@code home}.
+     * The expected owner of the groups that prefer {@code home}.
      *
-     * @param owesFailback the other one took them because their own node was not there
+     * @param owesFailback the other node took them over because their preferred node was absent
      */
     Expected expected(
             Moment now,
@@ -44,7 +44,7 @@ final class Expectations {
         if (verdict.isEmpty()) {
             return Expected.nobody(
                     home.absent() && other.absent()
-                            ? "no node is there"
+                            ? "no node is running"
                             : (home.absent() ? other : home).name() + " is not active yet");
         }
         if (home.absent() || other.absent()) {
@@ -59,13 +59,15 @@ final class Expectations {
 
     private static Optional<String> unknown(ObservedPeer node) {
         return switch (node.life()) {
-            case UNHEARD -> Optional.of(node.name() + " may be there and has not been heard");
+            case UNHEARD ->
+                    Optional.of(
+                            node.name() + " may be running, but no heartbeat was received from it");
             case STOPPING -> Optional.of(node.name() + " is stopping its groups");
             case LIVE, GONE, DEAD -> Optional.empty();
         };
     }
 
-    /** A Heartbeat tells nothing of its health, and counts as fit. */
+    /** Heartbeat 3 reports no health, so the node counts as healthy. */
     private static Placement.Place place(ObservedPeer node, Holdings side) {
         boolean owns = node.holdings().filter(held -> !held.disjoint(side)).isPresent();
         Optional<String> unable =
@@ -75,23 +77,23 @@ final class Expectations {
 
     private Optional<String> stays(ObservedPeer home, ObservedPeer other, boolean owesFailback) {
         if (!owesFailback || failback != Failback.ON) {
-            return Optional.of("it stays where it is until it is moved or its holder fails");
+            return Optional.of("it stays on its owner until it is moved or the owner fails");
         }
         return home.stable() && other.stable() && handOver.idle()
                 ? Optional.empty()
-                : Optional.of(home.name() + " is not ready to have it back");
+                : Optional.of(home.name() + " is not ready for failback");
     }
 
     private static Expected alone(ObservedPeer survivor, ObservedPeer lost) {
         String because =
                 lost.life() == ObservedPeer.Life.GONE
-                        ? lost.name() + " has stopped all its groups and left"
+                        ? lost.name() + " has shut down cleanly"
                         : lost.peer().heard()
-                                ? "%s is dead: silent for its deadtime of %s"
+                                ? "%s is dead: no heartbeat for its deadtime of %s"
                                         .formatted(
                                                 lost.name(),
                                                 Formats.seconds(lost.peer().deadtime()))
-                                : lost.name() + " was never heard";
+                                : lost.name() + " has never sent a heartbeat";
         if (survivor.since().compareTo(lost.since()) > 0 || !lost.peer().heard()) {
             return Expected.of(
                     survivor.name(), because, survivor.name() + " became active", survivor.since());
@@ -145,6 +147,7 @@ final class Expectations {
         return node.holdings().isPresent()
                 ? Optional.empty()
                 : Optional.of(
-                        node.name() + " has not announced what it holds since observing began");
+                        node.name()
+                                + " has not announced its resources since the observer started");
     }
 }

@@ -8,13 +8,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Who should hold the groups of one node by our rules, as far as announcements tell.
+ * The node that heartbeat4j would choose for one node's groups, given the observed messages.
  *
- * @param owner absent while our rules would wait, or too little is known
+ * @param owner absent while heartbeat4j would wait, or too little is known
  * @param because a sentence
- * @param event what made it so, as in "since ..."
- * @param from when that was
- * @param due when a node of ours would begin to act
+ * @param event the triggering event, as in "after ..."
+ * @param from the time of that event
+ * @param due when heartbeat4j would begin to act
  */
 record Expected(Optional<NodeName> owner, String because, String event, Moment from, Moment due) {
 
@@ -22,12 +22,12 @@ record Expected(Optional<NodeName> owner, String because, String event, Moment f
         return new Expected(Optional.empty(), because, "", Moment.NEVER, Moment.NEVER);
     }
 
-    /** At once when the event comes. */
+    /** An expectation that is due as soon as the event occurs. */
     static Expected of(NodeName owner, String because, String event, Moment from) {
         return new Expected(Optional.of(owner), because, event, from, from);
     }
 
-    /** How long after the event a node of ours would begin. */
+    /** How long after the event heartbeat4j would begin to act, as text. */
     String ours() {
         Duration wait = due.since(from);
         return wait.isZero() ? "at once" : "after " + Formats.tenths(wait);

@@ -11,9 +11,9 @@ import java.util.Optional;
 /**
  * What an observer knows at one moment; {@code ha status} and {@code ha explain} show it.
  *
- * @param handOver what is being handed over, in words
- * @param decisions what was noticed and foreseen, newest last
- * @param differences what the cluster does otherwise right now than heartbeat4j would
+ * @param handOver the handover in progress, as text
+ * @param decisions the observations and predictions, newest last
+ * @param differences where the cluster currently differs from what heartbeat4j would do
  */
 public record Observation(
         Failback failback,
@@ -30,10 +30,10 @@ public record Observation(
     }
 
     /**
-     * A group, as the cluster announces it and as our rules want it.
+     * A group and the node on which heartbeat4j would run it.
      *
      * @param wanted where heartbeat4j would run it; absent while it would wait or cannot know
-     * @param because why
+     * @param because the reason
      */
     public record GroupView(
             GroupName name, NodeName preferred, Optional<NodeName> wanted, String because) {}

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Follows the dialogue of a planned hand-over between two other nodes, of which one goes on at a
- * time. While it lasts the rules say nothing about the groups it moves.
+ * Follows the message exchange of a handover between two observed nodes; only one runs at a time.
+ * While it lasts, no owner is expected for the groups that it moves.
  *
  * <pre>
  * none --me--> asked --other--> agreed --releaser's done--> released --taker's done--> none
@@ -22,19 +22,17 @@ import java.util.TreeSet;
  * </pre>
  */
 final class ObservedHandOver {
-    /** How a hand-over ended. */
+    /** How a handover ended. */
     enum End {
         COMPLETED,
         UNANSWERED,
         BROKEN_OFF
     }
 
-    /** One that has ended. */
+    /** A finished handover. */
     record Ended(NodeName releaser, Holdings scope, End how, Duration took) {}
 
-    /**
-     * A little more than Heartbeat gives the other node, which looks at its clock when it hears.
-     */
+    /** Slightly above Heartbeat's timeout, which it checks only when a message arrives. */
     private static final Duration ANSWER_LIMIT = Standby.ANSWER_LIMIT.plusSeconds(2);
 
     private record Running(NodeName releaser, Holdings scope, Moment since, boolean agreed) {}
@@ -55,7 +53,7 @@ final class ObservedHandOver {
         return running.isEmpty();
     }
 
-    /** Returns what has ended by it, if anything. */
+    /** Processes a message; returns the handover that it ends, if any. */
     Optional<Ended> said(Moment now, NodeName speaker, Body.AskResources words) {
         if (words.step() == Step.ME) {
             if (running.isEmpty()) {
@@ -95,7 +93,7 @@ final class ObservedHandOver {
         };
     }
 
-    /** A node told that nothing moves there; when both did, the dialogue is over. */
+    /** Records that a node reports a stable state; the handover is over once both have. */
     Optional<Ended> stable(Moment now, NodeName node, int nodes) {
         if (running.isEmpty() || !running.get().agreed()) {
             return Optional.empty();
@@ -106,7 +104,7 @@ final class ObservedHandOver {
                 : Optional.empty();
     }
 
-    /** A node ended or began its life. */
+    /** Ends the handover because a node has stopped or restarted. */
     Optional<Ended> interrupted(Moment now) {
         return end(now, End.BROKEN_OFF);
     }

@@ -13,29 +13,27 @@ import heartbeat4j.core.message.Message;
 import java.time.Duration;
 import java.util.Optional;
 
-/** One node as somebody hears it who says nothing: its life, and what it announced to hold. */
+/** One node as a passive observer sees it: its liveness and the resources that it announces. */
 final class ObservedPeer {
-    /** How much of a node is there. */
+    /** The liveness of a node. */
     enum Life {
-        /** Neither heard nor silent for long enough to tell. */
+        /** No heartbeat was received, and the timeout has not expired. */
         UNHEARD,
         LIVE,
-        /** It said that it stops its groups, and has not said that they are stopped. */
+        /** It has announced its shutdown, but not its completion. */
         STOPPING,
-        /** It said that it has stopped everything. */
+        /** It has announced that all its resources have stopped. */
         GONE,
         DEAD
     }
 
-    /** What a message is worth. */
+    /** The significance of a message. */
     enum Worth {
         NOTHING,
         NEWS,
-        /**
-         * The first heartbeat of a daemon that has started again, or is heard for the first time.
-         */
+        /** The first heartbeat received from a node, or from its restarted daemon. */
         NEW_LIFE,
-        /** A heartbeat of a node that was taken for dead, in the same life. */
+        /** A heartbeat of the same generation from a node that was declared dead. */
         RETURNED
     }
 
@@ -67,17 +65,17 @@ final class ObservedPeer {
         return life == Life.LIVE;
     }
 
-    /** It will not run anything until it starts anew. */
+    /** Whether it is gone or dead. */
     boolean absent() {
         return life == Life.GONE || life == Life.DEAD;
     }
 
-    /** It takes part in the negotiation of resources. */
+    /** Whether it takes part in the resource negotiation. */
     boolean joined() {
         return live() && peer.state().equals(Peer.ACTIVE);
     }
 
-    /** What it announced to hold, from its viewpoint; absent until it has announced anything. */
+    /** The resource sets that it announced, from its viewpoint; absent before the first report. */
     Optional<Holdings> holdings() {
         return live() || life == Life.STOPPING ? holdings : Optional.empty();
     }
@@ -86,7 +84,7 @@ final class ObservedPeer {
         return joined() && stable;
     }
 
-    /** Since when it has led its present kind of life. */
+    /** When its liveness last changed, or it became active. */
     Moment since() {
         return since;
     }
@@ -137,7 +135,7 @@ final class ObservedPeer {
         toldBy = 0;
     }
 
-    /** The one way in which it changes its life. */
+    /** The only place where the liveness changes. */
     private void enter(Moment now, Life next) {
         if (life != next) {
             life = next;
@@ -153,14 +151,14 @@ final class ObservedPeer {
         enter(now, Life.DEAD);
     }
 
-    /** Nobody was heard for long, so what it said before may have changed since. */
+    /** Forgets its state after all nodes were silent, since that may have changed unobserved. */
     void missed(Moment now) {
         forget();
         enter(now, Life.UNHEARD);
         peer.listenAnew(now);
     }
 
-    /** A daemon that starts holds nothing, unless it has told otherwise. */
+    /** A starting daemon holds nothing, unless it has reported otherwise. */
     void starting() {
         stable = false;
         if (holdings.isEmpty()) {
@@ -182,7 +180,7 @@ final class ObservedPeer {
         }
     }
 
-    /** Older than what it told last, as when messages overtake each other, changes nothing. */
+    /** Records a report, unless a newer one has overtaken it. */
     private void told(long sequence, Holdings announced, boolean isStable) {
         if (sequence > toldBy) {
             toldBy = sequence;

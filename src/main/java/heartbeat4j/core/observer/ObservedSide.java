@@ -15,21 +15,20 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The groups of one node: compares over time who announces to hold them with who should by our
- * rules. Every change that was foreseen is told when it has come, and what stays different is told
- * once it has lasted.
+ * Compares the announced owner of one node's groups with the owner that heartbeat4j would choose.
+ * It logs each predicted change when it happens, and each difference once it has persisted.
  */
 final class ObservedSide {
     /**
-     * What lasts no longer is no difference: a C node notices what arrives up to half a second
-     * late, and tells that it took a group only after its scripts have said what runs already.
+     * A shorter deviation is not a difference: Heartbeat 3 processes messages up to half a second
+     * late, and reports a takeover only after its scripts have checked what is already running.
      */
     static final Duration PATIENCE = Duration.ofSeconds(4);
 
     private final NodeName preferred;
     private final List<GroupName> groups;
     private final Outbox outbox;
-    private Expected expected = Expected.nobody("nothing was heard yet");
+    private Expected expected = Expected.nobody("no heartbeat was received yet");
     private List<NodeName> holders = List.of();
     private boolean known;
     private boolean disagrees;
@@ -54,18 +53,18 @@ final class ObservedSide {
         return expected;
     }
 
-    /** Nobody has held them since that moment. */
+    /** Whether no node has held the groups since that moment. */
     boolean unheldSince(Moment moment) {
         return lastHeld.compareTo(moment) < 0;
     }
 
-    /** The node that alone announces to hold them. */
+    /** The owner, if exactly one node announces the groups. */
     Optional<NodeName> holder() {
         return holders.size() == 1 ? Optional.of(holders.getFirst()) : Optional.empty();
     }
 
     /**
-     * Takes what is the case now.
+     * Compares the current owners with the expectation.
      *
      * @param isKnown false while a node that could hold them has announced nothing
      */
@@ -107,14 +106,17 @@ final class ObservedSide {
         }
     }
 
-    /** The same situation keeps the moment at which it began. */
+    /** Updates the expectation; an unchanged one keeps its start time. */
     private void expect(Expected next) {
         if (next.sameOwner(expected) && next.event().equals(expected.event())) {
             return;
         }
         if (disagrees && !next.sameOwner(expected)) {
             if (told) {
-                outbox.decide(INFO, "%s: compared anew".formatted(what()), next.because());
+                outbox.decide(
+                        INFO,
+                        "%s: the expected owner has changed".formatted(what()),
+                        next.because());
             }
             disagrees = false;
             told = false;
@@ -126,7 +128,7 @@ final class ObservedSide {
         return expected.owner().isEmpty() || !known || holder().equals(expected.owner());
     }
 
-    /** Tells how long it took, against what had been expected until now. */
+    /** Logs how long the cluster took, compared with the expectation. */
     private void fulfilled(Moment now) {
         outbox.decide(
                 told ? WARN : INFO,
@@ -151,7 +153,7 @@ final class ObservedSide {
         return disagrees && !told ? toldAt() : Moment.NEVER;
     }
 
-    /** What the cluster does otherwise right now, if that has lasted. */
+    /** The current difference, if it has persisted. */
     Optional<String> difference() {
         return told
                 ? Optional.of(
@@ -162,7 +164,7 @@ final class ObservedSide {
 
     private String actual() {
         return switch (holders.size()) {
-            case 0 -> "nobody announces " + what();
+            case 0 -> "no node announces " + what();
             case 1 -> "%s announces %s".formatted(holders.getFirst(), what());
             default ->
                     holders.stream().map(NodeName::text).collect(Collectors.joining(" and "))

@@ -29,12 +29,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Listens to a cluster of two nodes without taking part: follows what they announce, works out who
- * should hold each group by our rules, and tells where the cluster does something else. A function
- * of time and what was heard, like {@link Node}; there is nothing that it could send.
+ * Passively follows a two-node cluster: it tracks the nodes' announcements, determines where
+ * heartbeat4j would run each group, and logs the differences. Like {@code Node}, it is a function
+ * of time and input; it has no way to send.
  */
 public final class Observer {
-    /** After a partition has healed, what nodes give up in this time they give up because of it. */
+    /** A shutdown within this time after a partition has healed is attributed to the partition. */
     private static final Duration HEALING = Duration.ofSeconds(10);
 
     private final Policy policy;
@@ -51,7 +51,7 @@ public final class Observer {
     private boolean deaf;
     private Moment wake;
 
-    /** Begins to listen to the two nodes of the policy, one of which may be this machine. */
+    /** Starts observing the policy's two nodes, one of which may be this machine. */
     public Observer(Moment now, Policy policy) {
         check(policy.nodes().size() == 2, "not two nodes: %s", policy.nodes());
         this.policy = policy;
@@ -73,7 +73,7 @@ public final class Observer {
         pulse.expect(wake);
     }
 
-    /** A correctly signed message was heard. */
+    /** Processes a correctly signed message. */
     public List<Notice> heard(Moment now, Message message, LinkName link) {
         begin(now);
         ObservedPeer node = nodes.get(message.header().source());
@@ -83,7 +83,7 @@ public final class Observer {
         return end(now);
     }
 
-    /** The moment of {@link #wakeAt} has come, and nothing that was heard waits. */
+    /** Call at {@link #wakeAt}, when no received message is queued. */
     public List<Notice> timePassed(Moment now) {
         begin(now);
         judge(now);
@@ -100,7 +100,7 @@ public final class Observer {
         if (pulse.observe(now, policy) != StallDetector.Lateness.PUNCTUAL) {
             outbox.announce(
                     WARN,
-                    "The observer was stalled (%s late): hearing the backlog first."
+                    "The observer was stalled (%s late): processing the backlog first."
                             .formatted(Formats.tenths(pulse.late())));
         }
     }
@@ -129,7 +129,7 @@ public final class Observer {
         return next;
     }
 
-    // ---- what is heard ----
+    // ---- received messages ----
 
     private void hear(Moment now, ObservedPeer node, Message message, LinkName link) {
         ObservedPeer.Life lifeBefore = node.life();
@@ -156,14 +156,15 @@ public final class Observer {
             if (worth == ObservedPeer.Worth.NEWS) {
                 healedAt = now;
             }
-            outbox.decide(INFO, "The cluster is heard again.", "by " + node.name());
+            outbox.decide(
+                    INFO, "Heartbeats are received again.", "one arrived from " + node.name());
         }
         said(now, node, message);
         if (!node.word().equals(stateBefore)) {
             outbox.decide(
                     INFO,
                     "Status update for node %s: status %s".formatted(node.name(), node.word()),
-                    "it said so");
+                    "");
         }
     }
 
@@ -176,8 +177,8 @@ public final class Observer {
         outbox.decide(
                 WARN,
                 "Cluster node %s returning after partition.".formatted(node.name()),
-                "it is the same life as before; heartbeat4j would keep each group running on its"
-                        + " own node and stop it on the other one only");
+                "it has not restarted; heartbeat4j would keep each group running on its preferred"
+                        + " node and stop it only on the other node");
     }
 
     private void said(Moment now, ObservedPeer node, Message message) {
@@ -190,7 +191,7 @@ public final class Observer {
             case Body.TakeoverRequest(String scope) ->
                     outbox.decide(
                             INFO,
-                            "%s asks for groups [%s]".formatted(node.name(), scope),
+                            "%s requests groups [%s]".formatted(node.name(), scope),
                             "hb_takeover was run there");
             case Body.ShutdownDone _ -> {
                 handOver.interrupted(now).ifPresent(this::handOverEnded);
@@ -214,10 +215,10 @@ public final class Observer {
         }
     }
 
-    /** Two different files would make the nodes disagree about who is dead. */
+    /** Warns of a differing deadtime, with which the nodes would disagree about who is dead. */
     private void checkDeadtime(ObservedPeer node, OptionalLong announced) {
         long ours = policy.timing().deadtime().toMillis();
-        // A C node adds two seconds in the first five of its life.
+        // Heartbeat 3 adds two seconds during its first five seconds.
         boolean same =
                 announced.isEmpty()
                         || announced.getAsLong() == ours
@@ -225,12 +226,12 @@ public final class Observer {
         if (!same && otherDeadtimes.add(node.name())) {
             outbox.decide(
                     WARN,
-                    "%s wants to be judged dead after %s; ha.cf here says %s"
+                    "%s advertises a deadtime of %s; ha.cf here has %s"
                             .formatted(
                                     node.name(),
                                     Formats.seconds(Duration.ofMillis(announced.getAsLong())),
                                     Formats.seconds(policy.timing().deadtime())),
-                    "its heartbeats say so; ha.cf should be the same on all nodes");
+                    "the configurations differ; ha.cf should be the same on all nodes");
         }
     }
 
@@ -267,7 +268,7 @@ public final class Observer {
                     INFO,
                     "%s stops its groups [%s]"
                             .formatted(node.name(), held.map(Holdings::word).orElse("unknown")),
-                    "it is told to stop");
+                    "it is shutting down");
         }
     }
 
@@ -281,7 +282,7 @@ public final class Observer {
         if (other.absent()) {
             outbox.decide(
                     WARN,
-                    "Difference: %s waits for %s to answer its hand-over request"
+                    "Difference: %s waits for %s to answer its handover request"
                             .formatted(node.name(), other.name()),
                     "%s is %s; heartbeat4j refuses such a request at once"
                             .formatted(other.name(), other.word()));
@@ -289,7 +290,7 @@ public final class Observer {
             outbox.decide(
                     INFO,
                     "%s wants to go standby [%s]".formatted(node.name(), words.scope().word()),
-                    "an operator, ipfail or auto_failback asked for it");
+                    "an operator, ipfail or auto_failback requested it");
         }
     }
 
@@ -305,12 +306,14 @@ public final class Observer {
             }
             case UNANSWERED ->
                     outbox.decide(
-                            INFO, "Given up: " + what, "the other node did not answer for " + took);
-            case BROKEN_OFF -> outbox.decide(INFO, "Broken off: " + what, "it had lasted " + took);
+                            INFO,
+                            "Timed out: " + what,
+                            "the other node did not answer for " + took);
+            case BROKEN_OFF -> outbox.decide(INFO, "Aborted: " + what, "it had lasted " + took);
         }
     }
 
-    // ---- what silence says ----
+    // ---- failure detection ----
 
     private void judge(Moment now) {
         List<ObservedPeer> silent =
@@ -323,7 +326,7 @@ public final class Observer {
         } else if (nodes.values().stream().allMatch(n -> n.absent() || silent.contains(n))) {
             hearNobody(now);
         } else {
-            // The other one was not heard lately either: perhaps it is us who do not hear.
+            // The other node is overdue as well, so the fault may be local.
             judgeAgain = now.plus(policy.timing().keepalive());
         }
     }
@@ -345,21 +348,21 @@ public final class Observer {
         }
     }
 
-    /** A cut cable of ours looks like the death of all others, so nothing is concluded from it. */
+    /** A cut local cable looks like the death of all nodes, so no conclusion is drawn. */
     private void hearNobody(Moment now) {
         if (!deaf) {
             deaf = true;
             outbox.decide(
                     WARN,
-                    "No node is heard: nothing is compared.",
-                    "all nodes are silent at once; see the cable, the link in ha.cf, or whether"
-                            + " any node runs");
+                    "No heartbeats are received: comparison is suspended.",
+                    "all nodes are silent at once; check the cable, the link in ha.cf, and that"
+                            + " a node is running");
         }
         handOver.interrupted(now).ifPresent(this::handOverEnded);
         nodes.values().forEach(node -> node.missed(now));
     }
 
-    /** What its partner takes now it takes only because it is not there. */
+    /** Notes that the peer takes this node's groups only because of its absence. */
     private void mayOweFailback(ObservedPeer absent) {
         boolean heldBefore =
                 otherThan(absent.name()).holdings().map(Holdings::foreign).orElse(false);
@@ -368,7 +371,7 @@ public final class Observer {
         }
     }
 
-    // ---- what follows ----
+    // ---- comparison ----
 
     private void compare(Moment now) {
         for (ObservedSide side : sides) {

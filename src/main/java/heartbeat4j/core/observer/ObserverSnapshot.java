@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** Writes down what an observer knows and would do, for operators. */
+/** Builds the {@link Observation} of an observer. */
 final class ObserverSnapshot {
     private ObserverSnapshot() {}
 

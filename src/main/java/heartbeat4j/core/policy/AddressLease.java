@@ -13,50 +13,50 @@ import java.util.OptionalInt;
  */
 public sealed interface AddressLease {
     /**
-     * As long as deadtime, where the other nodes ask for an address before they take it: it stays
-     * where it is until somebody else may have it.
+     * The default. If all peers probe for an address before they acquire it, the lease equals
+     * deadtime: the address stays until another node may take it over.
      *
-     * <p>For others the longest that is over before deadtime is, even when they have missed the
-     * last two heartbeats: a shorter one makes no other node safer, and takes the address from a
-     * daemon that stands still for a while. With less deadtime there is room for fewer lost
-     * heartbeats, and none is in force where it is too short for any.
+     * <p>Otherwise it is the longest lease that expires before deadtime does, even if the peers
+     * missed the last two heartbeats. A shorter one would add no safety, and would cost a briefly
+     * stalled daemon its addresses. A shorter deadtime tolerates fewer lost heartbeats, and if it
+     * is too short for any lease, there is none.
      */
     record Auto() implements AddressLease {}
 
     /** Addresses stay until a script removes them. */
     record Off() implements AddressLease {}
 
-    /** So many seconds, whatever deadtime is; a taker waits for the end. */
+    /** A fixed lease, independent of deadtime; a node that takes over waits for its expiry. */
     record Fixed(int seconds) implements AddressLease {
         public Fixed {
             check(1 <= seconds && seconds <= SECONDS_MAX, "a lease of %d s", seconds);
         }
     }
 
-    /** An hour; longer ones protect nobody. */
+    /** One hour; a longer lease would protect nothing. */
     int SECONDS_MAX = 3600;
 
-    /** So long a restart may take unless an operator says otherwise. */
+    /** The default time allowed for a planned restart. */
     int RESTART_SECONDS = 30;
 
-    /** What the event loop may be late without losing an address of its own. */
+    /** How late the event loop may be without losing an address. */
     Duration ROOM = Duration.ofMillis(500);
 
-    /** So many the others may have missed before this node stands still. */
+    /** How many heartbeats the peers may have missed before this node stalls. */
     int LOST_HEARTBEATS = 2;
 
-    /** A refresh that is further behind its heartbeat than this is not made. */
+    /** A renewal is skipped if it would follow its heartbeat by more than this. */
     Duration HAND_OVER = Duration.ofMillis(100);
 
-    /** What is in force with these times towards nodes that take addresses unasked. */
+    /** The effective lease if peers acquire addresses without probing. */
     default OptionalInt seconds(Timing timing) {
         return seconds(timing, false);
     }
 
     /**
-     * What is in force with these times; empty for none.
+     * The effective lease; empty for none.
      *
-     * @param asked all other nodes ask for an address before they take it
+     * @param asked all peers probe for an address before they acquire it
      */
     default OptionalInt seconds(Timing timing, boolean asked) {
         return switch (this) {
@@ -80,7 +80,7 @@ public sealed interface AddressLease {
         return OptionalInt.empty();
     }
 
-    /** After that time the other node may take over, without waiting for us. */
+    /** The longest lease that has expired by the time a peer may take over without waiting. */
     private static int longest(int wanted, Duration patience) {
         int longest = (int) Math.min(patience.toSeconds(), wanted);
         while (longest > 0 && gone(longest).compareTo(patience) > 0) {
@@ -90,15 +90,15 @@ public sealed interface AddressLease {
     }
 
     /**
-     * So long addresses may live at most without a daemon when it is restarted on purpose. The
-     * others wait as long as they are told, but one that has itself started anew remembers nothing,
-     * and takes over after initdead.
+     * The longest time that addresses may outlive the daemon in a planned restart. Peers wait for
+     * the advertised time, but a peer that has itself restarted has forgotten it and takes over
+     * after initdead.
      */
     static int restartSeconds(int wanted, Timing timing) {
         return longest(wanted, timing.initdead());
     }
 
-    /** Below this a single lost refresh would cost the address. */
+    /** The minimum lease: with less, one missed renewal would lose the address. */
     static int least(Duration keepalive) {
         return whole(keepalive.plus(keepalive).plus(ROOM));
     }
@@ -109,11 +109,10 @@ public sealed interface AddressLease {
     }
 
     /**
-     * So long after its last heartbeat the addresses of a node can be taken for gone: the lease,
-     * what the refresh may be behind the heartbeat, and what the kernel may be late. It looks at
-     * its addresses once a second at least, rounds a look up by a quarter of a second, its timers
-     * fire late by up to an eighth of their length, and half a second is for a processor that is
-     * busy.
+     * The time after a node's last heartbeat by which its addresses can be assumed gone: the lease,
+     * the renewal's delay after the heartbeat, and the kernel's delay. The kernel checks lifetimes
+     * at most once a second, rounds a check up by a quarter of a second, and fires timers late by
+     * up to an eighth of their length. Half a second is added for a busy CPU.
      */
     static Duration gone(long seconds) {
         Duration valid = Duration.ofSeconds(seconds);

@@ -11,18 +11,18 @@ import java.util.OptionalInt;
 /**
  * A periodic local health check, with its thresholds and the consequence of failure.
  *
- * @param fall so many bad answers in a row make it bad
- * @param rise so many good ones in a row make it good again
- * @param weight so many points worse is this node for the groups while it is bad, 1 to {@link
- *     #WEIGHT_MAX}; absent: it is unfit for them
- * @param groups that need it; empty: all
+ * @param fall consecutive failures after which the check counts as failed
+ * @param rise consecutive successes after which it has recovered
+ * @param weight this node's penalty for the groups while the check fails, 1 to {@link #WEIGHT_MAX};
+ *     absent: the node is unhealthy for them
+ * @param groups the groups that depend on it; empty for all
  */
 public record Check(
         CheckName name, int fall, int rise, OptionalInt weight, List<GroupName> groups) {
     /** As in keepalived. */
     public static final int WEIGHT_MAX = 253;
 
-    /** A longer row of answers is no use; a larger figure is refused. */
+    /** The maximum of fall and rise; larger values are rejected. */
     public static final int ROW_MAX = 1000;
 
     public Check {

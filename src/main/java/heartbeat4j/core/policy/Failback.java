@@ -4,6 +4,6 @@ package heartbeat4j.core.policy;
 public enum Failback {
     ON,
     OFF,
-    /** Heartbeat 1's group-by-group protocol; behaves as {@link #ON} between two of our nodes. */
+    /** Heartbeat 1's group-by-group protocol; like {@link #ON} between heartbeat4j nodes. */
     LEGACY
 }

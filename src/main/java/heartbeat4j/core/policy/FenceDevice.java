@@ -7,10 +7,10 @@ import java.time.Duration;
 /**
  * The properties of this node's fence device that the protocol needs.
  *
- * @param name for people: the type of a stonith device, or the command
- * @param limit of one attempt; on reaching it the attempt is ended and counts as failed
- * @param delay so long the node that holds less of a pair lets the other one go first; zero: a node
- *     that holds nothing is not reset, and nobody waits
+ * @param name for display: the type of a stonith device, or the command
+ * @param limit the timeout of one attempt, which is then aborted and counts as failed
+ * @param delay how long the node of a pair that holds fewer resources lets its peer fence first;
+ *     zero: a node that holds nothing is not fenced, and neither node waits
  */
 public record FenceDevice(String name, Duration limit, Duration delay) {
     public FenceDevice {

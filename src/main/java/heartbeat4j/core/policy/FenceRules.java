@@ -5,10 +5,10 @@ import java.util.Optional;
 /**
  * The fencing policy: how the cluster ensures that a resource no longer runs.
  *
- * @param device resets dead nodes; without one their groups are taken unprotected
- * @param stopFailure what follows when a resource of this node does not stop
+ * @param device fences dead nodes; without one, their groups are taken over unprotected
+ * @param stopFailure the reaction when a resource fails to stop on this node
  */
 public record FenceRules(Optional<FenceDevice> device, StopFailure stopFailure) {
-    /** Nobody is reset. */
+    /** No fencing. */
     public static final FenceRules NONE = new FenceRules(Optional.empty(), StopFailure.BLOCK);
 }

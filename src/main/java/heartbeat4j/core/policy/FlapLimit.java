@@ -8,7 +8,7 @@ import java.time.Duration;
  * The {@code flap_damping} directive: how often a group may move before optional moves are
  * suppressed.
  *
- * @param moves in {@code period}; 0 never holds anything
+ * @param moves the number of moves within {@code period} that triggers damping; 0 disables it
  */
 public record FlapLimit(int moves, Duration period) {
     public static final FlapLimit OFF = new FlapLimit(0, Duration.ofMinutes(5));
@@ -16,7 +16,7 @@ public record FlapLimit(int moves, Duration period) {
     /** Where ha.cf says nothing. */
     public static final FlapLimit DEFAULT = new FlapLimit(4, Duration.ofMinutes(5));
 
-    /** So many are remembered. */
+    /** The maximum number of moves that is remembered. */
     public static final int MOVES_MAX = 16;
 
     public FlapLimit {
@@ -33,7 +33,7 @@ public record FlapLimit(int moves, Duration period) {
         return period.dividedBy(2);
     }
 
-    /** Nothing is held for longer than this after its last move. */
+    /** The longest time for which a group is held after its last move. */
     public Duration holdMax() {
         return halfLife().multipliedBy(Integer.numberOfTrailingZeros(MOVES_MAX));
     }

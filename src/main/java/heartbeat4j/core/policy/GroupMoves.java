@@ -9,23 +9,23 @@ import java.util.List;
  * Whether a node's groups move together; if two nodes differ, the constant listed first applies.
  */
 public enum GroupMoves {
-    /** Together, and in the words of a Heartbeat: the other node knows no others. */
+    /** Together, using the Heartbeat 3 protocol, because the peer supports no other. */
     AS_HEARTBEAT,
-    /** Of two nodes they move as one; among more, as with {@link #LINKED}. */
+    /** Between two nodes they move as one; among more, as with {@link #LINKED}. */
     TOGETHER,
-    /** They fail over and back together; an operator or a check for one group may part them. */
+    /** They fail over and back together; an operator or a per-group check may separate them. */
     LINKED,
-    /** Each by itself; among more than two nodes they are spread. */
+    /** Independently; among more than two nodes they are spread. */
     ALONE;
 
-    /** One of two nodes that hears nobody names each in its heartbeats: more stay together. */
+    /** An isolated node of a pair lists each group in its heartbeats, which limits their number. */
     private static final int ALONE_IN_A_PAIR_MAX = 250;
 
     /**
-     * Where ha.cf says nothing. Files for Heartbeat rely on the lines of a node staying together: a
-     * service in one needs the address in another, a router its addresses on both sides. So lines
-     * can part only where each has an address, and all on the same interfaces; and a failure parts
-     * them only if they hold nothing else.
+     * The default. Heartbeat configurations rely on a node's lines staying together: a service in
+     * one line needs the address in another, and a router needs its addresses on both networks.
+     * Lines can therefore separate only if each has an address and all use the same interfaces; a
+     * failure separates them only if they contain nothing but addresses.
      */
     public static GroupMoves usual(int nodes, List<Group> groups) {
         boolean several = groups.stream().map(Group::preferred).distinct().count() < groups.size();
@@ -55,7 +55,7 @@ public enum GroupMoves {
                 .toList();
     }
 
-    /** What peers are told. They need to know only whether lines are owned separately. */
+    /** The mode advertised to peers, which only need to know if lines are owned separately. */
     public GroupMoves advertised() {
         return this == LINKED ? ALONE : this;
     }

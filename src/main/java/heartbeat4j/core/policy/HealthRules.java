@@ -10,17 +10,17 @@ import java.util.Optional;
  * The health checks and monitors of this node, and when a group fails back to a recovered node.
  *
  * @param monitors at most one for a group as a whole, and one for each of its resources
- * @param preemptDelay so long a returned or recovered node must have been well before groups go
- *     home to it; zero: at once
- * @param failbackHours groups go home only between these times, as in "02:00 and 04:00"; {@code
- *     Event.FailbackWindow} says when that is
+ * @param preemptDelay how long a returned or recovered node must be healthy before groups fail back
+ *     to it; zero for no delay
+ * @param failbackHours the failback window, as in "02:00 and 04:00"; {@code Event.FailbackWindow}
+ *     reports when it opens and closes
  */
 public record HealthRules(
         List<Check> checks,
         List<Monitor> monitors,
         Duration preemptDelay,
         Optional<String> failbackHours) {
-    /** Nothing is watched, and groups go home at once. */
+    /** No checks or monitors, and immediate failback. */
     public static final HealthRules NONE =
             new HealthRules(List.of(), List.of(), Duration.ZERO, Optional.empty());
 
@@ -29,7 +29,7 @@ public record HealthRules(
         monitors = List.copyOf(monitors);
         check(
                 checks.stream().map(Check::name).distinct().count() == checks.size(),
-                "two checks of one name in %s",
+                "duplicate check name in %s",
                 checks);
         check(!preemptDelay.isNegative(), "preempt delay %s", preemptDelay);
     }

@@ -11,12 +11,12 @@ import java.util.Optional;
 /**
  * A periodic {@code status} check of running resources.
  *
- * @param resource the only one that is asked; absent: all of the group, left to right
- * @param interval from the answer of a resource to the next question to it
+ * @param resource the monitored resource; absent: all resources of the group, left to right
+ * @param interval from the end of one status call to the start of the next
  * @param timeout of each script run; one that takes longer is killed and counts as failed
- * @param fall so many failures in a row are too many
- * @param rise this node is fit for the group again after so many good answers in a row
- * @param restarts so often the resource is started again in place before the group is handed over
+ * @param fall consecutive failures after which the resource counts as failed
+ * @param rise consecutive successes after which this node is healthy for the group again
+ * @param restarts how often the resource is restarted in place before the group is handed over
  * @param grace failures do not count for this long after a start of the resource, or until its
  *     first successful check; zero: they always count
  */

@@ -12,13 +12,13 @@ import java.util.Optional;
  * The ping nodes of ha.cf: hosts outside the cluster whose replies show whether the network works.
  *
  * @param nodes in ha.cf order
- * @param deadping silence after which one of them is dead
+ * @param deadping the time without a reply after which a ping node is dead
  * @param ipfail groups move to the node that reaches more of them
  */
 public record PingNodes(List<PingNode> nodes, Duration deadping, boolean ipfail) {
     public static final PingNodes NONE = new PingNodes(List.of(), Duration.ofSeconds(30), false);
 
-    /** How a ping node's messages and its death name its kind, as in Heartbeat. */
+    /** The kind of a ping node, as named in Heartbeat's status messages. */
     public static final String HOST = "ping";
 
     public static final String GROUP = "ping_group";
@@ -36,7 +36,7 @@ public record PingNodes(List<PingNode> nodes, Duration deadping, boolean ipfail)
      * One ping node or group.
      *
      * @param kind {@link #HOST} or {@link #GROUP}
-     * @param nodesBefore cluster members that stand before it in ha.cf; lists keep that order
+     * @param nodesBefore the number of cluster members before it in ha.cf; listings keep that order
      */
     public record PingNode(NodeName name, String kind, int nodesBefore) {}
 

@@ -15,15 +15,15 @@ import java.util.Optional;
  * The validated cluster configuration that the core works with, from this node's viewpoint.
  *
  * @param nodes all cluster members in ha.cf order, this one included
- * @param pings known to this node alone; they never own anything
- * @param links the own heartbeat links, by which a peer may be heard
- * @param quorum counts among more than two nodes
- * @param fencing how it is made sure that a dead node runs nothing
- * @param lease how long addresses stay when a daemon no longer refreshes them
- * @param flaps how often a group may move before moves that nobody needs are held
- * @param tiebreaker decides between two nodes that miss each other
- * @param health what makes a node fit for groups
- * @param asks before an address is taken, it is made sure that no other host answers for it
+ * @param pings known only to this node; they never own resources
+ * @param links this node's heartbeat links
+ * @param quorum applies to clusters of more than two nodes
+ * @param fencing how the cluster ensures that a dead node runs nothing
+ * @param lease how long addresses remain when the daemon stops renewing them
+ * @param flaps how often a group may move before optional moves are suppressed
+ * @param tiebreaker decides between two nodes that have lost contact
+ * @param health this node's health checks and monitors
+ * @param asks this node probes for conflicts before it acquires an address
  * @param moves whether the groups of a node stay together
  */
 public record Policy(
@@ -62,7 +62,7 @@ public record Policy(
                 groups);
     }
 
-    /** Resets dead nodes. */
+    /** The device that fences dead nodes. */
     public Optional<FenceDevice> fence() {
         return fencing.device();
     }
@@ -71,22 +71,22 @@ public record Policy(
         return nodes.stream().filter(node -> !node.equals(self)).toList();
     }
 
-    /** With a tie-breaker, isolated for so long a node stops its groups. */
+    /** With a tie-breaker: how long an isolated node keeps its groups running. */
     public Duration tiebreakHold() {
         return VoteLease.holdOf(VoteLease.waitOf(timing));
     }
 
-    /** With a tie-breaker, so long after the last heartbeat of a node its groups may be taken. */
+    /** With a tie-breaker: the time from a node's last heartbeat to the takeover of its groups. */
     public Duration tiebreakWait() {
         return VoteLease.waitOf(timing);
     }
 
-    /** Nodes tell each other only whose groups they hold: all groups of one move together. */
+    /** Whether ownership is tracked per resource set: all groups of a node move together. */
     public boolean pair() {
         return nodes.size() < 2 || (nodes.size() == 2 && moves.advertised() != GroupMoves.ALONE);
     }
 
-    /** A group may be owned only by whom a majority hears; of two nodes there is none. */
+    /** Whether an owner needs votes from a majority; never the case with two nodes. */
     public boolean majorityDecides() {
         return nodes.size() > 2 && quorum.required();
     }
@@ -112,12 +112,12 @@ public record Policy(
         return hopfudge + nodes.size() + pings.nodes().size();
     }
 
-    /** The same cluster without resources. */
+    /** Returns a copy without resource groups. */
     public Policy withoutGroups() {
         return with(List.of(), moves);
     }
 
-    /** The same cluster, in which two nodes move their groups so. */
+    /** Returns a copy with another mode of moving groups. */
     public Policy with(GroupMoves other) {
         return with(groups, other);
     }

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The quorum settings of a cluster with more than two members.
  *
- * @param required only those whom a majority of all members hears; otherwise whoever it can reach
+ * @param required an owner needs a majority of all members; otherwise only the reachable ones count
  * @param witnesses members that vote and never own anything
  * @param selfFence {@code self_fence watchdog}: an owner without a majority is reset by its
  *     watchdog
@@ -25,7 +25,7 @@ public record Quorum(boolean required, List<NodeName> witnesses, boolean selfFen
         this(required, witnesses, false);
     }
 
-    /** So many of that number are more than half. */
+    /** The smallest number that is more than half of the members. */
     public static int majority(int members) {
         return members / 2 + 1;
     }

@@ -26,7 +26,7 @@ public record ScriptLimits(
         int stopRetries,
         Duration stopRetryDelay,
         List<ResourceTimeout> timeouts) {
-    /** Heartbeat has no limits; these leave room for a file system check. */
+    /** Heartbeat has no timeouts; these allow for a file system check. */
     public static final ScriptLimits DEFAULT =
             new ScriptLimits(
                     Duration.ofMinutes(5),

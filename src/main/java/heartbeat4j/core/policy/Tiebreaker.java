@@ -19,7 +19,7 @@ public record Tiebreaker(List<NodeName> addresses) {
         return !addresses.isEmpty();
     }
 
-    /** So many have to answer: at least half, and at least one. */
+    /** The number of addresses that must reply: at least half, and at least one. */
     public int needed() {
         return Math.max(1, (addresses.size() + 1) / 2);
     }

@@ -7,12 +7,12 @@ import heartbeat4j.core.Durations;
 import java.time.Duration;
 
 /**
- * The times of ha.cf.
+ * The intervals and timeouts of ha.cf.
  *
- * @param keepalive between two own heartbeats
+ * @param keepalive the interval between this node's heartbeats
  * @param warntime silence after which a late heartbeat is logged
  * @param deadtime silence after which a node is dead; more than twice keepalive
- * @param initdead the same while the own daemon starts; at least deadtime
+ * @param initdead the deadtime while this daemon starts; at least deadtime
  * @param retransmitDelay between two requests for a missing packet (max_rexmit_delay)
  */
 public record Timing(
@@ -33,7 +33,7 @@ public record Timing(
         check(retransmitDelay.isPositive(), "max_rexmit_delay %s", retransmitDelay);
     }
 
-    /** The time of so many heartbeats. */
+    /** The duration of that many heartbeat intervals. */
     public Duration keepalives(int beats) {
         return Durations.times(keepalive, beats);
     }

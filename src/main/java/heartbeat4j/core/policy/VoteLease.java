@@ -7,11 +7,11 @@ import java.time.Duration;
 
 /**
  * How long a vote is valid. A voter keeps its vote for a silent node for {@code wait} after the
- * last heartbeat it has heard of it; the node itself relies on the vote for a little less than half
- * of that after it has sent that heartbeat, and stops its groups in the rest.
+ * last heartbeat received from it. The owner relies on the vote for slightly less than half of that
+ * time after sending the heartbeat, and uses the rest to stop its groups.
  */
 public final class VoteLease {
-    /** A vote has to outlive a few lost heartbeats: half of so many keepalives. */
+    /** The minimum wait in keepalives; the owner's half must survive a few lost heartbeats. */
     private static final int BEATS = 8;
 
     /** Clocks of different machines run at different speeds. */
@@ -28,28 +28,28 @@ public final class VoteLease {
         holdBefore = hold;
     }
 
-    /** The wait of this node, and of another one as long as that has not told its own. */
+    /** This node's vote timeout; also assumed for a peer that has not advertised its own. */
     public static Duration waitOf(Policy policy) {
         return counts(policy) ? waitOf(policy.timing()) : policy.timing().deadtime();
     }
 
-    /** A node has to be heard, by a majority or a tie-breaker, or it stops its groups. */
+    /** Whether a node must stop its groups when it loses the majority or the tie-breaker. */
     public static boolean counts(Policy policy) {
         return policy.majorityDecides() || policy.tiebreaker().configured();
     }
 
-    /** Where a node relies on being heard, by votes or by a tie-breaker. */
+    /** The vote timeout where ownership depends on a majority or a tie-breaker. */
     static Duration waitOf(Timing timing) {
         return Durations.longer(timing.deadtime(), timing.keepalives(BEATS));
     }
 
-    /** So much of a wait a node may go on; the rest is for its stop scripts and for its clock. */
+    /** The part of the timeout that an owner may use; the rest covers stops and clock drift. */
     public static Duration holdOf(Duration wait) {
         Duration half = Durations.part(wait, 2);
         return half.minus(Durations.part(half, DRIFT_PART));
     }
 
-    /** Voters know a longer wait only from the heartbeats that tell it. */
+    /** Applies a reload. Voters learn of a longer timeout only from subsequent heartbeats. */
     public void change(Policy policy, long nextBeat) {
         wait = waitOf(policy);
         holdBefore = Durations.shorter(holdBefore, hold);
@@ -61,7 +61,7 @@ public final class VoteLease {
         return wait;
     }
 
-    /** Until when a vote can be relied on whose voter has heard that heartbeat of ours. */
+    /** Until when the owner may rely on a vote that acknowledges the given heartbeat. */
     public Moment reliedOnUntil(long beat, Moment sentAt) {
         boolean old = beat < changedAt && holdBefore.compareTo(hold) < 0;
         return sentAt.plus(old ? holdBefore : hold);

@@ -15,7 +15,7 @@ public record WatchdogTiming(Duration feedWindow, int timeoutSeconds) {
     /** With less, an ordinary scheduling delay could reset the machine. */
     private static final int TIMEOUT_SECONDS_MIN = 2;
 
-    /** Timers of devices are coarse, and a reset takes a moment. */
+    /** Device timers are coarse, and the reset itself takes time. */
     private static final Duration RESET_LATENCY = Duration.ofSeconds(1);
 
     /** The clocks of the device and of the voters may differ by a sixteenth. */
@@ -27,7 +27,7 @@ public record WatchdogTiming(Duration feedWindow, int timeoutSeconds) {
         return new WatchdogTiming(Durations.part(wait, 2), Math.max(seconds, TIMEOUT_SECONDS_MIN));
     }
 
-    /** The same with a timeout of at least so many seconds. */
+    /** Returns a copy with at least the given timeout. */
     public WatchdogTiming atLeast(int seconds) {
         return new WatchdogTiming(feedWindow, Math.max(seconds, timeoutSeconds));
     }

@@ -9,11 +9,11 @@ import java.util.regex.Pattern;
 
 /**
  * The argument of an address resource, split as the scripts IPaddr, IPaddr2 and IPv6addr split it;
- * the haresources manual page lists the forms. The parts are texts: whether they are sound is for
- * the reader. Each is empty where nothing is written.
+ * the haresources manual page lists the forms. The parts are not validated, and an omitted part is
+ * empty.
  *
  * @param v6 the address is to be read as IPv6
- * @param mask number of bits, or dotted
+ * @param mask a prefix length or a dotted netmask
  * @param label what follows the colon after the interface
  */
 public record AddressArgument(
@@ -30,26 +30,24 @@ public record AddressArgument(
     private static final Pattern MASK_V6 = Pattern.compile("\\d*");
     private static final Pattern DOTTED = Pattern.compile("\\d+(\\.\\d+){3}");
 
-    /**
-     * Empty for a resource of another kind, and for what those scripts refuse as too many words.
-     */
+    /** Empty for other resource types, and if those scripts would reject surplus arguments. */
     public static Optional<AddressArgument> of(Resource resource) {
         List<String> words = resource.arguments();
         boolean ours = SCRIPTS.contains(resource.script());
         if (words.isEmpty() || !(ours || resource.script().equals(SCRIPT_V6))) {
             return Optional.empty();
         }
-        // haresources tears "2001:db8::10" apart at its "::".
+        // haresources splits "2001:db8::10" into two arguments at the "::".
         boolean v6 = !ours || SLASHES.split(words.getFirst(), 2)[0].contains(":");
         return v6 ? Optional.of(read(String.join("::", words), true)) : v4(words);
     }
 
-    /** The same at that interface. */
+    /** Returns a copy with another interface. */
     public AddressArgument at(String otherInterface) {
         return new AddressArgument(v6, address, mask, otherInterface, label, broadcast);
     }
 
-    /** "::" may stand before the broadcast address, and does so in files that Heartbeat reads. */
+    /** Files that Heartbeat accepts may have "::" before the broadcast address. */
     private static Optional<AddressArgument> v4(List<String> words) {
         List<String> parts =
                 words.stream().flatMap(word -> Arrays.stream(word.split("::"))).toList();
@@ -66,7 +64,7 @@ public record AddressArgument(
         // "address/eth0": the mask may be left out altogether.
         boolean masked = !parts.isEmpty() && masks.matcher(parts.getFirst()).matches();
         String mask = masked ? next(parts) : "";
-        // Who names a broadcast address in place of the interface has nothing more to say.
+        // A broadcast address may take the place of the interface; it is then the last part.
         boolean device = parts.isEmpty() || v6 || !DOTTED.matcher(parts.getFirst()).matches();
         String[] on = (device ? next(parts) : "").split(":", 2);
         return new AddressArgument(

@@ -3,14 +3,14 @@ package heartbeat4j.core.resource;
 import java.util.List;
 
 /**
- * The virtual IPs that the daemon adds, finds and removes itself, because their scripts are
- * unmodified. Nothing between such addresses depends on their order.
+ * The virtual IPs that the daemon adds, queries and removes itself, because their scripts are
+ * unmodified. Such addresses can be started in any order.
  *
  * @param scripts names of scripts for IPv4 addresses
  * @param scriptsV6 the same for IPv6 addresses
  */
 public record BuiltInAddresses(List<String> scripts, List<String> scriptsV6) {
-    /** All are left to their scripts. */
+    /** All addresses are handled by their scripts. */
     public static final BuiltInAddresses NONE = new BuiltInAddresses(List.of(), List.of());
 
     public BuiltInAddresses {

@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
  * A resource group: resources that run on the same node, started left to right and stopped right to
  * left.
  *
- * @param order the nodes of its haresources line, best first; one alone is only preferred
+ * @param order the nodes of its haresources line, most preferred first; a single node is only a
+ *     preference and excludes no other
  */
 public record Group(GroupName name, List<NodeName> order, List<Resource> resources) {
     public Group {
@@ -38,7 +39,7 @@ public record Group(GroupName name, List<NodeName> order, List<Resource> resourc
         return preferred().text() + " " + texts;
     }
 
-    /** From a line of haresources, if it is one. */
+    /** Parses a line of haresources; empty if it is malformed. */
     public static Optional<Group> parse(GroupName name, String line) {
         List<String> words = Arrays.stream(line.strip().split("\\s+")).toList();
         boolean sound =

@@ -10,7 +10,7 @@ public record GroupName(String text) implements Comparable<GroupName> {
         check(!text.isEmpty(), "empty group name");
     }
 
-    // What Java makes for a record is slow in code that is translated quickly, as the daemon's is.
+    // A record's generated equals and hashCode are slow under C1, the daemon's JIT compiler.
     @Override
     public boolean equals(Object other) {
         return other instanceof GroupName that && text.equals(that.text);
@@ -31,7 +31,7 @@ public record GroupName(String text) implements Comparable<GroupName> {
         return text;
     }
 
-    /** For an operator who has named a group that haresources lacks. */
+    /** The error message for a group name that is not in haresources. */
     public String notAmong(Collection<GroupName> groups) {
         return "there is no group %s; haresources has %s".formatted(this, groups);
     }

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * One resource of a group: a script and its arguments, as haresources writes them ({@code
  * Filesystem::/dev/sda1::/data}, or a bare IPv4 address for {@code IPaddr}).
  *
- * @param key what it is, however it is written
+ * @param key its canonical form, independent of spelling
  */
 public record Resource(String text, String script, List<String> arguments, ResourceKey key) {
     private static final Pattern BARE_ADDRESS = Pattern.compile("\\d+\\.\\d+\\.\\d+\\.\\d.*");
@@ -36,7 +36,7 @@ public record Resource(String text, String script, List<String> arguments, Resou
         return new Resource(text, script, arguments, ResourceKey.of(written));
     }
 
-    /** It may be written in another way; its mask and its interface are the same. */
+    /** Compares the canonical forms, which include an address's mask and interface. */
     public boolean same(Resource other) {
         return key.equals(other.key);
     }

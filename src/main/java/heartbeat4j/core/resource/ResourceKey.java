@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
  * The canonical form of a resource: {@code 192.0.2.10/24/eth0} and {@code
  * IPaddr2::192.0.2.10/255.255.255.0/eth0:1} have the same key.
  *
- * @param what may run on one node only: an address, or a script with its arguments
- * @param place where on that node; an address with another mask or interface is put anew
+ * @param what the part that may run on one node only: an address, or a script with its arguments
+ * @param place an address's mask and interface; if they change, the address is added again
  */
 public record ResourceKey(String what, String place) {
     private static final Pattern V4 = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}");
@@ -26,12 +26,12 @@ public record ResourceKey(String what, String place) {
         return AddressArgument.of(resource).flatMap(ResourceKey::of).orElse(resource.key());
     }
 
-    /** Of what is no address. */
+    /** The key of a resource that is not an address. */
     static ResourceKey plain(String script, List<String> arguments) {
         return new ResourceKey(script + "::" + String.join("::", arguments), "");
     }
 
-    /** Label and broadcast address make no difference. */
+    /** The label and the broadcast address are ignored. */
     private static Optional<ResourceKey> of(AddressArgument written) {
         String place = bits(written.mask()) + "/" + written.interfaceName();
         return (written.v6() ? v6(written.address()) : v4(written.address()))
@@ -55,7 +55,7 @@ public record ResourceKey(String what, String place) {
         int gap = text.indexOf("::");
         List<String> all = new ArrayList<>(parts(gap < 0 ? text : text.substring(0, gap)));
         List<String> tail = parts(gap < 0 ? "" : text.substring(gap + 2));
-        // "2001:db8::" has lost its end when nothing follows it.
+        // Parsing the resource has dropped the trailing "::" of "2001:db8::".
         IntStream.range(0, V6_PARTS - all.size() - tail.size()).forEach(_ -> all.add("0"));
         all.addAll(tail);
         return all.size() == V6_PARTS ? Optional.of(String.join(":", all)) : Optional.empty();
@@ -70,7 +70,7 @@ public record ResourceKey(String what, String place) {
                         .toList();
     }
 
-    /** Dotted masks are counted. */
+    /** Converts a dotted netmask to a prefix length. */
     private static String bits(String mask) {
         if (!V4.matcher(mask).matches()) {
             return NUMBER.matcher(mask).matches() ? "" + Integer.parseInt(mask) : mask;

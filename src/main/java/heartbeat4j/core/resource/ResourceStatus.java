@@ -12,8 +12,8 @@ public enum ResourceStatus {
     UNKNOWN;
 
     /**
-     * Wrappers of OCF agents pass on the agent's errors 1 to 3, which mean "stopped" in LSB. This
-     * is what ours and Heartbeat's (Filesystem, LVM, Raid1 and others) print in that case.
+     * Wrappers of OCF agents pass on the agent's errors 1 to 3, which mean "stopped" in LSB. The
+     * bundled wrappers and Heartbeat's (Filesystem, LVM, Raid1 and others) print this in that case.
      */
     private static final Pattern AGENT_ERROR =
             Pattern.compile(

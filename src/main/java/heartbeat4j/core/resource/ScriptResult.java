@@ -33,12 +33,10 @@ public record ScriptResult(int exitCode, boolean timedOut, String output, String
         };
     }
 
-    /** Why that failed, in words. */
+    /** Describes the failure for operators. */
     public String explained(Verb verb) {
         String how =
-                timedOut
-                        ? verb.word() + " was killed at its time limit"
-                        : "Return code " + exitCode;
+                timedOut ? verb.word() + " timed out and was killed" : "Return code " + exitCode;
         return complaint.isEmpty() ? how : how + " (" + complaint + ")";
     }
 }

@@ -10,14 +10,14 @@ public final class StatusText {
     private static final Pattern RUNNING = Pattern.compile("[Rr]unning|OK");
 
     /**
-     * By LSB: dead with a pid file, dead with a lock file, not running. By OCF: not running. Any
-     * other code but 0 says that it is not known.
+     * LSB: dead with a pid file, dead with a lock file, not running. OCF: not running. Any other
+     * non-zero code leaves the state unknown.
      */
     private static final List<Integer> STOPPED_CODES = List.of(1, 2, 3, 7);
 
     private static final Pattern STOPPED = Pattern.compile("\\b[Ss]topped\\b");
 
-    /** Other ways to say so; they count only as the whole output. */
+    /** Other ways to report "stopped"; they must be the whole output. */
     private static final Pattern DOWN =
             Pattern.compile(
                     "(?i)(\\S+ is |\\S+: )?(stopped|down|dead|inactive|unmounted|not mounted)\\.?");
@@ -25,9 +25,9 @@ public final class StatusText {
     private StatusText() {}
 
     /**
-     * Whether the script says explicitly that it runs, so that no start is needed. An exit code
-     * that says no is believed whatever the text is, for that may quote an old log; otherwise the
-     * text decides, as in Heartbeat 3.
+     * Whether the script explicitly reports a running resource, so that no start is needed. An exit
+     * code for "stopped" overrides the output, which may quote an old log; otherwise the output
+     * decides, as in Heartbeat 3.
      */
     public static boolean running(ScriptResult result) {
         return (result.timedOut() || !STOPPED_CODES.contains(result.exitCode()))
@@ -39,9 +39,8 @@ public final class StatusText {
     }
 
     /**
-     * Whether a service still runs that was started. The exit code decides, as LSB has it, and
-     * silence is no bad sign; but scripts that were written for Heartbeat may say that it is
-     * stopped and exit with 0.
+     * Whether a started service is still running. The exit code decides, as in LSB, and empty
+     * output is fine; but scripts written for Heartbeat may print "stopped" and exit with 0.
      */
     static boolean alive(ScriptResult result) {
         return result.succeeded() && !saysStopped(result.output());

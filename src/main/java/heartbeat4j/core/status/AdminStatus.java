@@ -15,7 +15,8 @@ import java.util.Optional;
  * @param ignoring live peers whose version does not support them
  * @param unmanaged groups in maintenance, including those that are being probed after it
  * @param probing maintenance has ended for some of them, and a node has yet to report its probes
- * @param transitionsComplete no node has left out a group on which it works, or that has failed
+ * @param transitionsComplete no node's report has omitted a group that is in transition or has
+ *     failed
  */
 public record AdminStatus(
         List<Setting> settings,

@@ -22,14 +22,14 @@ import java.util.TreeMap;
  * A snapshot of a node's state and decisions, which {@code ha status} shows.
  *
  * @param state of this node: init, up or active
- * @param phase of the resource negotiation, in a word
+ * @param phase the name of the resource negotiation's phase
  * @param settled false while groups move; {@code cl_status rscstatus} then says transition
- * @param pings how many ping nodes answer here and at the other node, a sentence; may be empty
- * @param quorum whether a majority hears this node; absent in a pair
- * @param fences the resets of dead nodes that are waited for
- * @param overlaps for how long two nodes can have one address, for each kind of failure
- * @param condition how far this node may be trusted to judge others
- * @param checks what this node watches, in the order of ha.cf
+ * @param pings how many ping nodes this node and its peer reach, as a sentence; may be empty
+ * @param quorum whether this node has quorum; absent in a two-node cluster
+ * @param fences the pending fencing operations
+ * @param overlaps how long two nodes can hold the same address, for each kind of failure
+ * @param condition this node's local health and pending decisions
+ * @param checks this node's health checks, in ha.cf order
  * @param admin maintenance, standby and disabled groups
  * @param decisions the last ones, newest last
  */
@@ -68,10 +68,10 @@ public record Status(
                 .toList();
     }
 
-    /** What a member of the cluster is. */
+    /** The type of a listed node. */
     public enum Kind {
         NORMAL,
-        /** A host without our software, asked whether it is there. */
+        /** A host outside the cluster that is pinged to test connectivity. */
         PING
     }
 
@@ -79,9 +79,9 @@ public record Status(
      * A cluster member or ping node, in ha.cf order.
      *
      * @param state init, up, active, ping or dead
-     * @param silentMillis since its last heartbeat or answer; absent when never heard, for a dead
-     *     ping node, and for this node
-     * @param holdings what it said that it holds, from its viewpoint; absent when not known
+     * @param silentMillis since its last heartbeat or ping reply; absent if none was received, for
+     *     a dead ping node, and for this node
+     * @param holdings the resource sets that it reports, from its viewpoint; absent if unknown
      * @param version of a peer's program; empty when not known
      */
     public record Node(
@@ -120,7 +120,7 @@ public record Status(
      *
      * @param claimed this node is the one that should run it
      * @param reason why it is in this state, a sentence
-     * @param standing who owns it; absent beside a node that speaks of sides only
+     * @param standing its owners; absent with a peer that reports only local and foreign sets
      * @param wanted absent while no node would take it
      */
     public record GroupView(
@@ -136,7 +136,7 @@ public record Status(
             resources = List.copyOf(resources);
         }
 
-        /** What may run here of it, as a line of haresources. */
+        /** The resources that may be active here, as a line of haresources. */
         Group line() {
             List<Resource> all = resources.stream().map(r -> Resource.parse(r.text())).toList();
             return new Group(name, preferred, all);
@@ -152,13 +152,13 @@ public record Status(
         }
     }
 
-    /** Where the rules want a group, and why, a sentence. */
+    /** The node that placement has chosen for a group, and the reason as a sentence. */
     public record Wanted(NodeName node, String because) {}
 
     /**
-     * Who owns a group, as far as the nodes told.
+     * The owners of a group, according to the nodes' reports.
      *
-     * @param words what this node is about to do with it, and its votes; may be empty
+     * @param words this node's pending action on the group, and its votes; may be empty
      */
     public record Standing(List<NodeName> owners, String words) {
         public Standing {
@@ -166,21 +166,21 @@ public record Status(
         }
     }
 
-    /** Whether this node may own anything among more than two, and the figures in words. */
+    /** Whether this node has quorum, and the vote counts as text. */
     public record Quorate(boolean present, String words) {}
 
-    /** One resource and what its script last said: the verb, the verdict and the last line. */
+    /** One resource and its last script run: the operation, the result and any error text. */
     public record ResourceView(String text, String lastRun) {}
 
-    /** What a group's scripts have achieved on this node. */
+    /** The state of a group's resources on this node. */
     public enum GroupState {
-        /** Not yet asked since the daemon started. */
+        /** Not probed since the daemon started. */
         UNKNOWN,
         STOPPED,
         STARTING,
         RUNNING,
         STOPPING,
-        /** A start failed; everything of the group was stopped again. */
+        /** A start failed, and the whole group was stopped again. */
         FAILED,
         /** A stop failed and the resource still runs: the group must not start anywhere else. */
         BLOCKED;
@@ -195,12 +195,12 @@ public record Status(
     }
 
     /**
-     * A node whose groups are not taken before it was reset.
+     * A node that must be fenced before its groups are taken over.
      *
-     * @param device that should do it, or the node that has it
+     * @param device the fence device, or the node that has one
      * @param attempt the number of the present attempt, or of the next one
-     * @param lastFailure why the one before failed; empty at the first
-     * @param next after that time the next attempt begins; absent while one is under way
+     * @param lastFailure why the previous attempt failed; empty for the first
+     * @param next the time until the next attempt; absent while one is running
      * @param waitsFor what the next attempt waits for, a clause; may be empty
      */
     public record Fence(
@@ -212,7 +212,7 @@ public record Status(
             String waitsFor) {}
 
     /**
-     * For how long two nodes can have one address.
+     * How long two nodes can hold the same address after a failure.
      *
      * @param when the kind of failure, a clause
      * @param atMost absent: as long as the failure lasts
@@ -220,14 +220,14 @@ public record Status(
     public record Overlap(String when, Optional<Duration> atMost, String because) {}
 
     /**
-     * What this node thinks of itself.
+     * This node's assessment of itself.
      *
-     * @param health 0 is well, 4 is worst
-     * @param words why it is not well, and what follows; empty when it is
-     * @param tiebreaker how many tie-breakers answer here; empty without one
-     * @param waits what is not done yet, and what has to happen first; and what the files of other
-     *     nodes say otherwise
-     * @param unheard by node, why it may not be heard or does not hear this one, where that is seen
+     * @param health 0 is healthy, 4 is worst
+     * @param words the cause and effect of degraded health; empty if healthy
+     * @param tiebreaker how many tie-breakers this node reaches; empty if none is configured
+     * @param waits the pending decisions with their reasons, and configuration mismatches with
+     *     peers
+     * @param unheard by node, the likely cause of missing heartbeats in either direction, if known
      */
     public record Condition(
             int health,
@@ -235,7 +235,7 @@ public record Status(
             String tiebreaker,
             List<String> waits,
             SortedMap<String, String> unheard) {
-        /** Of a node that says nothing of itself. */
+        /** The condition of a node with nothing to report. */
         public static final Condition WELL = new Condition(0, "", "", List.of(), new TreeMap<>());
 
         public Condition {
@@ -245,15 +245,16 @@ public record Status(
     }
 
     /**
-     * Something that is watched.
+     * The state of a health check or monitor.
      *
-     * @param check the rule, or one made of a monitor line, whose name is the resource's
-     * @param good absent before the first answer
-     * @param since for so long it has been that
-     * @param row so many answers in a row spoke against that; at {@code fall} or {@code rise} it
-     *     changes
-     * @param words the last answer, for people; may be empty
-     * @param answered so long ago; absent before the first answer
+     * @param check the check's definition; for a monitor it is derived, and named after the
+     *     resource
+     * @param good absent before the first result
+     * @param since the time in that state
+     * @param row consecutive results that contradict the state, which changes at {@code fall} or
+     *     {@code rise}
+     * @param words the details of the last result; may be empty
+     * @param answered the age of the last result; absent before the first
      */
     public record CheckView(
             Check check,

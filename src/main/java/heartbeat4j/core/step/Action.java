@@ -20,7 +20,7 @@ import java.util.SortedMap;
 
 /** An output of the core: something that the engine must perform, in order. */
 public sealed interface Action {
-    /** Ask the ping node in whose name the message speaks; its answer brings the message back. */
+    /** Ping the message's source, a ping node; its reply echoes the message. */
     record Ping(Message message) implements Action {}
 
     /** Sign and send on all links; sequenced ones are kept for {@link Resend}. */
@@ -30,8 +30,8 @@ public sealed interface Action {
     record Resend(long sequence) implements Action {}
 
     /**
-     * Run a resource script; the answer is {@link Event.ScriptFinished}. From its first start on a
-     * group is marked as running, where the mark outlives the daemon but not the machine.
+     * Run a resource script; the result is an {@link Event.ScriptFinished}. The first start marks
+     * the group as running; that marker survives a daemon restart but not a reboot.
      */
     record RunScript(JobId job, GroupName group, Resource resource, Verb verb, Duration limit)
             implements Action {}
@@ -43,30 +43,30 @@ public sealed interface Action {
     record AbortScript(JobId job) implements Action {}
 
     /**
-     * Of this group these resources may run here from now on: its mark says so to the next daemon,
-     * whose haresources may be another.
+     * Record in the group's marker that these resources may run here from now on. The next daemon
+     * needs the list, because it may read a different haresources.
      */
     record GroupHeld(Group line) implements Action {}
 
-    /** Nothing of the group runs here any more: its mark goes. */
+    /** Remove the group's marker: none of its resources runs here any more. */
     record GroupReleased(GroupName group) implements Action {}
 
     /**
-     * These groups may have to be started here from that moment on: what takes time before a start,
-     * and changes nothing, may be done now.
+     * These groups may have to start here at that moment, so slow preparation without side effects
+     * may begin now.
      */
     record Foresee(List<GroupName> groups, Moment from) implements Action {}
 
-    /** A node that lives stops these groups, to give them to this one. */
+    /** A live peer is stopping these groups to hand them over to this node. */
     record AwaitHandOver(List<GroupName> groups) implements Action {}
 
-    /** Others have taken over: take the addresses away at once, before the stop scripts run. */
+    /** Peers have taken over: remove the addresses immediately, before the stop scripts run. */
     record DropAddresses() implements Action {}
 
-    /** Reset that node; the answer is {@link Event.FenceFinished}. */
+    /** Fence that node; the result is an {@link Event.FenceFinished}. */
     record Fence(FenceId attempt, NodeName node, String reason, Duration limit) implements Action {}
 
-    /** End that attempt: what it would tell is of no interest any more. */
+    /** Cancel that attempt; its result is no longer needed. */
     record EndFence(FenceId attempt) implements Action {}
 
     /** Store the newest known generation of each peer for the next daemon, across reboots. */
@@ -86,7 +86,7 @@ public sealed interface Action {
     /** Self-fencing was switched off: feed the device with each heartbeat again. */
     record EndSelfFence() implements Action {}
 
-    /** Store durably how long the next daemon must wait for a node that it has not heard. */
+    /** Store durably how long the next daemon must wait for a node that sends no heartbeat. */
     record StoreTakeoverWait(Duration length) implements Action {}
 
     /** Reboot this machine at once, without stopping anything. */
@@ -98,16 +98,13 @@ public sealed interface Action {
     /** Pass this on to the client programs on this machine. */
     record TellClients(ClientEvent news) implements Action {}
 
-    /**
-     * Run the rc.d handler {@code ifstat} and tell client programs: a link to a node works, or does
-     * not any more.
-     */
+    /** Run the rc.d handler {@code ifstat} and notify client programs of a link state change. */
     record TellLink(NodeName node, LinkName link, boolean up) implements Action {}
 
     /**
-     * Tell the operator's programs what this node is for a group from now on.
+     * Notify the operator's programs of this node's new role for a group.
      *
-     * @param before what it was; absent at the first word of this life
+     * @param before the previous role; absent in the first notification of this generation
      * @param because a sentence
      */
     record TellRole(GroupName group, Role role, Optional<Role> before, String because)
@@ -116,22 +113,22 @@ public sealed interface Action {
     /** Answer an operator. */
     record Reply(RequestId request, boolean accepted, String text) implements Action {}
 
-    /** Tell operators a fact. */
+    /** Write a log message. */
     record Announce(Notice notice) implements Action {}
 
     /** Communication is up: from now on this node is a member. */
     record Joined() implements Action {}
 
     /**
-     * Begin a new life: everything is released, the next generation joins the cluster anew.
+     * Rejoin the cluster with a new generation; all resources have been released.
      *
-     * @param joined it had joined, so that silent peers are judged by deadtime, not initdead
+     * @param joined this node had joined, so deadtime applies to silent peers instead of initdead
      */
     record Rejoin(boolean joined, String why) implements Action {}
 
     /**
-     * End the process and leave everything running, with its marks: the others wait for the next
-     * daemon. Until then the addresses live, and not longer.
+     * Exit and leave all resources running and marked; the peers wait for the next daemon. The
+     * address leases last until the given moment and no longer.
      */
     record LeaveRunning(Moment until) implements Action {}
 

@@ -19,7 +19,7 @@ public record AdminState(List<AdminSetting> settings, List<String> unprobed) {
         unprobed = List.copyOf(unprobed);
     }
 
-    /** The same state so many seconds later. A clock that was set back extends no setting. */
+    /** The state after that many seconds. A clock that was set back extends no setting. */
     public AdminState after(long seconds) {
         Duration passed = Duration.ofSeconds(Math.max(0, seconds));
         return new AdminState(

@@ -22,9 +22,7 @@ import java.util.Optional;
 
 /** An input of the core: everything that it reacts to arrives as one of these. */
 public sealed interface Event {
-    /**
-     * The moment of {@link Node#wakeAt()} has come; given only after all waiting input was given.
-     */
+    /** The time of {@code Node.wakeAt()} has come; delivered only after all queued input. */
     record TimePassed() implements Event {}
 
     /**
@@ -42,7 +40,7 @@ public sealed interface Event {
     /**
      * A ping node or a tie-breaker answered.
      *
-     * @param echo the further texts of what was sent to it, which it brings back
+     * @param echo the extra fields of the request, echoed in the reply
      */
     record PingAnswered(NodeName node, List<Message.Text> echo) implements Event {
         public PingAnswered {
@@ -51,18 +49,18 @@ public sealed interface Event {
     }
 
     /**
-     * Something was seen of the host of a node that is not heard.
+     * A probe has found evidence about the host of a silent peer.
      *
-     * @param detail what the sentence of the sign names; may be empty
+     * @param detail the value for the evidence's message; may be empty
      */
     record HostSeen(NodeName node, HostEvidence sign, String detail) implements Event {}
 
-    /** A heartbeat link of this machine has its carrier back, or has lost it. */
+    /** A local heartbeat link has lost or regained its carrier. */
     record CarrierChanged(LinkName link, boolean present) implements Event {}
 
     /**
-     * Floating addresses belong to these interfaces of this machine, or would if they were here,
-     * and ha.cf leaves it to the node to watch them: a check of each, for its groups.
+     * The implicit health checks of the local interfaces that carry virtual IPs, or would carry
+     * them: one check per interface, for the groups that use it.
      */
     record AddressInterfaces(List<Check> checks) implements Event {
         public AddressInterfaces {
@@ -70,23 +68,23 @@ public sealed interface Event {
         }
     }
 
-    /** Told again when it has changed; until the first word all are left to their scripts. */
+    /** Sent on each change; until the first one, all addresses are handled by their scripts. */
     record AddressesBuiltIn(BuiltInAddresses addresses) implements Event {}
 
     /**
-     * Something that this node watches was looked at.
+     * A health check has returned a result.
      *
-     * @param words what was found, for people; may be empty
+     * @param words the details, for operators; may be empty
      */
     record CheckAnswered(CheckName name, boolean good, String words) implements Event {}
 
     /** The result of a health check that needs no directive, and exists only while it fails. */
     record BuiltInCheck(Check check, boolean good, String reason) implements Event {}
 
-    /** The hours have begun, or are over, in which groups may go home. */
+    /** The failback window has opened or closed. */
     record FailbackWindow(boolean open) implements Event {}
 
-    /** Scripts ended: one step decides for all. */
+    /** One or more scripts have ended; a single step handles them all. */
     sealed interface ScriptEnds extends Event {
         List<ScriptFinished> all();
     }
@@ -99,7 +97,7 @@ public sealed interface Event {
         }
     }
 
-    /** Several at the same time, as those of many addresses do. */
+    /** Several scripts have ended together, as with a batch of addresses. */
     record ScriptsFinished(List<ScriptFinished> all) implements ScriptEnds {
         public ScriptsFinished {
             all = List.copyOf(all);
@@ -107,22 +105,22 @@ public sealed interface Event {
     }
 
     /**
-     * An address that a script of the group has added is not there any more.
+     * An address of the group has disappeared from its interface.
      *
-     * @param how what is known about it, a sentence
+     * @param how the cause, as a sentence
      * @param expired its lease ran out; otherwise an operator may have removed it on purpose
      */
     record AddressLost(GroupName group, String address, String how, boolean expired)
             implements Event {}
 
     /**
-     * What has made the last start of that group fail is over; told again until it is started.
+     * The cause of the group's last failed start is resolved; repeated until the group starts.
      *
      * @param because a sentence
      */
     record ObstacleGone(GroupName group, String because) implements Event {}
 
-    /** An attempt to reset a node ended, or was ended. */
+    /** A fencing attempt has ended or was aborted. */
     record FenceFinished(FenceId attempt, FenceResult result) implements Event {}
 
     /** The result of an {@link Action.FeedWatchdog}. */
@@ -134,37 +132,37 @@ public sealed interface Event {
     /** The device cannot be opened or written, or its timeout is unknown. */
     record WatchdogFailed(String reason) implements WatchdogReport {}
 
-    /** An operator wants something. */
+    /** An operator has issued a command. */
     record OperatorAsked(RequestId request, Order order) implements Event {}
 
-    /** A local script wrote a message into the FIFO; the first text is the type. */
+    /** A local script wrote a message to the FIFO; the first field is the type. */
     record ScriptSaid(List<Message.Text> texts) implements Event {
         public ScriptSaid {
             texts = List.copyOf(texts);
         }
     }
 
-    /** These client programs are signed on now; each has a name of its own. */
+    /** The client programs that are now signed on; their names are unique. */
     record ClientsChanged(List<String> names) implements Event {
         public ClientsChanged {
             names = List.copyOf(names);
         }
     }
 
-    /** A client program wants to know whether that client is signed on to another node. */
+    /** A client program queries whether that client is signed on to another node. */
     record ClientWanted(NodeName node, String client, String asker) implements Event {}
 
-    /** The configuration was read again; nodes are the same, all else may differ. */
+    /** The configuration was reloaded; anything but the node list may have changed. */
     record PolicyChanged(Policy policy) implements Event {}
 
-    /** The daemon was told to stop. */
+    /** A shutdown of the daemon was requested. */
     record ShutdownAsked(String why) implements Event {}
 
     /**
-     * An operator wants this daemon to end and to leave everything running, and the others to wait
-     * for the next one.
+     * An operator requests a planned restart: this daemon exits with all resources running, and the
+     * peers wait for the next one.
      *
-     * @param seconds for how long at most
+     * @param seconds the longest time that they wait
      */
     record RestartAsked(RequestId request, int seconds) implements Event {
         public RestartAsked {
@@ -175,7 +173,7 @@ public sealed interface Event {
         }
     }
 
-    /** What operators ask for. */
+    /** An operator command. */
     sealed interface Order {
         /** Give these groups to the other node; the scope is from this node's viewpoint. */
         record Standby(Holdings scope) implements Order {}
@@ -184,20 +182,20 @@ public sealed interface Event {
         record Takeover(String scope) implements Order {}
 
         /**
-         * Move one group to one node, where each moves by itself.
+         * Move one group to a node; for groups that are owned separately.
          *
-         * @param left how long it should stay there; zero means for ever
+         * @param left how long the group should stay there; zero means indefinitely
          */
         record Move(GroupName group, NodeName to, Duration left, String reason) implements Order {}
 
-        /** What failed here with that group is repaired, and counts no more. */
+        /** Clear the group's recorded failures on this node. */
         record Clear(GroupName group) implements Order {}
 
         /**
          * Switch a cluster-wide setting on or off.
          *
          * @param target a group or node as typed; empty for the cluster, or for this node
-         * @param time after which it ends by itself
+         * @param time after which the setting expires
          * @param setAt Unix seconds
          */
         record Administer(
@@ -209,10 +207,10 @@ public sealed interface Event {
                 long setAt)
                 implements Order {}
 
-        /** Reset that node now, whether it is heard or not. */
+        /** Fence that node now, even if its heartbeats arrive. */
         record Fence(NodeName node) implements Order {}
 
-        /** That node is off for sure, although its reset was not confirmed. */
+        /** The operator confirms that the node is off, although fencing did not report success. */
         record ConfirmFence(NodeName node) implements Order {}
     }
 }

@@ -3,7 +3,7 @@ package heartbeat4j.core.step;
 import heartbeat4j.core.Generation;
 
 /**
- * Identifies one attempt to fence a node. It holds the asker's life, so that the late end of an
- * attempt confirms nothing to the next life.
+ * Identifies one attempt to fence a node. It includes this node's generation, so that the late
+ * result of an attempt confirms nothing to the next generation.
  */
 public record FenceId(Generation life, long attempt) {}

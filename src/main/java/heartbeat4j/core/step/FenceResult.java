@@ -5,14 +5,14 @@ import static heartbeat4j.core.Invariants.check;
 /**
  * The result of an attempt to fence a node.
  *
- * @param reason what the device said; may be empty after a success
+ * @param reason the device's message; may be empty after a success
  */
 public record FenceResult(Verdict verdict, String reason) {
     public FenceResult {
         check(verdict == Verdict.OK || !reason.isEmpty(), "%s without a reason", verdict);
     }
 
-    /** The word is what the {@code stonith} message says. */
+    /** The outcome, with its value in the {@code stonith} message. */
     public enum Verdict {
         OK("OK"),
         BAD_HOST("badhost"),

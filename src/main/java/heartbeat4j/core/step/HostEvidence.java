@@ -7,18 +7,19 @@ public enum HostEvidence {
             "its heartbeats are rejected as replays: if it was restored from a backup and does not"
                     + " rejoin, write %s to /var/lib/heartbeat/hb_generation there (with"
                     + " hbgenmethod time, correct its clock) and restart it"),
-    /** Packets come from there that none of our keys has signed. */
-    OTHER_KEY("its packets are signed with another key: compare authkeys on both nodes"),
-    /** Somebody there speaks with our key, under a name that ha.cf does not have. */
-    OTHER_NAME("its host calls itself %s: ha.cf has to name what uname -n prints there"),
-    /** It says that nobody receives anything at the port of the heartbeats. */
+    /** The host sends packets that no local key authenticates. */
+    OTHER_KEY("its packets are signed with a different key: compare authkeys on both nodes"),
+    /** The host sends authenticated packets under a name that is not in ha.cf. */
+    OTHER_NAME(
+            "its host reports the name %s: the node directive in ha.cf must match uname -n there"),
+    /** The host reports that nothing listens on the heartbeat port. */
     PORT_CLOSED(
-            "its host refuses UDP port %s: heartbeat does not run there, or with another udpport,"
-                    + " or a firewall is in the way"),
-    /** It answers a ping. */
+            "its host refuses UDP port %s: heartbeat is not running there or uses another"
+                    + " udpport, or a firewall rejects the packets"),
+    /** The host replies to ping. */
     ANSWERS(
-            "its host answers, its heartbeats do not arrive: does heartbeat run there, and is UDP"
-                    + " port %s open in the firewalls of both hosts?");
+            "its host replies to ping but its heartbeats do not arrive: check that heartbeat is"
+                    + " running there and that both firewalls allow UDP port %s");
 
     private final String sentence;
 

@@ -11,7 +11,7 @@ import java.util.List;
 
 /** Collects the actions of one step in order, and the recent decisions with their reasons. */
 public final class Outbox {
-    /** On reaching it the oldest decision is forgotten. */
+    /** Beyond this limit the oldest decision is dropped. */
     static final int DECISIONS_MAX = 50;
 
     private final List<Action> actions = new ArrayList<>();
@@ -26,7 +26,7 @@ public final class Outbox {
         actions.add(action);
     }
 
-    /** What others have to know before this life is over, decided as that may be. */
+    /** Adds an action ahead of any exit or rejoin that this step has already queued. */
     public void addBeforeEnd(Action action) {
         int end = 0;
         while (end < actions.size() && !endsLife(actions.get(end))) {
@@ -41,12 +41,12 @@ public final class Outbox {
                 || action instanceof Action.Rejoin;
     }
 
-    /** Tells a fact that is no decision. */
+    /** Logs a message that is not a decision. */
     public void announce(Notice.Level level, String line) {
         add(new Action.Announce(new Notice(level, line, "")));
     }
 
-    /** Tells a decision and keeps it, with its reason, for {@code ha status}. */
+    /** Logs a decision and keeps it, with its reason, for {@code ha status}. */
     public void decide(Notice.Level level, String line, String because) {
         add(new Action.Announce(new Notice(level, line, because)));
         if (decisions.size() == DECISIONS_MAX) {
@@ -55,7 +55,7 @@ public final class Outbox {
         decisions.addLast(new Status.Decision(now, line, because));
     }
 
-    /** Nothing may follow in this life. */
+    /** Whether the last action ends the process, so that no other may follow. */
     public boolean ending() {
         return !actions.isEmpty()
                 && (actions.getLast() instanceof Action.Exit

@@ -2,12 +2,12 @@ package heartbeat4j.core.step;
 
 /** This node's role for a group, in VRRP terms. */
 public enum Role {
-    /** All of the group runs here. */
+    /** The whole group runs here. */
     MASTER,
-    /** It does not run here, and could. */
+    /** The group does not run here, but could. */
     BACKUP,
-    /** It does not run here, and this node is unfit for it, or could not start it. */
+    /** This node is unhealthy for the group, or has failed to start or stop it. */
     FAULT,
-    /** The daemon ends; nothing of the group runs here any more. */
+    /** The daemon is exiting, or the group was removed; none of its resources runs here. */
     STOP;
 }

@@ -6,10 +6,10 @@ import heartbeat4j.core.Moment;
 /**
  * A pending decision and what it is waiting for.
  *
- * @param what is not done, a sentence; the same as long as the wait lasts
+ * @param what the deferred action, a sentence that "yet" can follow; constant during the wait
  * @param because what has to happen first, a clause that "in 5 s" can follow
- * @param until when that is at the latest; never when only an event can tell
- * @param certain it lasts until then; otherwise something may end it at any moment
+ * @param until the latest end; {@link Moment#NEVER} if only an event can end the wait
+ * @param certain the wait lasts until then; otherwise an event may end it earlier
  */
 public record Wait(String what, String because, Moment until, boolean certain) {
     public static Wait until(Moment end, String what, String because) {
@@ -20,7 +20,7 @@ public record Wait(String what, String because, Moment until, boolean certain) {
         return new Wait(what, because, end, false);
     }
 
-    /** With the time that is left. */
+    /** The reason, with the remaining time. */
     public String words(Moment now) {
         return until.equals(Moment.NEVER) || now.reached(until)
                 ? because
