@@ -22,7 +22,7 @@ import org.commonmark.node.StrongEmphasis;
 import org.commonmark.node.Text;
 import org.commonmark.parser.Parser;
 
-/** Puts a page of the manual into a page for man(1). Of a link only the words remain. */
+/** Converts a Markdown page of the manual to man(7) format. Links are reduced to their text. */
 final class MarkdownPage extends AbstractVisitor {
     private static final Parser PARSER = Parser.builder().extensions(List.of(TablesExtension.create())).build();
 
@@ -39,7 +39,7 @@ final class MarkdownPage extends AbstractVisitor {
     @Override
     public void visit(Heading heading) {
         switch (heading.getLevel()) {
-            case 1 -> {} // The page has its name.
+            case 1 -> {} // The man page has its own title.
             case 2 -> page.section(plain(heading));
             default -> page.subsection(plain(heading));
         }
@@ -81,11 +81,11 @@ final class MarkdownPage extends AbstractVisitor {
         page.literal(block.getLiteral());
     }
 
-    /** Of two columns the first is a word and the second tells of it. */
+    /** Renders a table; one with two columns becomes a list of terms and descriptions. */
     @Override
     public void visit(CustomBlock block) {
         if (!(block instanceof TableBlock)) {
-            throw new IllegalArgumentException("no rule for " + block);
+            throw new IllegalArgumentException("unsupported Markdown block: " + block);
         }
         List<List<String>> rows = new ArrayList<>();
         rowsOf(block, rows);

@@ -23,8 +23,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * Writes the pages for man(1) and the completion for bash and zsh below the folder given first. The commands' pages are
- * made from what --help prints, those of the files from the manual and from the daemon's table of directives.
+ * Generates the man pages and the bash and zsh completion in the directory given as the first argument. Command pages
+ * come from the picocli specifications; file pages come from the manual and the table of directives.
  */
 public final class Pages {
     private static final Path MANUAL = Path.of("src/site/markdown");
@@ -42,11 +42,11 @@ public final class Pages {
                     "heartbeat(8)", "ha(8)", "cl_status(1)", "hb_standby(1)", "hb_takeover(1)", "ha.cf(5)",
                     "haresources(5)", "authkeys(5)");
 
-    /** In each completion that wants names of nodes or groups. A Java is not started for them. */
+    /** Appended to each completion script that needs node or group names. The queries start no JVM. */
     private static final String ASK_FOR_NAMES =
             """
 
-            # The names of the cluster's groups or nodes, where heartbeat runs.
+            # The cluster's group or node names, if heartbeat is running.
             function _heartbeat_groups() {
               [ -S "${HA_RUN_DIR:-/run/heartbeat}/control" ] || return
               ha status --json 2>/dev/null | grep -o '"name":"[^"]*","preferred"' | cut -d '"' -f 4
@@ -223,18 +223,18 @@ public final class Pages {
         directive.initial().ifPresent(value -> lines.add("Default: " + ManPage.escape(value)));
         switch (directive.effect()) {
             case WORKS -> {}
-            case OWN -> lines.add("Unknown to Heartbeat 3.");
+            case OWN -> lines.add("Not supported by Heartbeat 3.");
             case NONE -> lines.add("No effect.");
-            case LATER -> lines.add("Not carried out yet.");
+            case LATER -> lines.add("Not implemented.");
         }
         page.tagged(ManPage.bold(directive.name()) + " " + ManPage.escape(directive.grammar()), lines);
     }
 
     private void complete(String name, CommandLine command) throws IOException {
         String script = AutoComplete.bash(name, command);
-        // Picocli's own words on how to install it are not ours.
+        // Remove picocli's installation instructions, which do not apply.
         script = script.replaceFirst("(?s)\\A.*?(?=\\nif \\[ -n \"\\$BASH_VERSION)", "# Completion of " + name + " for bash; zsh reads it too.\n");
-        // Its alias is not seen by functions in zsh.
+        // In zsh, functions do not see picocli's alias.
         script = script.replace("  alias compopt=complete\n", "  function compopt() { :; }\n");
         if (script.contains("@nodes@") || script.contains("@groups@")) {
             script = script.replace("(\"@nodes@\")", "($(_heartbeat_nodes))")

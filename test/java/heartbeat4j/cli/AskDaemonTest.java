@@ -47,12 +47,12 @@ class AskDaemonTest extends LauncherLayout {
                 "hb_takeover, 0, ``, takeover all",
                 "cl_status hbstatus, 0, refuses my connection,",
                 "cl_status bogus, 11, invalid sub-command.,",
-                "ha status, 1, not a status, status",
+                "ha status, 1, invalid status, status",
                 "ha move web bob --until 8h, 0, ``, move web bob 28800",
                 "ha move --reason=disk web bob, 0, ``, move web bob 0 disk",
-                "ha move web bob --until soon, 2, is no time,",
+                "ha move web bob --until soon, 2, invalid duration,",
                 "ha clear web, 0, ``, clear web",
-                "ha fence bob, 2, whatever runs there is lost,",
+                "ha fence bob, 2, kills all its services,",
                 "ha fence bob --yes, 0, under way, fence bob yes",
                 "ha fence-confirm bob, 0, ``, fence-confirm bob"
             })
@@ -147,7 +147,7 @@ class AskDaemonTest extends LauncherLayout {
         try (ServerSocketChannel daemon = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             daemon.bind(UnixDomainSocketAddress.of(socket));
             assertEquals(
-                    new Outcome(12, "ha: heartbeat runs but gave no answer within 5 s\n"),
+                    new Outcome(12, "ha: the daemon did not respond within 5 s\n"),
                     run("ha", "status"));
 
             for (String needsNone : List.of("ha check", "ha move --help", "cl_status -h")) {

@@ -105,7 +105,7 @@ class HandOverCommandTest {
         try (FakeDaemon _ = FakeDaemon.hung(socket())) {
             assertEquals(12, takeover());
         }
-        assertTrue(err.text().contains("gave no answer within 5 s"), err.text());
+        assertTrue(err.text().contains("did not respond within 5 s"), err.text());
     }
 
     @ParameterizedTest

@@ -341,7 +341,7 @@ class ControlServerTest {
         send(client, "ping\n");
         client.shutdownOutput();
 
-        assertEquals("error: the daemon gave no answer within 0 s||", receiveAll(client));
+        assertEquals("error: the daemon did not respond within 0 s||", receiveAll(client));
     }
 
     @Test

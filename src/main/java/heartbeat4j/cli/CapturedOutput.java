@@ -20,12 +20,12 @@ final class CapturedOutput {
     final PrintStream out = new PrintStream(outLines, true, StandardCharsets.UTF_8);
     final PrintStream err = new PrintStream(errLines, true, StandardCharsets.UTF_8);
 
-    /** Every line is in its place only if the writer is flushed before another one writes. */
+    /** An auto-flushing writer: lines keep their order only if each is flushed before the next. */
     static PrintWriter writer(PrintStream to) {
         return new PrintWriter(to, true, StandardCharsets.UTF_8);
     }
 
-    /** The exit code, then the lines with the number of the stream before each. */
+    /** Returns the exit code, then the lines, each prefixed with its stream number (1 or 2). */
     List<String> ended(ExitCode code) {
         outLines.close();
         errLines.close();
@@ -35,7 +35,7 @@ final class CapturedOutput {
         return all;
     }
 
-    /** What is written to one of the two streams. */
+    /** Collects the lines of standard output or standard error. */
     private final class Lines extends OutputStream {
         private final String mark;
         private final ByteArrayOutputStream line = new ByteArrayOutputStream();
@@ -54,7 +54,7 @@ final class CapturedOutput {
             line.reset();
         }
 
-        /** A last line without an end gets one. */
+        /** Terminates an incomplete last line. */
         @Override
         public void close() {
             if (line.size() > 0) {

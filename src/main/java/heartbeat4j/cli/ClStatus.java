@@ -17,11 +17,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * {@code cl_status}: asks after nodes, links and resources, with Heartbeat's texts and exit codes.
- * As Heartbeat's it asks the daemon first and looks at the parameters afterwards.
+ * {@code cl_status}: queries nodes, links and resources, with Heartbeat's output and exit codes.
+ * Like the original, it connects to the daemon before it validates the parameters.
  */
 final class ClStatus {
-    /** As Heartbeat's: after this long the daemon counts as hung. */
+    /** Heartbeat's timeout, after which the daemon is considered hung. */
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
     private static final String CANNOT_CONNECT =
@@ -47,9 +47,9 @@ final class ClStatus {
         System.exit(command.run(Arrays.asList(arguments)).number());
     }
 
-    /** Within the time that Heartbeat's takes at most. */
+    /** Runs the command with Heartbeat's timeout. */
     ExitCode run(List<String> arguments) {
-        // Connecting blocks too when the daemon hangs: so on a thread that ends with the process.
+        // Even connect blocks if the daemon hangs, so use a thread that ends with the process.
         CompletableFuture<ExitCode> done = new CompletableFuture<>();
         Thread.ofPlatform().daemon().name("ask").start(() -> finish(done, arguments));
         return done.completeOnTimeout(ExitCode.HUNG, LIMIT.toMillis(), TimeUnit.MILLISECONDS)
@@ -64,7 +64,7 @@ final class ClStatus {
         }
     }
 
-    /** As soon as the daemon has answered. */
+    /** Runs the command without a timeout. */
     ExitCode answer(List<String> arguments) {
         if (arguments.isEmpty()
                 || arguments.equals(List.of("-h"))

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The sub-commands of cl_status on what the daemon answers; Heartbeat's slips included. */
+/** The subcommands of cl_status. The output matches Heartbeat's, including its typos. */
 final class ClStatusCommands {
-    /** Sub-command to its switches. */
+    /** The getopt option string of each subcommand. */
     private static final Map<String, String> SWITCHES =
             Map.ofEntries(
                     Map.entry("clientstatus", "m"),
@@ -41,7 +41,7 @@ final class ClStatusCommands {
     private static final List<String> FALSE = List.of("false", "off", "no", "n", "0");
     private static final int CLIENT_STATUS_MILLIS = 500;
 
-    /** Whoever asked has given up by then. */
+    /** Caps the timeout argument; the caller has timed out by then. */
     private static final int CLIENT_STATUS_MILLIS_MAX = 10_000;
 
     private final ClientConnection daemon;
@@ -62,7 +62,7 @@ final class ClStatusCommands {
 
     ExitCode run(String name, List<String> arguments) {
         if (name.equals("test")) {
-            return test(); // It looks at no switch.
+            return test(); // Ignores all options.
         }
         Getopt options = Getopt.parse(name, SWITCHES.get(name), arguments);
         if (name.equals("hbstatus")) {
@@ -155,7 +155,7 @@ final class ClStatusCommands {
         return message.text(name).orElse("");
     }
 
-    /** What one of the four questions about a node is called, and how the answer is told. */
+    /** The reply field, output format and error texts of one of the four node queries. */
     private record NodeFact(String field, String sentence, String tooFew, String unknown) {
         static NodeFact of(String name) {
             return switch (name) {
@@ -267,7 +267,7 @@ final class ClStatusCommands {
         return state.get().equals("online") ? ExitCode.OK : ExitCode.FAILURE;
     }
 
-    /** As atoi(3): what is no number counts as 0. */
+    /** Like atoi(3): text that is not a number yields 0. */
     private static int leadingNumber(String text) {
         String digits = text.strip().replaceAll("[^0-9].*", "");
         return digits.isEmpty() || digits.length() > 9 ? 0 : Integer.parseInt(digits);

@@ -19,68 +19,68 @@ import java.util.regex.Pattern;
 
 /**
  * The picocli specifications of all commands, from which help, man pages and shell completion are
- * generated. Those that scripts have called for twenty years read their own switches ({@code
- * Getopt}); here stands what these mean.
+ * generated. The commands inherited from Heartbeat parse their own options with {@code Getopt};
+ * their specifications only document them.
  */
 public final class CommandSpecs {
     private static final String HEARTBEAT =
             """
-            -f || Stay in the foreground, for systemd.
-            -d || More detail in the log; may be repeated.
-            -l || Without realtime priority.
-            -M || Send heartbeats, manage no resources.
-            -v || Write the directives in force to the log.
-            -k || Stop it and all groups; another node takes them.
-            -r || Read the configuration again; start where none runs.
-            -s || Is it running? Exit code 0, 1 or 3.
+            -f || Run in the foreground, as under systemd.
+            -d || Increase the debug level; may be repeated.
+            -l || Run without realtime priority.
+            -M || Send heartbeats but do not manage resources.
+            -v || Log the effective configuration at startup.
+            -k || Stop the daemon and its resource groups; another node takes over.
+            -r || Reload the configuration, or start the daemon if it is stopped.
+            -s || Show whether the daemon is running (exit code 0, 1 or 3).
             -V || Print the version.
-            -D, -W || Print the table of defaults.
-            --observe || Listen to a cluster without taking part; with -d, -f, -k and -s.
-            -R || Refused: see ha restart.
-            -C | STATE | Refused, as -R.
+            -D, -W || Print the default values of directives.
+            --observe || Monitor a cluster without joining it; accepts -d, -f, -k and -s.
+            -R || Refused: use ha restart.
+            -C | STATE | Refused, like -R.
             """;
 
     private static final String HEARTBEAT_CODES =
             """
-             0 | done; running; stopped; was running, or stopped, already
-             1 | failed; with -s: not running although there is a pid file
-             2 | wrong switches
+             0 | success, or already in the requested state; with -s: running
+             1 | failure; with -s: not running, but a pid file exists
+             2 | invalid arguments
              3 | with -s: not running
-             4 | this user may not read the configuration
-             6 | the configuration has errors, all of them in the log
-            12 | with -r: the daemon gave no answer within 5 s
-            69 | started by systemd: one runs already that systemd has not started
-            70 | it broke: a mistake in heartbeat itself
+             4 | permission to read the configuration was denied
+             6 | invalid configuration; all errors are logged
+             12 | with -r: the daemon did not respond within 5 s
+             69 | under systemd: a daemon started outside systemd is already running
+             70 | internal error
             """;
 
     private static final String HAND_OVER_CODES =
             """
-             0 | accepted; with --wait: the groups have moved
-             1 | refused, failed, not running or not permitted, or a wrong word
-            12 | heartbeat runs and gave no answer within 5 s
+             0 | request accepted; with --wait: the groups have moved
+             1 | refused, failed, not running, permission denied or invalid arguments
+             12 | the daemon did not respond within 5 s
             """;
 
     private static final String MEMBER_CODES =
             """
-             0 | handed to the daemon
-             1 | no node named, or heartbeat does not run, or you are not root
+             0 | request sent to the daemon
+             1 | no node specified, heartbeat is not running, or not run as root
             """;
 
     private static final String CL_STATUS_CODES =
             """
-             0 | done; the answer is yes
-             1 | no, dead, not running, or not set
-            11 | unknown sub-command, switch or node, or too few parameters
-            12 | heartbeat runs and gave no answer within 5 s
-            13 | unknown link, or an answer that could not be read
+             0 | success; the queried object is running or up
+             1 | the queried object is down, dead, not running or not set
+             11 | unknown subcommand, option or node, or missing parameter
+             12 | the daemon did not respond within 5 s
+             13 | unknown link, or invalid response
             """;
 
-    /** Of a call of cl_status; the second group is its name, the first one there when optional. */
+    /** A parameter in cl_status's usage. Group 1 matches if it is optional; group 2 is its name. */
     private static final Pattern PARAMETER = Pattern.compile("(\\[)?<([a-z-]+)>\\]?");
 
     private CommandSpecs() {}
 
-    /** In the order in which a manual names them. */
+    /** Returns the commands in the order of the manual. */
     public static List<CommandLine> all() {
         return List.of(
                 heartbeat(),
@@ -88,32 +88,32 @@ public final class CommandSpecs {
                 clStatus(),
                 handOver("hb_standby"),
                 handOver("hb_takeover"),
-                members("hb_addnode", "Tells the cluster of further nodes, which own nothing."),
-                members("hb_delnode", "Tells the cluster that dead nodes have gone for good."));
+                members("hb_addnode", "Add nodes that run no resources to the cluster."),
+                members("hb_delnode", "Remove dead nodes from the cluster permanently."));
     }
 
     static CommandLine heartbeat() {
         CommandSpec spec = command("heartbeat", HEARTBEAT_CODES);
         spec.usageMessage()
-                .description("Starts the daemon in the background, and returns when it is up.")
+                .description("Start the cluster daemon in the background and wait until it is up.")
                 .customSynopsis(
                         "heartbeat [-d] [-f] [-l] [-M] [-v]",
                         "       heartbeat -k | -r | -s | -V | -D",
                         "       heartbeat --observe [-d] [-f] | -k | -s")
-                .footer("", "The cluster's commands: ha --help.");
+                .footer("", "To manage the cluster, see ha --help.");
         HEARTBEAT.lines().map(CommandSpecs::option).forEach(spec::addOption);
         return commandLine(spec);
     }
 
-    /** Of hb_standby and hb_takeover, which have the same words. */
+    /** The specification of hb_standby or hb_takeover, which take the same arguments. */
     static CommandLine handOver(String name) {
         boolean give = name.equals("hb_standby");
         CommandSpec spec = command(name, HAND_OVER_CODES);
         spec.usageMessage()
                 .description(
                         give
-                                ? "Gives groups to the other node."
-                                : "Takes groups of the other node.")
+                                ? "Hand over resource groups to the peer."
+                                : "Take over resource groups from the peer.")
                 .customSynopsis(name + " " + HandOverCommand.SCOPES);
         spec.addOption(
                 option(HandOverCommand.WAIT + " || Show each step, and exit with the result."));
@@ -126,9 +126,9 @@ public final class CommandSpecs {
                         .hideParamSyntax(true)
                         .completionCandidates(words)
                         .description(
-                                "all: the default.",
-                                "local: those that belong to this node.",
-                                "foreign: those that belong to the other node.",
+                                "all: all groups (default).",
+                                "local: the groups that prefer this node.",
+                                "foreign: the groups that prefer the peer.",
                                 give
                                         ? "failback: the same as foreign."
                                         : "failback: the same as local.")
@@ -147,16 +147,16 @@ public final class CommandSpecs {
                         .auxiliaryTypes(String.class)
                         .paramLabel("NODE")
                         .completionCandidates(new CompletionPlaceholders.Nodes())
-                        .description("As uname -n prints it there.")
+                        .description("Node name, as printed by uname -n on that node.")
                         .build());
         return commandLine(spec);
     }
 
-    /** Its own help is Heartbeat's text: from there are its sub-commands and their switches. */
+    /** Derives the subcommands and their options from Heartbeat's usage text. */
     private static CommandLine clStatus() {
         CommandSpec spec = command("cl_status", CL_STATUS_CODES);
         spec.usageMessage()
-                .description("Asks after nodes, links and resources, for scripts.")
+                .description("Query the status of nodes, links and resources from scripts.")
                 .customSynopsis("cl_status SUB-COMMAND [OPTION...] [PARAMETER...]");
         String list = ClStatus.USAGE.replaceFirst("(?s).*Sub-commands:\n", "");
         for (String text : list.split("\n(?=[a-z])")) {
@@ -166,7 +166,7 @@ public final class CommandSpecs {
         return commandLine(spec);
     }
 
-    /** A sub-command: its call, what it does, and its switches each on a line of its own. */
+    /** Parses the usage of a subcommand: synopsis, description, and one line per option. */
     private static CommandSpec question(String text) {
         List<String> lines = text.lines().toList();
         String[] call = lines.getFirst().split(" ", 2);
@@ -217,7 +217,9 @@ public final class CommandSpecs {
         return spec;
     }
 
-    /** A row: names, parameter or nothing, and what it does. */
+    /**
+     * Parses a row of the form {@code names | parameter | description}; the parameter is optional.
+     */
     private static OptionSpec option(String row) {
         List<String> cells = Arrays.stream(row.split("\\|")).map(String::strip).toList();
         boolean plain = cells.get(1).isEmpty();
@@ -239,7 +241,7 @@ public final class CommandSpecs {
         return new CommandLine(spec);
     }
 
-    /** What {@code --help} prints. */
+    /** Returns the output of {@code --help}. */
     static String help(CommandLine command) {
         return command.getUsageMessage(
                 Terminal.coloured() ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF);

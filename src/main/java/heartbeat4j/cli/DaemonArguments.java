@@ -6,7 +6,7 @@ import heartbeat4j.control.RuntimePaths;
  * The command-line options of {@code heartbeat} that apply to the daemon.
  *
  * @param debug how often -d was given
- * @param verbose -v: show the configuration at the start
+ * @param verbose -v: log the configuration at startup
  * @param manageResources false with -M: only heartbeats, no resources
  * @param realtime false with -l: without realtime priority
  */

@@ -17,15 +17,16 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
 /**
- * Runs commands within the daemon: the same code as in a process of their own, without the start of
- * a Java. What only the command line library can read stays with the caller.
+ * Runs commands inside the daemon, with the same code as in a separate process but without the cost
+ * of starting a JVM. Command lines that need picocli are left to the caller.
  */
 final class DaemonCommands implements InProcessCommands {
-    /** For one more, its caller has to start a Java: the daemon has other things to do. */
+    /** Limits the load on the daemon; further callers start their own JVM. */
     static final int AT_ONCE_MAX = 3;
 
     /**
-     * A longer status, of some hundred groups, the caller lays out: the daemon has little memory.
+     * A longer status (several hundred groups) is formatted by the caller, because the daemon's
+     * heap is small.
      */
     static final int STATUS_CHARS_MAX = 256 * 1024;
 
@@ -89,7 +90,7 @@ final class DaemonCommands implements InProcessCommands {
                                 _ -> it, out, err, given.get().has("--json"), call.coloured()));
     }
 
-    /** Empty when it is too long. */
+    /** Empty if the status exceeds {@link #STATUS_CHARS_MAX}. */
     private static Optional<ControlResult> status(Daemon daemon) {
         ControlResult result = daemon.ask(new ControlRequest.Status());
         boolean large =
@@ -98,7 +99,7 @@ final class DaemonCommands implements InProcessCommands {
         return large ? Optional.empty() : Optional.of(result);
     }
 
-    /** Empty for what is no order, or not in plain words. */
+    /** Empty for other subcommands, and for arguments that need picocli. */
     private static Optional<OperatorRequest> order(String name, List<String> words) {
         return switch (name) {
             case "move" ->

@@ -1,6 +1,6 @@
 package heartbeat4j.cli;
 
-/** Where the command line ends and the daemon begins. */
+/** Starts the daemon or an observer once the command line has been parsed. */
 interface DaemonStarter {
     /**
      * Runs until the daemon ends.

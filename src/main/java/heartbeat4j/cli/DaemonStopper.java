@@ -6,13 +6,13 @@ import heartbeat4j.daemon.Daemon;
 
 import java.time.Duration;
 
-/** Has a daemon or an observer end, and waits until it has. */
+/** Stops a daemon or an observer and waits for its process to exit. */
 final class DaemonStopper {
     private static final Duration GONE_CHECK = Duration.ofMillis(50);
 
     private DaemonStopper() {}
 
-    /** Without a time limit, as Heartbeat: stop scripts take what they need. */
+    /** Waits without a timeout, like Heartbeat, because stop scripts can take any time. */
     static ExitCode stop(long pid, HaLog log) {
         ProcessHandle process = ProcessHandle.of(pid).orElse(null);
         if (process != null && !process.destroy() && process.isAlive()) {
@@ -22,7 +22,7 @@ final class DaemonStopper {
         return await(pid);
     }
 
-    /** Returns when it has gone. */
+    /** Blocks until the process has exited. */
     static ExitCode await(long pid) {
         while (Daemon.lives(pid, Heartbeat.class.getName())) {
             try {

@@ -1,6 +1,6 @@
 package heartbeat4j.cli;
 
-/** {@code heartbeat -D}: what holds where ha.cf says nothing. */
+/** The output of {@code heartbeat -D}: the default values of ha.cf directives. */
 final class DefaultsTable {
     private DefaultsTable() {}
 
@@ -10,20 +10,20 @@ final class DefaultsTable {
             --------------------------------------------------------------------------------
             cluster                  linux-ha  name of the cluster
             hopfudge                 1         hops beyond the number of nodes
-            keepalive                1000ms    time between two heartbeats
-            deadtime                 30000ms   silence after which a node is dead
-            auto_failback            legacy    what happens when the preferred node returns
+            keepalive                1000ms    interval between heartbeats
+            deadtime                 30000ms   silence after which a node is declared dead
+            auto_failback            legacy    failback policy when a preferred node returns
             realtime                 true      run with realtime priority
-            msgfmt                   classic   form of the messages on the wire
-            udpport                  694       port of the heartbeats
-            log_badpack              true      log packets that are refused
-            syslogmsgfmt             true      write log files in syslog's form
+            msgfmt                   classic   wire format of messages
+            udpport                  694       UDP port for heartbeats
+            log_badpack              true      log rejected packets
+            syslogmsgfmt             true      write log files in syslog format
             coredumps                true      allow core dumps
             autojoin                 none      which unlisted nodes may join
-            uuidfrom                 file      where the node's uuid comes from
-            compression              zlib      how long messages are compressed
-            compression_threshold    2         length in kB from which they are
+            uuidfrom                 file      source of the node's UUID
+            compression              zlib      compression algorithm for large messages
+            compression_threshold    2         size in kB above which to compress
             traditional_compression  no        compress the whole message
-            max_rexmit_delay         250       ms between two requests for a lost message
+            max_rexmit_delay         250       ms between retransmission requests
             """;
 }

@@ -21,10 +21,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code ha}: the command for people. */
+/** {@code ha}: the cluster administration command. */
 @Command(
         name = "ha",
-        description = "Shows and explains a heartbeat cluster.",
+        description = "Inspect and manage a high availability cluster.",
         mixinStandardHelpOptions = true,
         versionProvider = Ha.VersionText.class,
         // The one list of sub-commands.
@@ -51,7 +51,7 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "Files: HA_DIR (/etc/ha.d), HA_RUN_DIR (/run/heartbeat), HA_LIB_DIR"
+            "Directories: HA_DIR (default /etc/ha.d), HA_RUN_DIR (/run/heartbeat), HA_LIB_DIR"
                     + " (/var/lib/heartbeat)."
         })
 public final class Ha implements Runnable {
@@ -72,10 +72,10 @@ public final class Ha implements Runnable {
 
     @Override
     public void run() {
-        throw new CommandLine.ParameterException(spec.commandLine(), "Say what: a sub-command.");
+        throw new CommandLine.ParameterException(spec.commandLine(), "Missing subcommand.");
     }
 
-    /** Asked for by {@code --version} only. */
+    /** Supplies the output of {@code --version}. */
     static final class VersionText implements CommandLine.IVersionProvider {
         @Override
         public String[] getVersion() {

@@ -19,16 +19,17 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The implementation that {@code hb_standby} and {@code hb_takeover} share. Texts are Heartbeat's;
- * but where its scripts only send, these wait for the daemon's yes or no and say the reason.
+ * The implementation that {@code hb_standby} and {@code hb_takeover} share. The output is
+ * Heartbeat's, but unlike its scripts these commands wait for the daemon to accept the request and
+ * report the reason for a refusal.
  *
- * @param program as it was called, for the usage text
+ * @param program the name under which the command was invoked, for messages
  */
 record HandOverCommand(String program, DaemonEndpoint daemon, PrintStream out, PrintStream err) {
     static final String SCOPES = "[all|foreign|local|failback]";
     static final String WAIT = "--wait";
 
-    /** As this process was called, for the daemon of this machine. */
+    /** Creates the command for this process's invocation and the local daemon. */
     static HandOverCommand called(String usually) {
         return new HandOverCommand(
                 System.getProperty("heartbeat.command", usually),
@@ -37,7 +38,7 @@ record HandOverCommand(String program, DaemonEndpoint daemon, PrintStream out, P
                 System.err);
     }
 
-    /** Whether only help is wanted, which is then given. */
+    /** Prints the help and returns true if the arguments request it. */
     boolean helped(List<String> arguments) {
         boolean asked = Getopt.asksForHelp(arguments);
         if (asked) {
@@ -46,7 +47,7 @@ record HandOverCommand(String program, DaemonEndpoint daemon, PrintStream out, P
         return asked;
     }
 
-    /** The scope the arguments name; empty when they are wrong, which is then said. */
+    /** Parses the scope. Prints the usage and returns empty if the arguments are invalid. */
     Optional<ResourceScope> scope(List<String> given) {
         List<String> arguments = given.stream().filter(it -> !it.equals(WAIT)).toList();
         if (arguments.size() > 1) {
@@ -76,7 +77,7 @@ record HandOverCommand(String program, DaemonEndpoint daemon, PrintStream out, P
         err.println(program + ": " + why);
     }
 
-    /** Runs the command; with {@code --wait} until the groups have come here, or have left. */
+    /** Runs the command and, with {@code --wait}, waits until the groups have moved. */
     ExitCode run(
             List<String> arguments,
             ResourceScope scope,

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code hb_standby [all|local|foreign|failback]}: gives resources to the peer. */
+/** {@code hb_standby [all|local|foreign|failback]}: hands over resources to the peer. */
 final class HbStandby {
     private HbStandby() {}
 
@@ -22,7 +22,7 @@ final class HbStandby {
     /**
      * Returns the command's exit code.
      *
-     * @param date what its log line begins with; empty for a person
+     * @param date the timestamp of the output line; empty on a terminal
      */
     static ExitCode run(HandOverCommand command, List<String> arguments, String date) {
         if (command.helped(arguments)) {

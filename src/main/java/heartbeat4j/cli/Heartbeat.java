@@ -23,14 +23,13 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * {@code heartbeat}: starts, stops, reloads and asks after the daemon, with Heartbeat's switches,
- * texts and exit codes. This process becomes the daemon; putting it into the background is the
- * launcher's work.
+ * {@code heartbeat}: starts, stops, reloads and queries the daemon, with Heartbeat's options,
+ * output and exit codes. This process becomes the daemon; the launcher puts it in the background.
  */
 final class Heartbeat {
     static final String SWITCHES = "dDkMrRsvWlVfC:";
 
-    /** What systemd does not try again. */
+    /** The exit codes after which systemd does not restart the daemon. */
     private static final List<Integer> OPERATORS_TURN =
             Stream.of(
                             ExitCode.USAGE,
@@ -164,15 +163,13 @@ final class Heartbeat {
         return DaemonStopper.stop(pid.getAsLong(), log);
     }
 
-    /** -R is how Heartbeat's daemon restarts itself; by hand there is nothing to take over. */
+    /** Refuses -R, with which Heartbeat's daemon re-executes itself; operators must not use it. */
     private ExitCode restartByHand() {
         if (running().isEmpty()) {
             log.err().println("ERROR: heartbeat is not running.");
             return ExitCode.NOT_CONFIGURED;
         }
-        log.error(
-                "-R is not for use by hand; heartbeat -r rereads the configuration, ha restart"
-                        + " restarts the daemon");
+        log.error("-R is for internal use; reload with heartbeat -r, or restart with ha restart");
         return ExitCode.FAILURE;
     }
 
@@ -201,10 +198,9 @@ final class Heartbeat {
                     notRestarted(
                             pid,
                             NoAnswer.failure(
-                                    "nobody listens on "
+                                    "no daemon is listening on "
                                             + paths.controlSocket()
-                                            + "; is it another heartbeat, or HA_RUN_DIR"
-                                            + " another?"));
+                                            + "; check that HA_RUN_DIR matches the daemon's"));
             case ControlResult.Hung hung -> {
                 NoAnswer late = NoAnswer.of(hung);
                 log.error(late.reason());
@@ -223,7 +219,7 @@ final class Heartbeat {
 
     private int start(Getopt options) {
         OptionalLong running = running();
-        // For systemd that is no success: the daemon itself says what to do.
+        // Under systemd this is an error, which the daemon itself reports with the remedy.
         if (running.isPresent() && !SystemdUnit.startsUs()) {
             log.info("heartbeat: already running [pid " + running.getAsLong() + "].");
             return ExitCode.OK.number();
@@ -237,7 +233,7 @@ final class Heartbeat {
                                 !options.has('l'),
                                 paths));
         if (SystemdUnit.startsUs() && OPERATORS_TURN.contains(code)) {
-            // Such starts are made by hand; while an operator corrects a file, none may be refused.
+            // Only an operator retries after these codes; the start limit must not block that.
             SystemdUnit.forgetStarts();
         }
         return code;

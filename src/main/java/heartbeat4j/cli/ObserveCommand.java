@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * {@code heartbeat --observe}: starts an observer, which takes no part in the cluster, and with the
- * switches of the daemon stops it or asks after it.
+ * {@code heartbeat --observe}: starts, stops or queries an observer, which monitors the cluster
+ * without joining it.
  */
 final class ObserveCommand {
     static final String SWITCH = "--observe";
@@ -51,7 +51,7 @@ final class ObserveCommand {
             return stop(pid).number();
         }
         if (pid.isPresent()) {
-            log.info("an observer runs already [pid " + pid.getAsLong() + "].");
+            log.info("an observer is already running [pid " + pid.getAsLong() + "].");
             return ExitCode.OK.number();
         }
         return starter.run(new DaemonArguments(options.count('d'), false, false, false, paths));

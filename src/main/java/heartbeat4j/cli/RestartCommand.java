@@ -23,24 +23,24 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 
-/** {@code ha restart}: another daemon takes the place of this one, and nothing moves. */
+/** {@code ha restart}: replaces the daemon process while its resources keep running. */
 @Command(
         name = "restart",
         mixinStandardHelpOptions = true,
         description = {
-            "Restarts heartbeat and leaves its resources running: no group moves.",
-            "The other nodes are told to wait. When one of them cannot, nothing is done, and the"
-                    + " reason is said."
+            "Restart the daemon without stopping or moving its resources.",
+            "The other nodes wait for it instead of taking over. If one of them cannot wait, the"
+                    + " restart is refused."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            " 0:done",
-            " 1:refused, or not started again; the reason is said",
-            " 2:wrong switches",
-            "12:heartbeat runs and gave no answer within 30 s"
+            " 0:success",
+            " 1:refused, or the daemon failed to start again",
+            " 2:invalid arguments",
+            "12:the daemon did not respond within 30 s"
         })
 final class RestartCommand implements Callable<Integer> {
-    /** The daemon says within half of that why it does not. */
+    /** The daemon reports a refusal within half of this time. */
     private static final Duration ANSWER = Duration.ofSeconds(30);
 
     @Option(
@@ -52,8 +52,8 @@ final class RestartCommand implements Callable<Integer> {
     @Option(
             names = "--stop",
             description = {
-                "Do not start it again: whoever calls this will do so.",
-                "What would be refused is stopped as by heartbeat -k, and its groups move."
+                "Stop the daemon only; the caller starts it again.",
+                "If the restart is refused, stop as heartbeat -k does: the groups fail over."
             })
     private boolean stopOnly;
 
@@ -61,8 +61,8 @@ final class RestartCommand implements Callable<Integer> {
             names = "--unit",
             paramLabel = "NAME",
             description = {
-                "As --stop, for the ExecStop= of this systemd unit: resources stay running only"
-                        + " if systemd is restarting it."
+                "Like --stop, for ExecStop= of the named systemd unit. Resources keep running only"
+                        + " if systemd is restarting the unit."
             })
     private String unit = "";
 
@@ -78,7 +78,7 @@ final class RestartCommand implements Callable<Integer> {
         int most = ControlRequest.Restart.SECONDS_MAX;
         within = (int) OperatorRequest.seconds(withinText).orElse(0);
         if (within < least || most < within) {
-            say("--within %s: say %d to %d seconds".formatted(withinText, least, most));
+            say("--within %s: expected %d to %d seconds".formatted(withinText, least, most));
             return ExitCode.USAGE.number();
         }
         OptionalLong pid = Daemon.running(paths(), Heartbeat.class.getName());
@@ -162,7 +162,7 @@ final class RestartCommand implements Callable<Integer> {
         return DaemonStopper.stop(pid.getAsLong(), new HaLog("ha", System.err));
     }
 
-    /** Returns when the daemon has gone. */
+    /** Requests the restart and blocks until the daemon has exited. */
     private ExitCode leave(long pid) {
         ControlRequest request = new ControlRequest.Restart(within);
         return RequestSender.judge(
@@ -176,7 +176,7 @@ final class RestartCommand implements Callable<Integer> {
             int code = new ProcessBuilder(command).inheritIO().start().waitFor();
             return code == 0 ? ExitCode.OK : ExitCode.FAILURE;
         } catch (IOException e) {
-            say("not started again: " + e.getMessage());
+            say("cannot start the daemon again: " + e.getMessage());
             return ExitCode.FAILURE;
         }
     }

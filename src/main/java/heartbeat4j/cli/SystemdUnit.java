@@ -8,21 +8,20 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks systemd what it does with a unit. The stop that is part of a restart looks like any other to
- * what it calls, but the job that it belongs to does not: it is one of type restart until the unit
- * has stopped.
+ * Queries systemd about a unit. ExecStop cannot distinguish a restart from a stop by itself, but
+ * the unit's job has the type restart until the unit has stopped.
  */
 final class SystemdUnit {
     static final String NAME = "heartbeat.service";
 
-    /** After that systemd is taken not to run this machine. */
+    /** After this timeout, systemd is assumed not to manage this host. */
     private static final int ANSWER_SECONDS = 5;
 
     private static final int ANSWER_BYTES_MAX = 1 << 16;
 
     private SystemdUnit() {}
 
-    /** It is stopping the unit in order to start it again. */
+    /** Whether systemd is stopping the unit as part of a restart. */
     static boolean restarts(String unit) {
         return ask("list-jobs", "--no-legend", "--plain", "--full").stream()
                 .flatMap(String::lines)
@@ -35,24 +34,24 @@ final class SystemdUnit {
         return words.size() >= 3 && words.get(1).equals(unit) && words.get(2).equals("restart");
     }
 
-    /** It has started that daemon. */
+    /** Whether that process is the unit's main process. */
     static boolean runs(long pid) {
         return ask("show", "--property=MainPID", NAME)
                 .filter(answer -> answer.strip().equals("MainPID=" + pid))
                 .isPresent();
     }
 
-    /** This process is what it starts now, and waits for. */
+    /** Whether systemd started this process and waits for its readiness notification. */
     static boolean startsUs() {
         return !System.getenv().getOrDefault("NOTIFY_SOCKET", "").isEmpty();
     }
 
-    /** None of the starts up to now counts against the limit of starts any more. */
+    /** Resets the unit's start rate limit. */
     static void forgetStarts() {
         ask("reset-failed", NAME);
     }
 
-    /** Empty when there is no systemd that answers. */
+    /** Returns the output of systemctl; empty if it fails or times out. */
     private static Optional<String> ask(String... words) {
         ProcessBuilder builder = new ProcessBuilder("systemctl");
         builder.command().addAll(List.of(words));
@@ -75,7 +74,7 @@ final class SystemdUnit {
         }
     }
 
-    /** The end of the process ends what is read of it. */
+    /** Kills the process after the timeout, which also unblocks the reader of its output. */
     private static void limit(Process process) {
         try {
             if (!process.waitFor(ANSWER_SECONDS, TimeUnit.SECONDS)) {

@@ -18,7 +18,7 @@ import java.util.concurrent.Callable;
 /** {@code ha version}: which version is installed, and which one runs. */
 @Command(
         name = "version",
-        description = "Shows which version is installed and which one runs.",
+        description = "Show the installed version and the version of the running daemon.",
         mixinStandardHelpOptions = true)
 final class VersionCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
@@ -41,7 +41,7 @@ final class VersionCommand implements Callable<Integer> {
             case ControlResult.Denied(String reason) -> reason;
             case ControlResult.Refused(String reason) -> reason;
             case ControlResult.Failed(String reason) -> reason;
-            case ControlResult.Hung _ -> "a daemon that gives no answer";
+            case ControlResult.Hung _ -> "unknown (the daemon is not responding)";
         };
     }
 }

@@ -7,11 +7,11 @@ import java.util.Optional;
  * A command line that the launcher forwards over the control socket, so that the daemon can run it
  * without starting another JVM.
  *
- * @param name the file that was called, such as cl_status
- * @param program as it was called, for texts
- * @param date the caller's, as syslog writes it: the caller may live in another time zone
- * @param coloured a person looks at its standard output, and wants colours
- * @param dated nobody looks at its standard error, so lines there bear their date
+ * @param name the command's file name, such as cl_status
+ * @param program the name under which it was invoked, for messages
+ * @param date the caller's local time in syslog format; its time zone may differ from the daemon's
+ * @param coloured standard output is a terminal, and colours are enabled
+ * @param dated standard error is not a terminal, so its lines get a timestamp
  */
 public record CommandInvocation(
         String name,
@@ -22,7 +22,7 @@ public record CommandInvocation(
         List<String> arguments) {
     private static final String WORD = "call";
 
-    /** Stands between the words, which may have blanks in them, or nothing. */
+    /** The field separator; fields may be empty or contain spaces. */
     private static final String TAB = "\t";
 
     private static final int ARGUMENTS_AT = 6;

@@ -10,15 +10,16 @@ import java.util.Optional;
 public interface ConnectionSlot {
     int ROOT = 0;
 
-    /** The user's number, as the kernel says. */
+    /** The client's uid, from the socket's peer credentials. */
     int uid();
 
-    /** When it last said something, by {@link System#nanoTime}. */
+    /** The time of the client's last activity, by {@link System#nanoTime}. */
     long lastHeardNanos();
 
     /**
-     * Who has to leave, when all places are taken, for whoever comes: of the user who has most, the
-     * one that has been silent longest. So nobody can keep others out. Root's guests stay.
+     * Selects the client to evict when all slots are taken: the longest idle client of the user
+     * with the most connections, so that no user can lock others out. Root's clients are never
+     * evicted.
      */
     static <G extends ConnectionSlot> Optional<G> toLeave(Collection<G> guests) {
         Map<Integer, Integer> places = new HashMap<>();

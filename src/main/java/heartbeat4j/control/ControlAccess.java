@@ -30,7 +30,7 @@ record ControlAccess(List<String> users, String group, Path groupFile) {
             UnixDomainPrincipal peer = client.getOption(ExtendedSocketOptions.SO_PEERCRED);
             return mayOrder(request, peer.user().getName(), peer.group().getName());
         } catch (IOException e) {
-            return false; // Without credentials nobody orders.
+            return false; // Deny if the credentials are unavailable.
         }
     }
 
@@ -47,8 +47,8 @@ record ControlAccess(List<String> users, String group, Path groupFile) {
     }
 
     /**
-     * SO_PEERCRED tells one group only; the others of the user stand in the group file. Groups that
-     * come from a directory service count as primary group only.
+     * Reads supplementary groups from the group file, because SO_PEERCRED reports only the primary
+     * group. A group from a directory service therefore counts only as a primary group.
      */
     private boolean isMember(String user) {
         try {

@@ -4,14 +4,14 @@ import static heartbeat4j.core.Invariants.check;
 
 import java.util.List;
 
-/** What the daemon says to a request. */
+/** The daemon's response to a control request. */
 public sealed interface ControlAnswer {
-    /** It is done, or under way; the lines say more. */
+    /** The request has completed or is in progress; the lines give details. */
     record Ok(List<String> lines) implements ControlAnswer {
         public Ok {
             lines = List.copyOf(lines);
             for (String line : lines) {
-                // An empty line ends the answer, so that none may stand inside it.
+                // An empty line terminates the response, so none may occur inside it.
                 check(isLine(line), "answer line \"%s\"", line);
             }
         }
@@ -21,21 +21,21 @@ public sealed interface ControlAnswer {
         }
     }
 
-    /** The daemon understood and will not, with the reason: the request can be right later. */
+    /** The request is valid but was refused; it may succeed later. */
     record Refused(String reason) implements ControlAnswer {
         public Refused {
             check(isLine(reason), "refusal \"%s\"", reason);
         }
     }
 
-    /** The request is wrong, or could not be carried out. */
+    /** The request is invalid, or could not be carried out. */
     record Failed(String reason) implements ControlAnswer {
         public Failed {
             check(isLine(reason), "error \"%s\"", reason);
         }
     }
 
-    /** As the client sees it. */
+    /** Converts the response to the client's result type. */
     default ControlResult result() {
         return switch (this) {
             case Ok(List<String> lines) -> new ControlResult.Answered(lines);
@@ -44,7 +44,7 @@ public sealed interface ControlAnswer {
         };
     }
 
-    /** The bytes on the socket, as text. */
+    /** The wire format of the response. */
     default String text() {
         return switch (this) {
             case Ok(List<String> lines) when lines.isEmpty() -> "ok\n\n";

@@ -21,22 +21,23 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Asks the running daemon one thing. Never waits for it longer than its limit. */
+/** Sends one request to the running daemon and waits for the response, with a timeout. */
 public final class ControlClient {
-    /** As Heartbeat's tools: after this long the daemon counts as hung. */
+    /** The timeout of Heartbeat's tools, after which the daemon is considered hung. */
     public static final Duration LIMIT = Duration.ofSeconds(5);
 
     /**
-     * On a busy machine a new program needs seconds until it can ask; the daemon is not to blame.
+     * Bounds the client's own startup, which can take seconds on a busy machine and does not count
+     * against the daemon's timeout.
      */
     private static final Duration PREPARATION_MAX = Duration.ofMinutes(1);
 
-    /** A status line grows with nodes and groups; a longer answer breaks the talk off. */
+    /** The status grows with nodes and groups; a longer response fails the request. */
     private static final int ANSWER_CHARS_MAX = 16 * 1024 * 1024;
 
     private ControlClient() {}
 
-    /** Whoever listens there. */
+    /** The endpoint of the daemon or observer that listens on this socket. */
     public static DaemonEndpoint at(Path socket) {
         return request -> ask(socket, request);
     }
@@ -50,16 +51,16 @@ public final class ControlClient {
     }
 
     /**
-     * As above.
+     * Sends the request and waits for the response.
      *
-     * @param preparation comes before the limit begins, as all that this program has to load
+     * @param preparation runs before the timeout starts, like the client's class loading
      */
     static ControlResult ask(
             Path socket, ControlRequest request, Duration limit, Runnable preparation) {
         BlockingQueue<ControlResult> result = new ArrayBlockingQueue<>(1);
         CountDownLatch prepared = new CountDownLatch(1);
-        // Unix sockets have no time-outs in Java, and connect blocks too when the daemon no longer
-        // accepts: so a thread of its own, which ends with the process when it stays stuck.
+        // Java's Unix sockets have no timeouts, and even connect blocks if the daemon stops
+        // accepting. So use a daemon thread, which ends with the process if it stays stuck.
         Thread asking =
                 Thread.ofPlatform()
                         .daemon()
@@ -108,7 +109,7 @@ public final class ControlClient {
         } catch (SocketException e) {
             return ofSocketException(socket, e);
         } catch (IOException | IllegalArgumentException e) {
-            return new ControlResult.Failed("cannot talk to " + socket + ": " + IoErrorText.of(e));
+            return new ControlResult.Failed("I/O error on " + socket + ": " + IoErrorText.of(e));
         }
     }
 
@@ -120,26 +121,27 @@ public final class ControlClient {
         if (message.contains("Permission denied")) {
             return new ControlResult.Denied("permission denied on " + socket);
         }
-        return new ControlResult.Failed("cannot talk to " + socket + ": " + message);
+        return new ControlResult.Failed("I/O error on " + socket + ": " + message);
     }
 
     private static ControlResult readAnswer(BufferedReader reader) throws IOException {
         String first = reader.readLine();
         if (first == null) {
-            return new ControlResult.Failed("the daemon hung up without an answer");
+            return new ControlResult.Failed("the daemon closed the connection without a response");
         }
         List<String> lines = new ArrayList<>();
         int size = 0;
         for (String line = reader.readLine(); ; line = reader.readLine()) {
             if (line == null) {
-                return new ControlResult.Failed("the daemon hung up within its answer");
+                return new ControlResult.Failed("the daemon's response is incomplete");
             }
             if (line.isEmpty()) {
                 return judge(first, lines);
             }
             size += line.length();
             if (size > ANSWER_CHARS_MAX) {
-                return new ControlResult.Failed("answer over " + ANSWER_CHARS_MAX + " characters");
+                return new ControlResult.Failed(
+                        "response over " + ANSWER_CHARS_MAX + " characters");
             }
             lines.add(line);
         }
@@ -155,6 +157,6 @@ public final class ControlClient {
         if (first.startsWith("error: ")) {
             return new ControlResult.Failed(first.substring("error: ".length()));
         }
-        return new ControlResult.Failed("not a heartbeat answer: " + first);
+        return new ControlResult.Failed("invalid response from the daemon: " + first);
     }
 }

@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Where requests go: the daemon hands them to its event loop, which answers from its thread. */
+/** Handles control requests. The daemon's handler passes them to the event loop. */
 public interface ControlHandler {
     /**
-     * Takes a request that this client may make. Called on the client's thread.
+     * Handles an authorized request. Called on the client's thread.
      *
-     * @param reply to be called once, now or later, from any thread; a later call than {@link
-     *     ControlLimits#answer} finds that the client was told of an error
+     * @param reply must be called once, from any thread; after {@link ControlLimits#answer} the
+     *     client has already received a timeout error
      */
     void handle(ControlRequest request, Consumer<ControlAnswer> reply);
 
     /**
-     * Runs a command for a client; called on the client's thread. Empty when it has to run it
+     * Runs a command on behalf of a client, on the client's thread. Empty if the client must run it
      * itself.
      *
-     * @param asked answers with the rights of that client
+     * @param asked handles requests with that client's permissions
      */
     default Optional<List<String>> run(
             CommandInvocation call, SocketChannel client, DaemonEndpoint asked) throws IOException {

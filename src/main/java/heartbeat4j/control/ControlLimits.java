@@ -7,12 +7,12 @@ import java.time.Duration;
 /**
  * The bounds of the control socket.
  *
- * @param clients for one more, another one has to leave: see {@link ConnectionSlot}
+ * @param clients when reached, a new client evicts another: see {@link ConnectionSlot}
  * @param lineBytes a longer line is answered with an error and the client disconnected
- * @param firstWord a client that has asked nothing by then is disconnected
- * @param idle a client that neither asks nor reads for this long is disconnected
- * @param answer how long the event loop may take; then the client is told of an error. Longer than
- *     the clients' own 5 s, which so can tell a hung daemon from a refusal
+ * @param firstWord a client that has sent no request by then is disconnected
+ * @param idle a client that neither sends nor reads for this long is disconnected
+ * @param answer how long the event loop may take before the client gets an error. It exceeds the
+ *     clients' own 5 s, so that they can distinguish a hung daemon from a refusal
  */
 public record ControlLimits(
         int clients, int lineBytes, Duration firstWord, Duration idle, Duration answer) {
@@ -29,13 +29,13 @@ public record ControlLimits(
         check(lineBytes > 0, "lines of %d bytes", lineBytes);
         check(
                 firstWord.isPositive() && idle.isPositive() && answer.isPositive(),
-                "first word %s, idle %s, answer %s",
+                "first request %s, idle %s, answer %s",
                 firstWord,
                 idle,
                 answer);
     }
 
-    /** How long a client may be silent that has asked nothing yet. */
+    /** The idle timeout of a client that has sent no request yet. */
     Duration beforeFirstWord() {
         return firstWord.compareTo(idle) < 0 ? firstWord : idle;
     }

@@ -9,7 +9,7 @@ import heartbeat4j.core.policy.AddressLease;
 import java.time.Duration;
 import java.util.List;
 
-/** What an operator's command asks of the daemon, one line on the control socket. */
+/** A request from a command to the daemon, sent as one line on the control socket. */
 public sealed interface ControlRequest {
     /** How long the daemon may wait for a device before it answers; added to the usual limits. */
     default Duration deviceTimeout() {
@@ -19,19 +19,19 @@ public sealed interface ControlRequest {
     /** Everything that {@code ha status} shows, as one line of JSON. */
     record Status() implements ControlRequest {}
 
-    /** Give these groups to the peer. */
+    /** Hand over these groups to the peer. */
     record Standby(ResourceScope scope) implements ControlRequest {}
 
     /** Take these groups from the peer. */
     record Takeover(ResourceScope scope) implements ControlRequest {}
 
-    /** Give up all resources and end. */
+    /** Stop all resources and exit. */
     record Stop() implements ControlRequest {}
 
     /** Read the configuration again. */
     record Reload() implements ControlRequest {}
 
-    /** That node is off for sure, although its reset was not confirmed. */
+    /** The operator confirms that the node is off, although fencing has not succeeded. */
     record ConfirmFence(String node) implements ControlRequest {
         public ConfirmFence {
             check(NodeName.isValid(node), "node name \"%s\"", node);
@@ -39,9 +39,9 @@ public sealed interface ControlRequest {
     }
 
     /**
-     * Reset that node.
+     * Fence that node.
      *
-     * @param dryRun only say what that would do
+     * @param dryRun only report what would be done
      */
     record Fence(String node, boolean dryRun) implements ControlRequest {
         public static final Duration DRY_RUN_TIMEOUT = Duration.ofSeconds(40);
@@ -57,9 +57,9 @@ public sealed interface ControlRequest {
     }
 
     /**
-     * Move one group to one node, where each moves by itself.
+     * Move one group to one node; requires a cluster in which groups move independently.
      *
-     * @param seconds how long it should stay there; 0 means for ever
+     * @param seconds how long the group stays there; 0 means indefinitely
      * @param reason shown with the decision; may be empty
      */
     record Move(String group, String node, long seconds, String reason) implements ControlRequest {
@@ -74,7 +74,7 @@ public sealed interface ControlRequest {
         }
     }
 
-    /** What failed on this node with that group is repaired. */
+    /** Clear the group's recorded failures on this node. */
     record Clear(String group) implements ControlRequest {
         public Clear {
             check(isWord(group), "group \"%s\"", group);
@@ -85,8 +85,8 @@ public sealed interface ControlRequest {
      * Switch a cluster-wide setting on or off.
      *
      * @param kind maintenance, standby or disabled
-     * @param seconds after which it ends by itself; 0 means never
-     * @param user shown in the status; only root may send this request, so it is believed
+     * @param seconds after which the setting expires; 0 means never
+     * @param user shown in the status; trusted, because only root may send this request
      * @param target a group or node; empty for the cluster, or for this node
      */
     record Administer(String kind, boolean on, long seconds, String user, String target)
@@ -105,10 +105,10 @@ public sealed interface ControlRequest {
     record Balancer() implements ControlRequest {}
 
     /**
-     * How many new connections a server behind the load balancer gets.
+     * Override the weight of a real server.
      *
-     * @param weight instead of that in its file, which {@link #AS_WRITTEN} brings back
-     * @param seconds how long it counts; 0 means until another word
+     * @param weight replaces the configured weight; {@link #AS_WRITTEN} restores it
+     * @param seconds after which the override expires; 0 means never
      */
     record Weigh(String server, int weight, long seconds) implements ControlRequest {
         public static final int AS_WRITTEN = -1;
@@ -121,14 +121,14 @@ public sealed interface ControlRequest {
         }
     }
 
-    /** End, leave everything running, and have the peers wait for the next daemon. */
+    /** Exit without stopping resources, and make the peers wait for the next daemon. */
     record Restart(int seconds) implements ControlRequest {
-        /** What a daemon takes to end and to start, with much room. */
+        /** The default: the time that a daemon needs to exit and start, with a wide margin. */
         public static final int SECONDS = AddressLease.RESTART_SECONDS;
 
         public static final int SECONDS_MAX = AddressLease.SECONDS_MAX;
 
-        /** Less than a daemon takes. */
+        /** A restart cannot be expected to complete in less. */
         public static final int SECONDS_MIN = 5;
 
         public Restart {
@@ -143,7 +143,7 @@ public sealed interface ControlRequest {
         }
     }
 
-    /** Makes the daemon say more (+1) or less (-1). */
+    /** Raise (+1) or lower (-1) the debug level. */
     record Debug(int step) implements ControlRequest {
         public Debug {
             check(step == 1 || step == -1, "debug step %d", step);
@@ -153,10 +153,10 @@ public sealed interface ControlRequest {
     /** The daemon's version. */
     record Version() implements ControlRequest {}
 
-    /** Shows that the daemon's event loop still turns. */
+    /** Tests that the daemon's event loop is responsive. */
     record Ping() implements ControlRequest {}
 
-    /** A request, or why the line is none. */
+    /** A parsed request, or the reason why the line is invalid. */
     sealed interface Parsed {
         record Understood(ControlRequest request) implements Parsed {}
 
@@ -337,7 +337,7 @@ public sealed interface ControlRequest {
         };
     }
 
-    /** True when it only asks; anybody on this machine may. The others change the cluster. */
+    /** True for queries, which any local user may send. All other requests change state. */
     default boolean readsOnly() {
         return switch (this) {
             case Status _, Balancer _, Parameter _, Version _, Ping _ -> true;
@@ -357,7 +357,7 @@ public sealed interface ControlRequest {
         };
     }
 
-    /** True for text that can stand as one argument of a line. */
+    /** Whether the text can be sent as one argument: not empty, no spaces or control characters. */
     static boolean isWord(String text) {
         return !text.isEmpty() && text.chars().allMatch(c -> c > ' ' && c != 127);
     }

@@ -3,7 +3,7 @@ package heartbeat4j.control;
 import java.time.Duration;
 import java.util.List;
 
-/** What came of a request, as the asking command sees it. */
+/** The outcome of a control request, as seen by the client. */
 public sealed interface ControlResult {
     record Answered(List<String> lines) implements ControlResult {
         public Answered {
@@ -11,21 +11,21 @@ public sealed interface ControlResult {
         }
     }
 
-    /** There is nothing to show; each says why. */
+    /** The request did not succeed. */
     sealed interface Unanswered extends ControlResult {}
 
-    /** Nobody listens on the socket. */
+    /** No daemon is listening on the socket. */
     record NotRunning() implements Unanswered {}
 
-    /** The operating system keeps this user from the socket. */
+    /** File permissions deny this user access to the socket. */
     record Denied(String reason) implements Unanswered {}
 
-    /** The daemon understood and will not. */
+    /** The daemon refused a valid request. */
     record Refused(String reason) implements Unanswered {}
 
-    /** The daemon found the request wrong, or the talk broke off. */
+    /** The daemon reported an error, or the connection failed. */
     record Failed(String reason) implements Unanswered {}
 
-    /** The daemon lives and gives no answer. */
+    /** The daemon is running but did not respond in time. */
     record Hung(Duration waited) implements Unanswered {}
 }

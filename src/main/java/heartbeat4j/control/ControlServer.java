@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class ControlServer implements AutoCloseable {
     private static final Duration OTHER_DAEMON_LIMIT = Duration.ofSeconds(2);
 
-    /** An answer needs a thread's turn to be written, and nobody waits for a client that sleeps. */
+    /** At shutdown, how long to wait for a pending response to be written to a client. */
     private static final Duration LAST_WORDS = Duration.ofSeconds(1);
 
     private final UnixListener listener;
@@ -39,7 +39,7 @@ public final class ControlServer implements AutoCloseable {
         this.users = users;
     }
 
-    /** Opens the socket, replacing the file of a dead daemon, and starts to answer. */
+    /** Opens the socket, replacing a stale socket file, and starts serving. */
     public static OpenResult<ControlServer> open(
             Path path, ControlHandler handler, PeerUser users) {
         return open(path, handler, ControlLimits.DEFAULT, ControlAccess.standard(), users);
@@ -75,11 +75,11 @@ public final class ControlServer implements AutoCloseable {
                             + path
                             + ": "
                             + IoErrorText.of(e)
-                            + "; check the folder and its permissions, or set HA_RUN_DIR");
+                            + "; check the directory and its permissions, or set HA_RUN_DIR");
         }
     }
 
-    /** 0755: whoever may not order may still ask for the status. */
+    /** Uses mode 0755, so that unprivileged users can query the status. */
     private static void createFolder(Path path) throws IOException {
         Path folder = path.toAbsolutePath().getParent();
         if (!Files.isDirectory(folder)) {
@@ -98,7 +98,7 @@ public final class ControlServer implements AutoCloseable {
         try {
             uid = users.of(client);
         } catch (IOException e) {
-            client.close(); // It has gone already.
+            client.close(); // The client has already disconnected.
             return;
         }
         if (sessions.size() >= limits.clients()) {
@@ -127,7 +127,7 @@ public final class ControlServer implements AutoCloseable {
         }
     }
 
-    /** Tells everybody what is still to be told, disconnects them and removes the socket file. */
+    /** Removes the socket file, sends pending responses and disconnects all clients. */
     @Override
     public void close() throws IOException {
         listener.close();

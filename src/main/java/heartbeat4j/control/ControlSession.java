@@ -13,7 +13,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** Talks with one client until it hangs up, misbehaves or falls silent. */
+/** Serves one control client until it disconnects, exceeds a limit or times out. */
 final class ControlSession implements ConnectionSlot {
     private final SocketChannel client;
     private final int uid;
@@ -25,7 +25,7 @@ final class ControlSession implements ConnectionSlot {
     private final LineBuffer lines;
     private volatile boolean asked;
 
-    /** The daemon has answered, and the client has not been told yet. */
+    /** A response is ready but has not been written to the client yet. */
     private volatile boolean owes;
 
     ControlSession(
@@ -54,7 +54,7 @@ final class ControlSession implements ConnectionSlot {
         return lastActive.get();
     }
 
-    /** Answers one line after the other. */
+    /** Answers requests in order until the connection ends. */
     void serve() {
         try (client) {
             ByteBuffer bytes = ByteBuffer.allocate(limits.lineBytes());
@@ -74,13 +74,13 @@ final class ControlSession implements ConnectionSlot {
                 }
             }
         } catch (IOException e) {
-            // The client hung up, or close() did: there is nobody left to tell.
+            // The client or close() ended the connection, so no error can be sent.
         } finally {
             ended.accept(this);
         }
     }
 
-    /** The bound of clients is reached. */
+    /** Rejects the client because the connection limit is reached. */
     void turnAway() {
         try (client) {
             write(
@@ -98,7 +98,7 @@ final class ControlSession implements ConnectionSlot {
         if (call.isPresent()) {
             return handler.run(call.get(), client, request -> ask(request).result())
                     .<ControlAnswer>map(ControlAnswer.Ok::new)
-                    .orElseGet(() -> new ControlAnswer.Refused("run it yourself"));
+                    .orElseGet(() -> new ControlAnswer.Refused("cannot run inside the daemon"));
         }
         return switch (ControlRequest.parse(line)) {
             case ControlRequest.Parsed.Misunderstood(String reason) ->
@@ -123,7 +123,7 @@ final class ControlSession implements ConnectionSlot {
             return answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             return new ControlAnswer.Failed(
-                    "the daemon gave no answer within " + limit.toSeconds() + " s");
+                    "the daemon did not respond within " + limit.toSeconds() + " s");
         } catch (ExecutionException | InterruptedException e) {
             throw new IllegalStateException("answers are only completed, never failed", e);
         }
@@ -144,7 +144,7 @@ final class ControlSession implements ConnectionSlot {
         }
     }
 
-    /** The daemon ends: who was answered is still told, unless it does not listen. */
+    /** Closes the connection at shutdown, after waiting briefly for a pending response. */
     void finish(Duration patience) {
         long end = System.nanoTime() + patience.toNanos();
         while (owes && System.nanoTime() - end < 0) {
@@ -157,7 +157,7 @@ final class ControlSession implements ConnectionSlot {
         try {
             client.close();
         } catch (IOException e) {
-            // It is gone, which is what was wanted.
+            // The connection is unusable either way.
         }
     }
 }

@@ -13,7 +13,7 @@ public final class IoErrorText {
         return switch (e) {
             case AccessDeniedException denied -> "permission denied on " + denied.getFile();
             case NoSuchFileException missing -> missing.getFile() + " does not exist";
-            case FileAlreadyExistsException exists -> exists.getFile() + " is in the way";
+            case FileAlreadyExistsException exists -> exists.getFile() + " already exists";
             case IOException io when io.getMessage() != null -> firstLine(io.getMessage());
             default -> firstLine(e.toString());
         };

@@ -8,8 +8,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Cuts bytes into lines. A line of more than {@code bytesMax} bytes is an overflow: no line after
- * it is given out.
+ * Splits a byte stream into lines. A line of more than {@code bytesMax} bytes is an overflow, after
+ * which no more input is accepted.
  */
 public final class LineBuffer {
     private final int bytesMax;
@@ -27,7 +27,7 @@ public final class LineBuffer {
         this.charset = charset;
     }
 
-    /** The caller bounds the buffer, and takes the lines before it adds again. */
+    /** Adds input. The caller must bound its size and drain the lines before adding more. */
     public void add(ByteBuffer bytes) {
         while (bytes.hasRemaining() && !overflowed) {
             byte next = bytes.get();
@@ -47,7 +47,7 @@ public final class LineBuffer {
         return lines.poll();
     }
 
-    /** Gives out a line whose newline has not come. */
+    /** Removes and returns the incomplete last line. */
     public String rest() {
         String rest = partial.toString(charset);
         partial.reset();

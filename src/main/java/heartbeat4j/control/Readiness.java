@@ -4,10 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * Tells the launcher, which waits in the foreground, that the daemon is up; from then on nobody
- * reads the daemon's standard streams.
- */
+/** Notifies the waiting launcher that the daemon is up, and detaches standard output and error. */
 public final class Readiness {
     private Readiness() {}
 
@@ -23,7 +20,7 @@ public final class Readiness {
         try {
             Files.writeString(Path.of(file), "up\n");
         } catch (IOException e) {
-            // The launcher has given up waiting and said so.
+            // The launcher has timed out and reported that.
         }
         // Closing makes the JDK point both at /dev/null. A script that reads our output, such as
         // an init script in backquotes, would otherwise wait until the daemon ends.

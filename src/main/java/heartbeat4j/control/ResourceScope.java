@@ -5,12 +5,12 @@ import heartbeat4j.core.Holdings;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Which groups an operator's standby or takeover is about, in the words of hb_standby. */
+/** The groups that {@code hb_standby} or {@code hb_takeover} applies to. */
 public enum ResourceScope {
     ALL,
     LOCAL,
     FOREIGN,
-    /** What the peer is preferred for; on standby the same groups as {@link #FOREIGN}. */
+    /** The groups that prefer the receiving node; for a standby the same as {@link #FOREIGN}. */
     FAILBACK;
 
     public static Optional<ResourceScope> parse(String word) {

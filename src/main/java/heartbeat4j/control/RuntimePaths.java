@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Where Heartbeat keeps its files; HA_DIR, HA_RUN_DIR and HA_LIB_DIR move them, so that several
- * daemons fit on one machine.
+ * The locations of Heartbeat's files. HA_DIR, HA_RUN_DIR and HA_LIB_DIR override them, so that
+ * several daemons can run on one machine.
  *
  * @param configuration ha.cf, authkeys and haresources
  */
@@ -24,13 +24,13 @@ public record RuntimePaths(
                 folder(environment, "HA_DIR", "/etc/ha.d"),
                 runFolder.resolve("control"),
                 runFolder.resolve("register"),
-                // Heartbeat's pid file lies beside its folder; a folder of one's own has it inside.
+                // Heartbeat's pid file is outside its run directory; a custom one contains it.
                 run.isEmpty() ? Path.of("/run/heartbeat.pid") : Path.of(run, "heartbeat.pid"),
                 state,
                 state.resolve("fifo"));
     }
 
-    /** Where an observer answers, beside whatever daemon runs here. */
+    /** The observer's control socket, separate so that it can run alongside a daemon. */
     public Path observerSocket() {
         return controlSocket.resolveSibling("observe");
     }
@@ -39,7 +39,7 @@ public record RuntimePaths(
         return controlSocket.resolveSibling("observe.pid");
     }
 
-    /** A variable that is set to nothing counts as not set, as in shell scripts. */
+    /** An empty variable counts as unset, as in shell scripts. */
     private static Path folder(Map<String, String> environment, String name, String standard) {
         String value = environment.getOrDefault(name, "");
         return Path.of(value.isEmpty() ? standard : value);

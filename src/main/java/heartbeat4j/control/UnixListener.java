@@ -10,12 +10,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 
-/** A local socket at a path: one thread accepts clients and hands them over. */
+/** A listening Unix socket with one thread that accepts clients and passes them on. */
 public final class UnixListener implements AutoCloseable {
-    /** Clients that are not accepted yet; one more has to wait. */
+    /** The listen backlog; further clients block in connect. */
     private static final int BACKLOG = 64;
 
-    /** After a failed accept, such as too many open files: not at full speed into the next one. */
+    /** Avoids a busy loop after a failed accept, such as with too many open files. */
     private static final Duration ACCEPT_RETRY = Duration.ofMillis(200);
 
     private final Path path;
@@ -26,14 +26,14 @@ public final class UnixListener implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** Takes a client over, and closes it in the end; called on the accepting thread. */
+    /** Takes ownership of an accepted connection; called on the accepting thread. */
     @FunctionalInterface
     public interface Clients {
         void receive(SocketChannel client) throws IOException;
     }
 
     /**
-     * Makes the socket file.
+     * Creates the socket file and binds to it.
      *
      * @param permissions who may connect, such as "rw-rw-rw-"
      */
@@ -67,7 +67,7 @@ public final class UnixListener implements AutoCloseable {
         return channel.isOpen();
     }
 
-    /** For the threads around a socket, which nobody interrupts but the JVM. */
+    /** Sleeps on a socket thread; only the JVM interrupts these threads. */
     static void pause(Duration time) {
         try {
             Thread.sleep(time);
@@ -76,7 +76,7 @@ public final class UnixListener implements AutoCloseable {
         }
     }
 
-    /** Accepts nobody any more and removes the socket file. */
+    /** Stops accepting clients and removes the socket file. */
     @Override
     public void close() throws IOException {
         channel.close();

@@ -1,6 +1,6 @@
 package heartbeat4j.control;
 
-/** The version of this build, as the jar's manifest says it. */
+/** The version of this build, from the jar's manifest. */
 public final class Version {
     private Version() {}
 

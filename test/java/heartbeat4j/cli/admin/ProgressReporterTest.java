@@ -113,7 +113,7 @@ class ProgressReporterTest {
         assertEquals(ExitCode.FAILURE, disable(disabled(List.of(), GroupState.STOPPING)));
 
         assertEquals(
-                List.of("not finished after 60 s; the cluster goes on, see: ha status"), errors);
+                List.of("timed out after 60 s; the operation continues, see: ha status"), errors);
     }
 
     @Test

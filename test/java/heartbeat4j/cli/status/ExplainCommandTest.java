@@ -42,8 +42,8 @@ class ExplainCommandTest {
                   runs on       primary
                   on this node  running: this node owns it
                     192.0.2.10  status: OK
-                  check         web is good: exit code 1: refused (bad 1 of 3 times)
-                  told          MASTER to /etc/tell all: exit code 0
+                  check         web is passing: exit code 1: refused (failed 1 of 3 times)
+                  notified      MASTER to /etc/tell all: exit code 0
                   last decisions
                     60 s ago: take over 192.0.2.10, because this node is preferred
                 """,
@@ -62,7 +62,7 @@ class ExplainCommandTest {
                   waits         Group 192.0.2.11 is not taken yet: it may run in 4.8 s
                   on this node  stopped: the peer owns it
                     192.0.2.11  status: OK
-                  check         web is good: exit code 1: refused (bad 1 of 3 times)
+                  check         web is passing: exit code 1: refused (failed 1 of 3 times)
                   check         eth1 is unknown: none yet
                   no decisions yet
                 """,
@@ -85,10 +85,10 @@ class ExplainCommandTest {
         assertEquals(
                 """
                 node secondary
-                  state         dead, last heard 0.4 s ago
+                  state         dead, last heartbeat 0.4 s ago
                   holds         none
                   links         eth0 dead
-                  reset         by null: attempt 3 in 7.3 s; the last one failed: no answer
+                  fencing       by null: attempt 3 in 7.3 s; the last one failed: no answer
                   no decisions yet
                 """,
                 out.toString());
@@ -109,7 +109,7 @@ class ExplainCommandTest {
                 """
                 group 192.0.2.10, which prefers primary
                   heartbeat4j   would run it on primary: nobody holds it
-                  announced by  not told yet
+                  announced by  unknown
                   last decisions
                     60 s ago: node secondary: is dead, because it was silent
                 """,
@@ -121,7 +121,7 @@ class ExplainCommandTest {
         assertEquals(ExitCode.FAILURE, explain(StatusFixture.healthy(), Optional.of("web")));
 
         assertEquals(
-                "ha: no group and no node is called web; there are: 192.0.2.10, 192.0.2.11,"
+                "ha: unknown group or node web; valid names: 192.0.2.10, 192.0.2.11,"
                         + " primary, secondary, 198.51.100.254\n",
                 err.toString());
     }

@@ -36,16 +36,16 @@ class ObserverViewTest {
 
         assertEquals(
                 """
-                third observes: sends nothing, starts nothing, no hand-over
+                third is observing (sends no packets, starts no resources), no hand-over
                 heartbeat 4.0.0 (heartbeat4j), pid 4711, auto_failback off
 
-                NODE       STATE   HOLDS  LAST HEARD  LINKS
-                primary    active  none   0.4 s ago   eth0 up
-                secondary  active  -      0.4 s ago   eth0 up
+                NODE       STATE   HOLDS  LAST SEEN  LINKS
+                primary    active  none   0.4 s ago  eth0 up
+                secondary  active  -      0.4 s ago  eth0 up
 
-                GROUP       ANNOUNCED BY  PREFERS    HEARTBEAT4J WOULD  WHY
-                192.0.2.10  not told yet  primary    run it on primary  nobody holds it
-                192.0.2.11  not told yet  secondary  wait               nobody holds it
+                GROUP       ANNOUNCED BY  PREFERS    HEARTBEAT4J WOULD  REASON
+                192.0.2.10  unknown       primary    run it on primary  nobody holds it
+                192.0.2.11  unknown       secondary  wait               nobody holds it
 
                 LAST DECISIONS
                   60 s ago: node secondary: is dead, because it was silent

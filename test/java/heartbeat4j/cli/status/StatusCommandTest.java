@@ -53,10 +53,10 @@ class StatusCommandTest {
                 primary is active, holds the local groups, settled
                 heartbeat 4.0.0 (heartbeat4j), pid 4711, auto_failback on
 
-                NODE            STATE   HOLDS  LAST HEARD  LINKS
-                primary         active  local  this node   eth0 up
-                secondary       active  local  0.4 s ago   eth0 up
-                198.51.100.254  ping    -      0.9 s ago   198.51.100.254 up
+                NODE            STATE   HOLDS  LAST SEEN  LINKS
+                primary         active  local  this node  eth0 up
+                secondary       active  local  0.4 s ago  eth0 up
+                198.51.100.254  ping    -      0.9 s ago  198.51.100.254 up
 
                 1 of 1 ping nodes answer here; secondary reaches 1
 
@@ -66,28 +66,28 @@ class StatusCommandTest {
 
                 Group 192.0.2.11 is not taken yet: it may run in 4.8 s
 
-                GROUP       HERE     RUNS ON    PREFERS    WANTED HERE  WHY
+                GROUP       HERE     RUNS ON    PREFERS    WANTED HERE  REASON
                 192.0.2.10  running  primary    primary    yes          this node owns it
                 192.0.2.11  stopped  secondary  secondary  no           the peer owns it
 
-                ADDRESS     GROUP       LEASE  REFRESHED  PUT BACK  ON    STATE      WHY
-                192.0.2.10  192.0.2.10  3 s    0.4 s ago  1x        eth0  confirmed  \
+                ADDRESS     GROUP       LEASE  REFRESHED  RESTORED  INTERFACE  STATE      REASON
+                192.0.2.10  192.0.2.10  3 s    0.4 s ago  1x        eth0       confirmed  \
                 announced 3x, confirmed by 192.0.2.254 after 4 ms
 
-                IF                      AN ADDRESS IS ON BOTH FOR  WHY
-                this node stands still  0.0 s at most              they go by themselves
-                all links are cut       as long as that lasts      neither node can know
+                FAILURE                 DUPLICATE ADDRESS FOR  REASON
+                this node stands still  0.0 s at most          they go by themselves
+                all links are cut       as long as it lasts    neither node can know
 
-                HELPER                              STATE  WHY
+                HELPER                              STATE  REASON
                 respawn hacluster /usr/lib/monitor  runs   pid 812
 
-                CHECK  HERE     SINCE      NEXT LOOK  IF BAD           FOR         LAST ANSWER
-                web    good     5 min ago  in 1.6 s   unfit            all         \
-                exit code 1: refused (bad 1 of 3 times)
-                eth1   unknown  -          -          20 points worse  192.0.2.11  none yet
+                CHECK  STATE    SINCE      NEXT CHECK  ON FAILURE  GROUPS      LAST RESULT
+                web    passing  5 min ago  in 1.6 s    unhealthy   all         \
+                exit code 1: refused (failed 1 of 3 times)
+                eth1   unknown  -          -           penalty 20  192.0.2.11  none yet
 
-                GROUP       TOLD    ENDED      COMMAND        OUTCOME
-                192.0.2.10  MASTER  3.0 s ago  /etc/tell all  exit code 0
+                GROUP       NOTIFIED  ENDED      COMMAND        RESULT
+                192.0.2.10  MASTER    3.0 s ago  /etc/tell all  exit code 0
 
                 LAST DECISIONS
                   60 s ago: take over 192.0.2.10, because this node is preferred

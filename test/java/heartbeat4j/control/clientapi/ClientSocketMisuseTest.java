@@ -111,7 +111,7 @@ class ClientSocketMisuseTest {
             }
             daemon.await("it has gone", () -> daemon.namesNow().isEmpty());
             assertTrue(
-                    daemon.logged().toString().contains("it does not read what it is told"),
+                    daemon.logged().toString().contains("it is not reading its messages"),
                     () -> daemon.logged().toString());
             other.say(other.request("getrsc"));
             assertTrue(other.hearUntil("t=hbapi-resp").contains("rsc_hold=local"));

@@ -193,7 +193,7 @@ class ClientSocketTest {
             assertTrue(program.hear().contains("|info=duplicate add request|"));
             assertEquals("EOF", program.hear());
             String said = daemon.logged().toString();
-            assertTrue(said.contains("heartbeat does the work of tester itself"), said);
+            assertTrue(said.contains("tester is built into heartbeat"), said);
 
             other.say(other.request("clientstatus").with("node", "primary").with("cn", "tester"));
             assertTrue(other.hear().contains("|cs=online|"));

@@ -189,7 +189,7 @@ class FifoTest {
                 assertInstanceOf(
                         OpenResult.Failed.class, Fifo.open(path(), messages::add, complaints::add));
 
-        assertTrue(failed.reason().contains("it is a folder"), failed.reason());
+        assertTrue(failed.reason().contains("it is a directory"), failed.reason());
         assertFalse(Files.isRegularFile(path()));
     }
 

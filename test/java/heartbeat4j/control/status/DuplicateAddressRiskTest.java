@@ -44,7 +44,7 @@ class DuplicateAddressRiskTest {
                 new StatusDocument.Overlap(
                         OURS.when(),
                         OptionalLong.empty(),
-                        "the resource script of 192.0.2.2 gives it no lease"),
+                        "the resource script of 192.0.2.2 does not set a lease"),
                 told(leased, unleased).getFirst());
         assertEquals(OptionalLong.of(0), told(unleased).getLast().atMostMillis());
     }

@@ -16,22 +16,22 @@ import java.util.concurrent.Callable;
         name = "clear",
         mixinStandardHelpOptions = true,
         description = {
-            "Says that a group can run on this node again: what failed here is forgotten.",
-            "A start that waits for its next try is tried now. Say it on the node that ha status"
-                    + " calls unfit; on the others nothing changes."
+            "Clear a resource group's recorded failures on this node.",
+            "A pending start is retried immediately. Run this on the node where the group failed;"
+                    + " other nodes are not affected."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            " 0:what failed here with that group is forgotten",
-            " 1:refused, or heartbeat is not running; the reason is said",
-            " 2:wrong switches",
-            "12:heartbeat runs and gave no answer within 5 s"
+            " 0:the failures were cleared",
+            " 1:refused, or heartbeat is not running",
+            " 2:invalid arguments",
+            "12:the daemon did not respond within 5 s"
         })
 public final class ClearCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "GROUP",
             completionCandidates = CompletionPlaceholders.Groups.class,
-            description = "Its name, or any resource that only this group has.")
+            description = "Group name, or a resource unique to the group.")
     private String group;
 
     @Spec private CommandSpec spec;

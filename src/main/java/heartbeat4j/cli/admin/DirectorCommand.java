@@ -22,14 +22,13 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/** {@code ha director}: the load balancer's services and servers. */
+/** {@code ha director}: shows the load balancer and overrides the weights of real servers. */
 @Command(
         name = "director",
         mixinStandardHelpOptions = true,
         description = {
-            "Shows the load balancer: services, servers, their weights and the last look at each.",
-            "Each node looks at the servers itself. What drain, weight and ready say counts at all"
-                    + " nodes."
+            "Show the load balancer's virtual services, real servers and health checks.",
+            "Each node runs its own health checks. drain, weight and ready apply to all nodes."
         },
         subcommands = {
             DirectorCommand.Drain.class,
@@ -38,14 +37,14 @@ import java.util.concurrent.Callable;
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            " 0:done; all services have servers",
-            " 1:refused, or no load balancer runs here",
-            " 2:wrong switches",
-            " 6:a service has no server, or another problem is shown",
-            "12:heartbeat runs and gave no answer within 5 s"
+            " 0:success; every virtual service has a real server",
+            " 1:refused, or no load balancer is running on this node",
+            " 2:invalid arguments",
+            " 6:a virtual service has no real server, or another problem was reported",
+            "12:the daemon did not respond within 5 s"
         })
 public final class DirectorCommand implements Callable<Integer> {
-    @Option(names = "--json", description = "The whole view as one line of JSON.")
+    @Option(names = "--json", description = "Print the output as one line of JSON.")
     private boolean json;
 
     @Spec private CommandSpec spec;
@@ -86,10 +85,10 @@ public final class DirectorCommand implements Callable<Integer> {
         for (JsonElement element : view.getAsJsonArray("files")) {
             JsonObject file = element.getAsJsonObject();
             boolean owner = file.get("owner").getAsBoolean();
-            out.println(text(file, "name") + (owner ? ": active here" : ": stands by here"));
+            out.println(text(file, "name") + (owner ? ": active here" : ": standby here"));
         }
         if (!text(view, "trouble").isEmpty()) {
-            out.println("the kernel refuses: " + text(view, "trouble"));
+            out.println("kernel update failed: " + text(view, "trouble"));
         }
         texts(view, "problems").forEach(problem -> out.println("problem: " + problem));
         texts(view, "notes").forEach(note -> out.println("note: " + note));
@@ -136,15 +135,15 @@ public final class DirectorCommand implements Callable<Integer> {
                 : List.of();
     }
 
-    /** A word on one server. */
+    /** A subcommand that applies to one real server. */
     abstract static class OneServer implements Callable<Integer> {
-        @Parameters(paramLabel = "SERVER", description = "ADDRESS or ADDRESS:PORT.")
+        @Parameters(paramLabel = "SERVER", description = "Real server: ADDRESS or ADDRESS:PORT.")
         String server;
 
         @Spec CommandSpec spec;
     }
 
-    /** A word that may end by itself. */
+    /** A subcommand whose effect can expire. */
     abstract static class ForSomeTime extends OneServer {
         @Option(
                 names = "--for",
@@ -157,7 +156,7 @@ public final class DirectorCommand implements Callable<Integer> {
     @Command(
             name = "drain",
             mixinStandardHelpOptions = true,
-            description = "Gives a server no new connections; those that are open go on.")
+            description = "Send no new connections to a real server; existing ones continue.")
     static final class Drain extends ForSomeTime {
         @Override
         public Integer call() {
@@ -165,11 +164,11 @@ public final class DirectorCommand implements Callable<Integer> {
         }
     }
 
-    /** {@code ha director weight}: another share for a server. */
+    /** {@code ha director weight}: overrides the weight of a real server. */
     @Command(
             name = "weight",
             mixinStandardHelpOptions = true,
-            description = "Gives a server another weight than its file does.")
+            description = "Override the configured weight of a real server.")
     static final class Weight extends ForSomeTime {
         @Parameters(paramLabel = "WEIGHT", description = "From 0 to 65535.")
         private int weight;
@@ -180,11 +179,11 @@ public final class DirectorCommand implements Callable<Integer> {
         }
     }
 
-    /** {@code ha director ready}: what the file says counts again. */
+    /** {@code ha director ready}: ends a drain or weight override. */
     @Command(
             name = "ready",
             mixinStandardHelpOptions = true,
-            description = "Gives a server the weight that its file says.")
+            description = "Restore the configured weight of a real server.")
     static final class Ready extends OneServer {
         @Override
         public Integer call() {

@@ -17,28 +17,28 @@ import java.util.concurrent.Callable;
         name = "fence",
         mixinStandardHelpOptions = true,
         description = {
-            "Resets a node by the device of ha.cf; its groups are taken when that is confirmed.",
-            "With --dry-run nothing is reset: it says by what, whether the device answers, and"
-                    + " whether this node would do it by itself now."
+            "Fence a node with the fence device configured in ha.cf.",
+            "Its groups are taken over once fencing is confirmed. --dry-run shows the device,"
+                    + " whether it responds, and whether this node would fence automatically now."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            " 0:the reset was begun, or the answer was given",
-            " 1:refused, or heartbeat is not running; the reason is said",
-            " 2:wrong switches",
-            "12:heartbeat runs and gave no answer within 5 s (45 s with --dry-run)"
+            " 0:fencing has started, or the dry run has completed",
+            " 1:refused, or heartbeat is not running",
+            " 2:invalid arguments",
+            "12:the daemon did not respond within 5 s (45 s with --dry-run)"
         })
 public final class FenceCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "NODE",
             completionCandidates = CompletionPlaceholders.Nodes.class,
-            description = "The node, as ha.cf calls it.")
+            description = "Node name, as in ha.cf.")
     private String node;
 
-    @Option(names = "--dry-run", description = "Resets nothing, and says what would be done.")
+    @Option(names = "--dry-run", description = "Show what would be done, without fencing.")
     private boolean dryRun;
 
-    @Option(names = "--yes", description = "Resets it, although it may be at work.")
+    @Option(names = "--yes", description = "Fence the node even if it is running resources.")
     private boolean yes;
 
     @Spec private CommandSpec spec;

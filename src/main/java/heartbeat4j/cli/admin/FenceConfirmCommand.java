@@ -16,23 +16,23 @@ import java.util.concurrent.Callable;
         name = "fence-confirm",
         mixinStandardHelpOptions = true,
         description = {
-            "Says that a node is off, when its stonith device cannot.",
-            "This node then takes its groups at once. If the node is not off, services run on"
-                    + " both nodes, and what they write to a shared disk is lost: pull its plug,"
-                    + " or look at it, before you say so."
+            "Confirm that a node is powered off when its fence device cannot.",
+            "This node then takes over its groups immediately. First verify that the node is off,"
+                    + " or disconnect its power: otherwise services run on both nodes and can corrupt"
+                    + " data on shared storage."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            " 0:the groups are taken now",
-            " 1:refused, or heartbeat is not running; the reason is said",
-            " 2:wrong switches",
-            "12:heartbeat runs and gave no answer within 5 s"
+            " 0:the takeover has started",
+            " 1:refused, or heartbeat is not running",
+            " 2:invalid arguments",
+            "12:the daemon did not respond within 5 s"
         })
 public final class FenceConfirmCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "NODE",
             completionCandidates = CompletionPlaceholders.Nodes.class,
-            description = "The node that is off, as ha.cf calls it.")
+            description = "Name of the powered-off node, as in ha.cf.")
     private String node;
 
     @Spec private CommandSpec spec;

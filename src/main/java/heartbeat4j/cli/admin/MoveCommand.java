@@ -18,42 +18,42 @@ import java.util.concurrent.Callable;
         name = "move",
         mixinStandardHelpOptions = true,
         description = {
-            "Moves one group to one node.",
-            "It stays there until that node fails or leaves, or until --until is over; nothing"
-                    + " else is left behind."
+            "Move a resource group to a node.",
+            "The group stays there until that node fails or shuts down, or until --until expires."
+                    + " No permanent constraint is created."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            " 0:its owner was asked to hand it over; with --wait: it runs there",
-            " 1:refused or failed, or heartbeat is not running; the reason is said",
-            " 2:wrong switches",
-            "12:heartbeat runs and gave no answer within 5 s"
+            " 0:the handover was requested; with --wait: the group is running on NODE",
+            " 1:refused or failed, or heartbeat is not running",
+            " 2:invalid arguments",
+            "12:the daemon did not respond within 5 s"
         })
 public final class MoveCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "GROUP",
             completionCandidates = CompletionPlaceholders.Groups.class,
-            description = "Its name, or any resource that only this group has.")
+            description = "Group name, or a resource unique to the group.")
     private String group;
 
     @Parameters(
             index = "1",
             paramLabel = "NODE",
             completionCandidates = CompletionPlaceholders.Nodes.class,
-            description = "Where it should run.")
+            description = "Target node.")
     private String node;
 
     @Option(
             names = {"--until", "--for"},
             paramLabel = "TIME",
-            description = "Go back after so long: 90s, 30min, 8h or 2d.")
+            description = "Move the group back after this time, such as 90s, 30min, 8h or 2d.")
     private String until = "";
 
     @Option(
             names = "--reason",
             paramLabel = "TEXT",
-            description = "Why, for the log and ha explain.")
+            description = "Reason to record in the log and in ha explain.")
     private String reason = "";
 
     @Mixin private WaitOptions waiting;

@@ -30,7 +30,7 @@ public final class ProgressReporter {
 
     private static final Duration POLL = Duration.ofMillis(100);
 
-    /** The cluster must rest so long before a goal counts as missed: a request may be in flight. */
+    /** How long the cluster must be idle before a goal is missed; a request may be in flight. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
     private final DaemonEndpoint daemon;
@@ -65,9 +65,9 @@ public final class ProgressReporter {
     }
 
     /**
-     * Gives a command and waits for its result. A timeout does not undo the command.
+     * Runs a command and waits for its result. A timeout does not undo the command.
      *
-     * @param goal derives it from the status before the command
+     * @param goal derives the goal from the status before the command
      */
     public ExitCode run(
             Supplier<ExitCode> command, Function<StatusDocument, Goal> goal, Duration limit) {
@@ -106,7 +106,7 @@ public final class ProgressReporter {
             }
         }
         complain.accept(
-                "not finished after %d s; the cluster goes on, see: ha status"
+                "timed out after %d s; the operation continues, see: ha status"
                         .formatted(limit.toSeconds()));
         return ExitCode.FAILURE;
     }
@@ -131,7 +131,7 @@ public final class ProgressReporter {
             }
         }
         for (String wait : status.condition().waits()) {
-            // A countdown is no new step.
+            // A changed countdown is not a new step.
             if (shown.put(" " + wait.replaceAll("[0-9.]+ m?s$", ""), "") == null) {
                 lines.add(wait);
             }
@@ -149,13 +149,13 @@ public final class ProgressReporter {
         return states.isEmpty() ? "stopped" : String.join(", ", states);
     }
 
-    /** Something will still change without an operator. */
+    /** Whether the cluster will still change without operator action. */
     private static boolean busy(StatusDocument status) {
         AdminView admin = status.admin();
         return admin.probing()
                 || !admin.unconfirmed().isEmpty()
                 || !admin.transitionsComplete()
-                // Of an older peer only this is known.
+                // An older peer reports only whether it is settled.
                 || (!admin.ignoring().isEmpty() && !status.settled())
                 || admin.transitions().stream().anyMatch(it -> busy(admin, it))
                 || status.groups().stream().anyMatch(it -> awaitsOwner(status, it));
@@ -176,7 +176,7 @@ public final class ProgressReporter {
                         .noneMatch(it -> it.group().equals(group.name()));
     }
 
-    /** Empty when the daemon gives none, which is then reported. */
+    /** Queries the status; reports the error and returns empty on failure. */
     private Optional<StatusDocument> status() {
         AtomicReference<StatusDocument> document = new AtomicReference<>();
         failure =

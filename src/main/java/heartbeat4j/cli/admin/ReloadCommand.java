@@ -15,15 +15,15 @@ import java.util.concurrent.Callable;
         name = "reload",
         mixinStandardHelpOptions = true,
         description = {
-            "Has the daemon of this node read its configuration again.",
-            "The same as heartbeat -r, except that it does not start a stopped daemon."
+            "Reload the configuration on this node.",
+            "Unlike heartbeat -r, this does not start a stopped daemon."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            " 0:the new configuration is in force",
-            " 1:it has errors and the old one stays in force, or heartbeat is not running",
-            " 2:wrong switches",
-            "12:no answer within 5 s; the log tells whether it was reloaded"
+            " 0:the new configuration is in effect",
+            " 1:invalid configuration (the old one stays in effect), or heartbeat is not running",
+            " 2:invalid arguments",
+            "12:the daemon did not respond within 5 s; see the log for the result"
         })
 public final class ReloadCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;

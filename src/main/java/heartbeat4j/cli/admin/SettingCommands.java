@@ -25,8 +25,8 @@ import java.util.function.Function;
 /** The {@code ha} commands that switch maintenance, standby and disabled groups on and off. */
 public final class SettingCommands {
     private static final String FOR = "End it after this time, such as 90s, 30m, 2h or 1d.";
-    private static final String GROUP = "Its name, or any resource that only this group has.";
-    private static final String NODE = "Default: this node.";
+    private static final String GROUP = "Group name, or a resource unique to the group.";
+    private static final String NODE = "Node name (default: this node).";
 
     /** A peer confirms with its next heartbeat, which it sends at once. */
     private static final Duration CONFIRMATION = Duration.ofSeconds(10);
@@ -41,7 +41,7 @@ public final class SettingCommands {
                 " 1:refused or failed, or heartbeat is not running",
                 " 2:invalid arguments",
                 " 6:set on this node, but a live node has not confirmed it",
-                "12:heartbeat runs and gave no answer within 5 s"
+                "12:the daemon did not respond within 5 s"
             })
     private abstract static class Base implements Callable<Integer> {
         @Mixin private WaitOptions waiting;
@@ -97,7 +97,7 @@ public final class SettingCommands {
     @Command(
             name = "maintenance",
             description = {
-                "Stops monitoring, starting, stopping and moving a group, or all groups.",
+                "Suspend monitoring, starting, stopping and moving of one group or all groups.",
                 "Virtual IPs stay up. A node that shuts down or loses quorum still stops its"
                         + " groups, and no other node starts them."
             })
@@ -111,7 +111,7 @@ public final class SettingCommands {
 
         @Option(
                 names = "--off",
-                description = "Probe the resources on all nodes, then manage them.")
+                description = "End maintenance: probe the resources, then manage them again.")
         private boolean off;
 
         @Option(names = "--for", paramLabel = "TIME", description = FOR)
@@ -155,7 +155,7 @@ public final class SettingCommands {
     @Command(
             name = "standby",
             description = {
-                "Moves all groups off a node and keeps them off it, also after a reboot.",
+                "Move all groups off a node and keep them off, even after a reboot.",
                 "The node still votes and fences."
             })
     public static final class Standby extends Base {
@@ -217,7 +217,7 @@ public final class SettingCommands {
 
     @Command(
             name = "online",
-            description = "Ends the standby of a node, so that it can run groups.")
+            description = "Take a node out of standby, so that it can run groups again.")
     public static final class Online extends Base {
         @Parameters(
                 arity = "0..1",
@@ -238,7 +238,7 @@ public final class SettingCommands {
         }
     }
 
-    @Command(name = "disable", description = "Stops a group and keeps it stopped on all nodes.")
+    @Command(name = "disable", description = "Stop a group and keep it stopped on all nodes.")
     public static final class Disable extends Base {
         @Parameters(
                 paramLabel = "GROUP",
@@ -260,7 +260,7 @@ public final class SettingCommands {
         }
     }
 
-    @Command(name = "enable", description = "Lets a disabled group run again.")
+    @Command(name = "enable", description = "Allow a disabled group to run again.")
     public static final class Enable extends Base {
         @Parameters(
                 paramLabel = "GROUP",

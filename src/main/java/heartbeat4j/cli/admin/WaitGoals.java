@@ -11,10 +11,10 @@ import java.util.function.Predicate;
 public final class WaitGoals {
     private WaitGoals() {}
 
-    /** A state of the cluster. */
+    /** The cluster state that a command should bring about. */
     @FunctionalInterface
     public interface Goal {
-        /** A group that is not as the command wants it; empty when the goal is reached. */
+        /** A group that is not in the requested state; empty when the goal is reached. */
         Optional<GroupView> missed(StatusDocument status);
     }
 
@@ -28,7 +28,7 @@ public final class WaitGoals {
                 .toList();
     }
 
-    /** Owners that are silent, and have not been fenced or waited out yet. */
+    /** Dead owners that have not been fenced or timed out yet. */
     static List<String> silentOwners(StatusDocument status, GroupView group) {
         return group.standing().stream()
                 .flatMap(it -> it.owners().stream())

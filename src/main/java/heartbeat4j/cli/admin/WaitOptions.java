@@ -31,9 +31,9 @@ final class WaitOptions {
     private String timeout = "";
 
     /**
-     * Gives the command to this machine's daemon, and waits if the options say so.
+     * Sends the request to the local daemon, and waits if the options require it.
      *
-     * @param accepted follows an accepted command, before the wait; returns its exit code
+     * @param accepted runs after the request is accepted and before the wait; returns an exit code
      */
     int give(
             CommandSpec spec,

@@ -2,18 +2,18 @@ package heartbeat4j.cli.common;
 
 /** The exit codes of all commands; scripts and init systems act on them. */
 public enum ExitCode {
-    OK(0, "done; the answer is yes; all is well"),
-    FAILURE(1, "not running, dead, refused, not set: the reason is on standard error"),
-    USAGE(2, "wrong switches"),
+    OK(0, "success"),
+    FAILURE(1, "not running, dead, refused or not set; the reason is on standard error"),
+    USAGE(2, "invalid arguments"),
     NEVER_STARTED(3, "heartbeat -s: not running, and there is no pid file"),
-    NOT_PERMITTED(4, "heartbeat: this user may not read the configuration"),
-    NOT_CONFIGURED(6, "heartbeat: the configuration has errors, or -R was given by hand"),
+    NOT_PERMITTED(4, "heartbeat: permission to read the configuration was denied"),
+    NOT_CONFIGURED(6, "heartbeat: invalid configuration, or -R without a running daemon"),
     DEGRADED(6, "ha status: running, but a node, link or group needs attention"),
-    BAD_ARGUMENT(11, "cl_status: unknown sub-command, option, node, or too few parameters"),
-    HUNG(12, "the daemon runs and gave no answer within 5 s"),
-    OTHER(13, "cl_status: unknown link, or the answer was no answer"),
-    ELSEWHERE(69, "heartbeat, started by systemd: it runs already, and systemd did not start it"),
-    START_WANTED(100, "between heartbeat -r and its launcher: nothing runs yet, so start it");
+    BAD_ARGUMENT(11, "cl_status: unknown subcommand, option or node, or missing parameter"),
+    HUNG(12, "the daemon did not respond within 5 s"),
+    OTHER(13, "cl_status: unknown link, or invalid response"),
+    ELSEWHERE(69, "heartbeat under systemd: a daemon started outside systemd is already running"),
+    START_WANTED(100, "from heartbeat -r to its launcher: no daemon is running, so start one");
 
     private final int number;
     private final String description;

@@ -8,9 +8,9 @@ import java.util.Optional;
  * Parses short options as getopt(3) does, with its messages: scripts rely on options after
  * operands, combined options and {@code --}.
  *
- * @param options the known ones found, in order
- * @param complaints getopt's line about each switch that is wrong; most programs stop at one
- * @param operands what is no switch
+ * @param options the valid options, in order
+ * @param complaints getopt's error message for each invalid option; most programs stop at the first
+ * @param operands the arguments that are not options
  */
 public record Getopt(List<Option> options, List<String> complaints, List<String> operands) {
     public Getopt {
@@ -19,10 +19,10 @@ public record Getopt(List<Option> options, List<String> complaints, List<String>
         operands = List.copyOf(operands);
     }
 
-    /** A switch and its argument, empty for a switch without. */
+    /** An option and its argument, which is empty if it takes none. */
     record Option(char letter, String argument) {}
 
-    /** Whether somebody wants to know how a command is called, and nothing else. */
+    /** Whether the arguments contain {@code --help}. */
     public static boolean asksForHelp(List<String> arguments) {
         return arguments.contains("--help");
     }
@@ -30,7 +30,7 @@ public record Getopt(List<Option> options, List<String> complaints, List<String>
     /**
      * Parses the arguments of one program.
      *
-     * @param letters the known switches, each followed by ":" when it has an argument
+     * @param letters the valid options, each followed by ":" if it takes an argument
      */
     public static Getopt parse(String program, String letters, List<String> arguments) {
         List<Option> options = new ArrayList<>();
@@ -68,7 +68,7 @@ public record Getopt(List<Option> options, List<String> complaints, List<String>
         return new Getopt(options, complaints, operands);
     }
 
-    /** The first thing that is wrong. */
+    /** The first error message. */
     public Optional<String> complaint() {
         return complaints.stream().findFirst();
     }
@@ -81,7 +81,7 @@ public record Getopt(List<Option> options, List<String> complaints, List<String>
         return (int) options.stream().filter(option -> option.letter() == letter).count();
     }
 
-    /** The last one wins. */
+    /** The argument of the option's last occurrence. */
     public Optional<String> argument(char letter) {
         return options.reversed().stream()
                 .filter(option -> option.letter() == letter)

@@ -17,7 +17,7 @@ public record HaLog(String program, long pid, Supplier<String> dated, PrintStrea
         "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"
     };
 
-    /** Of this process. */
+    /** Logs with this process's pid and the current time. */
     public HaLog(String program, PrintStream err) {
         this(program, ProcessHandle.current().pid(), HaLog::date, err);
     }
@@ -45,7 +45,7 @@ public record HaLog(String program, long pid, Supplier<String> dated, PrintStrea
                         + text);
     }
 
-    /** As syslog writes it, in English whatever the locale. */
+    /** The current time in syslog format, in English regardless of the locale. */
     public static String date() {
         LocalDateTime now = LocalDateTime.now(ZoneId.systemDefault());
         return String.format(

@@ -7,7 +7,7 @@ import java.time.Duration;
 /**
  * Why the daemon did not answer a request, worded for operators.
  *
- * @param reason cause and fix, to be set behind the command's name
+ * @param reason the cause and remedy, printed after the command's name
  */
 public record NoAnswer(ExitCode code, String reason) {
     public static NoAnswer of(ControlResult.Unanswered result) {
@@ -20,9 +20,7 @@ public record NoAnswer(ExitCode code, String reason) {
             case ControlResult.Hung(Duration waited) ->
                     new NoAnswer(
                             ExitCode.HUNG,
-                            "heartbeat runs but gave no answer within "
-                                    + waited.toSeconds()
-                                    + " s");
+                            "the daemon did not respond within " + waited.toSeconds() + " s");
         };
     }
 

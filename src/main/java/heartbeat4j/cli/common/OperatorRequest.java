@@ -9,19 +9,19 @@ import java.util.OptionalLong;
 /** The daemon request that the arguments of an {@code ha} command stand for. */
 public sealed interface OperatorRequest {
     /**
-     * It can be given.
+     * A valid request.
      *
-     * @param shown whether the daemon's answer is for the one who asks
+     * @param shown whether to print the daemon's response
      */
     record Sound(ControlRequest request, boolean shown) implements OperatorRequest {}
 
-    /** The words are none, for this reason. */
+    /** The arguments are invalid. */
     record Wrong(String reason) implements OperatorRequest {}
 
     /**
-     * One group to one node.
+     * Moves a group to a node.
      *
-     * @param until how long it should stay there; empty means for ever
+     * @param until how long the group stays there; empty means indefinitely
      */
     static OperatorRequest move(String group, String node, String until, String reason) {
         OptionalLong seconds = until.isEmpty() ? OptionalLong.of(0) : seconds(until);
@@ -32,13 +32,13 @@ public sealed interface OperatorRequest {
             return notNode(node).get();
         }
         if (!ControlRequest.isWord(group)) {
-            return new Wrong("\"" + group + "\" is no group");
+            return new Wrong("\"" + group + "\" is not a group name");
         }
         String shown = reason.replaceAll("\\p{Cntrl}", " ").strip();
         return sound(new ControlRequest.Move(group, node, seconds.getAsLong(), shown));
     }
 
-    /** Empty when it is no time above zero, or more than ten years. */
+    /** Parses a duration; empty unless it is above zero and at most ten years. */
     static OptionalLong seconds(String text) {
         return TimeText.seconds(text).stream()
                 .filter(it -> it <= ControlRequest.Move.SECONDS_MAX)
@@ -46,14 +46,14 @@ public sealed interface OperatorRequest {
     }
 
     static Wrong noTime(String text) {
-        return new Wrong("\"" + text + "\" is no time; write 90s, 30min, 8h or 2d");
+        return new Wrong("invalid duration \"" + text + "\"; use a form like 90s, 30min, 8h or 2d");
     }
 
     /**
      * Switches a cluster-wide setting on or off.
      *
      * @param target a group or node; empty for the cluster, or for this node
-     * @param time after which it ends by itself; may be empty
+     * @param time after which the setting expires; may be empty
      */
     static OperatorRequest administer(
             String kind, String target, boolean on, String time, String user) {
@@ -72,9 +72,9 @@ public sealed interface OperatorRequest {
     }
 
     /**
-     * Another weight for a server behind the load balancer.
+     * Overrides the weight of a real server.
      *
-     * @param time how long it counts; empty means until another word
+     * @param time after which the override expires; empty means never
      */
     static OperatorRequest weigh(String server, int weight, String time) {
         OptionalLong seconds = time.isEmpty() ? OptionalLong.of(0) : seconds(time);
@@ -86,26 +86,26 @@ public sealed interface OperatorRequest {
                 : new Wrong("expected a server and a weight from 0 to 65535");
     }
 
-    /** What failed on this node with that group is repaired. */
+    /** Clears a group's recorded failures on this node. */
     static OperatorRequest clear(String group) {
         return ControlRequest.isWord(group)
                 ? sound(new ControlRequest.Clear(group))
-                : new Wrong("\"%s\" is no name of a group".formatted(group));
+                : new Wrong("\"%s\" is not a group name".formatted(group));
     }
 
-    /** Reset a node, or say what that would do; one of both must be said. */
+    /** Fences a node or tests its fence device; exactly one of the two flags must be set. */
     static OperatorRequest fence(String node, boolean dryRun, boolean yes) {
         if (notNode(node).isPresent()) {
             return notNode(node).get();
         }
         return yes == dryRun
                 ? new Wrong(
-                        "say --dry-run, or --yes to reset %s: whatever runs there is lost"
+                        "use either --dry-run, or --yes to fence %s (kills all its services)"
                                 .formatted(node))
                 : new Sound(new ControlRequest.Fence(node, dryRun), true);
     }
 
-    /** That node is off. */
+    /** Confirms that a node is powered off. */
     static OperatorRequest confirmFence(String node) {
         return notNode(node).orElseGet(() -> sound(new ControlRequest.ConfirmFence(node)));
     }

@@ -16,7 +16,7 @@ import java.util.function.Function;
 public final class RequestSender {
     private RequestSender() {}
 
-    /** Gives the order of an {@code ha} command. */
+    /** Sends the request of an {@code ha} command to the local daemon; returns the exit code. */
     public static int give(CommandSpec spec, OperatorRequest order) {
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
@@ -24,7 +24,7 @@ public final class RequestSender {
         return give(order, daemon, out, err).number();
     }
 
-    /** Gives the order, says why there was no yes, and returns the command's exit code. */
+    /** Sends the request, prints the response or the error, and returns the exit code. */
     public static ExitCode give(
             OperatorRequest order, DaemonEndpoint daemon, PrintWriter out, PrintWriter err) {
         Consumer<String> complain = why -> err.println("ha: " + why);
@@ -51,9 +51,9 @@ public final class RequestSender {
     }
 
     /**
-     * Returns the command's exit code.
+     * Sends the request and returns the exit code.
      *
-     * @param complain takes why there was no yes, in a sentence
+     * @param complain receives the error message if the request is not accepted
      */
     public static ExitCode give(
             DaemonEndpoint daemon, ControlRequest order, Consumer<String> complain) {
@@ -61,10 +61,10 @@ public final class RequestSender {
     }
 
     /**
-     * Returns the command's exit code.
+     * Maps a result to an exit code.
      *
-     * @param answered what follows from an answer
-     * @param complain takes why there was none, in a sentence
+     * @param answered handles a successful response
+     * @param complain receives the error message otherwise
      */
     public static ExitCode judge(
             ControlResult given,

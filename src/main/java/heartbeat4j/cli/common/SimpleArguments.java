@@ -7,16 +7,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Parses the common forms of {@code ha} arguments without picocli. Whatever else the command line
- * library understands, or complains of, is not plain.
+ * Parses the common forms of {@code ha} arguments without picocli. All other forms, valid or not,
+ * are left to picocli.
  *
- * @param options values by the option's name; empty for a switch
+ * @param options values by option name; empty for an option without a value
  */
 public record SimpleArguments(List<String> operands, Map<String, String> options) {
     /**
-     * Empty for arguments that are not plain.
+     * Parses the arguments; empty if they need picocli.
      *
-     * @param known the options, with "=" behind those that have a value
+     * @param known the options, followed by "=" if they take a value
      */
     public static Optional<SimpleArguments> read(
             List<String> words, int operands, String... known) {
@@ -47,7 +47,7 @@ public record SimpleArguments(List<String> operands, Map<String, String> options
         return isPlain(value) && options.put(option, value) == null;
     }
 
-    /** "@" names a file of arguments, and quotes may be taken off. */
+    /** Excludes what picocli treats specially: options, "@" argument files and quotes. */
     private static boolean isPlain(String word) {
         return !word.isEmpty() && "-@\"'".indexOf(word.charAt(0)) < 0;
     }
@@ -60,7 +60,7 @@ public record SimpleArguments(List<String> operands, Map<String, String> options
         return options.containsKey(option);
     }
 
-    /** Empty without the option. */
+    /** Empty if the option is absent. */
     public String value(String option) {
         return options.getOrDefault(option, "");
     }

@@ -1,8 +1,8 @@
 package heartbeat4j.cli.common;
 
 /**
- * Detects whether standard output is a terminal. The launcher tests it, since Java's console looks
- * at standard input too.
+ * Detects whether standard output is a terminal. The launcher does the test, because Java's console
+ * also requires standard input to be one.
  */
 public final class Terminal {
     private Terminal() {}

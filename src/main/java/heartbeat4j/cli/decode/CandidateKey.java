@@ -11,24 +11,23 @@ import java.util.regex.Pattern;
 /**
  * A key that an operator gives to check captured packets.
  *
- * @param number absent means that it is tried for every key number
+ * @param number the key number; if absent, the key is tried for every number
  */
 record CandidateKey(OptionalInt number, Method method, String secret) {
     private static final Pattern FORM = Pattern.compile("(?:(\\d{1,2}):)?([a-z0-9]+)(?::(.*))?");
 
-    /** Reads {@code METHOD:KEY} or {@code N:METHOD:KEY}; the problem never shows the key. */
+    /** Validates {@code METHOD:KEY} or {@code N:METHOD:KEY}; the message never shows the key. */
     static Optional<String> problem(String text) {
         Matcher matcher = FORM.matcher(text);
         if (!matcher.matches()) {
-            return Optional.of("a key is given as METHOD:KEY or N:METHOD:KEY, such as 1:sha1:text");
+            return Optional.of("expected METHOD:KEY or N:METHOD:KEY, such as 1:sha1:text");
         }
         Optional<Method> method = Method.parse(matcher.group(2));
         if (method.isEmpty()) {
             return Optional.of(
                     "unknown method \""
                             + matcher.group(2)
-                            + "\"; known are crc, md5, sha1, sha256,"
-                            + " sha512");
+                            + "\"; expected crc, md5, sha1, sha256 or sha512");
         }
         String number = matcher.group(1);
         if (number != null && Integer.parseInt(number) > Key.NUMBER_MAX) {
@@ -46,7 +45,7 @@ record CandidateKey(OptionalInt number, Method method, String secret) {
     static CandidateKey parse(String text) {
         Matcher matcher = FORM.matcher(text);
         if (!matcher.matches()) {
-            throw new IllegalStateException("a key with a problem");
+            throw new IllegalStateException("invalid key");
         }
         String number = matcher.group(1);
         return new CandidateKey(

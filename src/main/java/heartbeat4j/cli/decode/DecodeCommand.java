@@ -21,15 +21,15 @@ import java.util.concurrent.Callable;
         name = "decode",
         mixinStandardHelpOptions = true,
         description = {
-            "Reads datagrams in hex from standard input, one on a line, and shows their fields and"
-                    + " the verdict on each signature.",
-            "Blank lines and lines that begin with # are skipped."
+            "Decode captured cluster packets and verify their signatures.",
+            "Reads one datagram per line, in hex, from standard input. Blank lines and lines that"
+                    + " begin with # are skipped."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:all packets are well formed, and none is wrongly signed",
-            "1:a packet is malformed or wrongly signed",
-            "2:wrong switches"
+            "0:all packets are well formed, and none has an invalid signature",
+            "1:a packet is malformed or has an invalid signature",
+            "2:invalid arguments"
         })
 public final class DecodeCommand implements Callable<Integer> {
     private static final int BAD_PACKET = 1;
@@ -40,11 +40,11 @@ public final class DecodeCommand implements Callable<Integer> {
             names = "--key",
             paramLabel = "[N:]METHOD:KEY",
             description =
-                    "A key of authkeys, such as 1:sha1:text; without N it is tried for every key"
-                            + " number. May be repeated. Note that ps shows it to other users.")
+                    "A key from authkeys, such as 1:sha1:text. Without N it is tried for every key"
+                            + " number. May be repeated. Other users can see it with ps.")
     private List<String> keys = new ArrayList<>();
 
-    @Option(names = "--json", description = "Prints one JSON object for each packet.")
+    @Option(names = "--json", description = "Print one JSON object per packet.")
     private boolean json;
 
     @Spec private CommandSpec spec;
@@ -65,7 +65,7 @@ public final class DecodeCommand implements Callable<Integer> {
         PacketInspector inspector = PacketInspector.of(keys);
         PrintWriter out = spec.commandLine().getOut();
         int exitCode = 0;
-        // ISO-8859-1 reads any bytes; what is no hex digit is reported as such.
+        // ISO-8859-1 accepts any byte; invalid hex digits are reported later.
         try (var lines =
                 new BufferedReader(new InputStreamReader(input, StandardCharsets.ISO_8859_1))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {

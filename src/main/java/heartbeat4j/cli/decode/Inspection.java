@@ -20,10 +20,10 @@ record Inspection(
         signatures = List.copyOf(signatures);
     }
 
-    /** A signature, the outer one or the one within, and what the given keys say about it. */
+    /** An outer or inner signature, and the result of verifying it with the given keys. */
     record Signature(Place place, String text, Judgement judgement, String detail) {}
 
-    /** Where a signature stands. */
+    /** Whether a signature covers the datagram or the message inside it. */
     enum Place {
         OUTER,
         INNER;
@@ -33,7 +33,7 @@ record Inspection(
         }
     }
 
-    /** What the given keys say. */
+    /** The result of verifying a signature. */
     enum Judgement {
         VALID("valid"),
         WRONG("wrong"),

@@ -34,7 +34,7 @@ public final class PacketInspector {
         this.keys = keys;
     }
 
-    /** What is wrong with a key as an operator wrote it. */
+    /** The error message for an invalid {@code --key} argument. */
     public static Optional<String> keyProblem(String key) {
         return CandidateKey.problem(key);
     }
@@ -44,7 +44,7 @@ public final class PacketInspector {
         return new PacketInspector(keys.stream().map(CandidateKey::parse).toList());
     }
 
-    /** Explains a datagram given in hex; blanks and colons between the digits do not matter. */
+    /** Inspects a datagram given in hex; spaces and colons between the digits are ignored. */
     public PacketReport inspect(String hex) {
         String digits = hex.replaceAll("[\\s:]", "");
         if (digits.length() > HEX_CHARACTERS_MAX) {
@@ -150,7 +150,7 @@ public final class PacketInspector {
             }
         }
         return new Signature(
-                place, text, Judgement.WRONG, "fits none of the keys given for " + keyNumber);
+                place, text, Judgement.WRONG, "matches none of the keys given for " + keyNumber);
     }
 
     private static boolean isValid(

@@ -98,7 +98,7 @@ public final class PacketReport {
         }
     }
 
-    /** What is hexadecimal on the wire, in the units of ha.cf. */
+    /** Converts the known hexadecimal fields to a readable form. */
     private static String hint(String name, String text) {
         if (!text.matches("[0-9a-fA-F]{1,12}")) {
             return "";
@@ -130,7 +130,7 @@ public final class PacketReport {
         return shown.toString();
     }
 
-    /** One line. */
+    /** Formats the packet as one line of JSON. */
     public String json() {
         JsonObject json = new JsonObject();
         json.addProperty("good", good());

@@ -9,13 +9,13 @@ import java.util.regex.Pattern;
 
 /** Pings the virtual IP fifty times a second, and reports which host answers and the gaps. */
 final class DemoClient {
-    /** The moment of an answer and its time-to-live. */
+    /** An output line of the echo client: the time of a reply and its TTL. */
     private static final Pattern ANSWER = Pattern.compile("(\\d+) (6[56])");
 
-    /** hosts.sh gives each host a time-to-live of 65 plus its place, so answers have a name. */
+    /** hosts.sh sets each host's TTL to 65 plus its index, so a reply identifies its sender. */
     private static final int TIME_TO_LIVE_OF_FIRST = 65;
 
-    /** Below this an answer was only late, as on any busy machine. */
+    /** A shorter gap is only a late reply, as on any busy machine. */
     private static final long GAP_MICROS_MIN = 100_000;
 
     private final DemoTimeline timeline;
@@ -38,7 +38,7 @@ final class DemoClient {
                         "--enable-native-access=ALL-UNNAMED",
                         "-cp",
                         System.getProperty("java.class.path"),
-                        // Not imported: it is a program of its own, in the hosts' network.
+                        // Not imported: it runs as a separate process in the hosts' network.
                         "heartbeat4j.host.packet.EchoClient",
                         DemoHosts.FLOATING);
         Thread.ofPlatform().daemon().start(() -> read(client));
@@ -79,7 +79,7 @@ final class DemoClient {
         return longestGapMicros / 1000;
     }
 
-    /** The host that answers now; "nobody" when the last answer is too old. */
+    /** The host that currently replies; "nobody" if the last reply is too old. */
     synchronized String server() {
         return DemoTimeline.now() - lastMicros > GAP_MICROS_MIN ? "nobody" : lastHost;
     }

@@ -16,40 +16,41 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/** Shows a failover on this machine: two hosts in namespaces, a power cut, a takeover, a return. */
+/** {@code ha demo}: shows a failover and failback between two hosts in namespaces. */
 @Command(
         name = "demo",
         mixinStandardHelpOptions = true,
         description = {
-            "Shows a failover on this machine: two hosts with real daemons, each in namespaces of"
-                    + " its own, a client that watches the floating address, a power cut, the"
-                    + " takeover and the return. Nothing outside the hosts is touched."
+            "Demonstrate a failover on this machine.",
+            "Runs two nodes in separate namespaces and a client that pings the virtual IP, cuts the"
+                    + " power of one node, then shows the failover and the failback. The host's"
+                    + " network and configuration are not changed."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:shown",
-            "1:a step did not happen; the hosts' logs are printed",
-            "2:wrong switches",
-            "4:this machine lacks something; it is named"
+            "0:success",
+            "1:a step failed; the nodes' logs are printed",
+            "2:invalid arguments",
+            "4:a prerequisite is missing"
         })
 public final class DemoCommand implements Callable<Integer> {
     private static final int FAILED = 1;
     private static final int LACKING = 4;
 
-    /** Set in the second life, inside the user namespace; holds the first life's user name. */
+    /** Set when the command re-executes itself in a user namespace; holds the original user. */
     private static final String INSIDE = "HEARTBEAT_DEMO_INSIDE";
 
     @Spec private CommandSpec spec;
 
     @Option(
             names = "--keep",
-            description = "Leave the hosts running and tell how to play with them.")
+            description = "Leave the nodes running and show how to experiment with them.")
     private boolean keep;
 
-    @Option(names = "--fast", description = "Timings for the impatient: deadtime 400 ms.")
+    @Option(names = "--fast", description = "Use short timings: deadtime 400 ms.")
     private boolean fast;
 
-    @Option(names = "--slow", description = "Timings as in the field: deadtime 10 s.")
+    @Option(names = "--slow", description = "Use production timings: deadtime 10 s.")
     private boolean slow;
 
     @Option(names = "--program", hidden = true, defaultValue = "ours")
@@ -81,10 +82,10 @@ public final class DemoCommand implements Callable<Integer> {
                 System.getenv().getOrDefault("LAB_ROOT", System.getProperty("java.io.tmpdir"));
         Path root = Files.createTempDirectory(Path.of(parent), "heartbeat-demo-");
         DemoHosts hosts = new DemoHosts(program, root);
-        // Also when the audience leaves early, with Ctrl-C.
+        // Also clean up after Ctrl-C.
         Thread cleaner = new Thread(hosts::close, "demo cleaner");
         Runtime.getRuntime().addShutdownHook(cleaner);
-        // Null, or a console that is no terminal: which of them depends on the JDK.
+        // Without a terminal, the console is null or not a terminal, depending on the JDK.
         boolean terminal =
                 Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false);
         int exit = new DemoScenario(hosts, timing(), new DemoScreen(out, terminal)).tell();
@@ -105,7 +106,7 @@ public final class DemoCommand implements Callable<Integer> {
         return slow ? new DemoTiming("1", "10", "30") : new DemoTiming("200ms", "1", "15");
     }
 
-    /** Runs the same command once more as "root" of a user namespace, where it may build hosts. */
+    /** Re-executes the command as root of a user namespace, where it may create the hosts. */
     private static int again(PrintWriter err) throws IOException {
         Optional<String> obstacle = DemoPrerequisites.namespaceObstacle();
         if (obstacle.isPresent()) {

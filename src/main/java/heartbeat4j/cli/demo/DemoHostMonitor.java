@@ -34,7 +34,7 @@ final class DemoHostMonitor {
         this.host = host;
     }
 
-    /** Has to be called again after each power on: the power cut ends the watching of addresses. */
+    /** Must be called after each power-on, because a power cut kills the address monitor. */
     void start(DemoHosts hosts) throws IOException {
         poweredOn(true);
         Process monitor = hosts.background("run", host, "ip", "monitor", "address");
@@ -54,14 +54,14 @@ final class DemoHostMonitor {
         }
     }
 
-    /** The kernel that clears away a host without power would report each of its addresses. */
+    /** Mutes events while the host is off: tearing down its namespace deletes each address. */
     synchronized void poweredOn(boolean now) {
         on = now;
         address = false;
     }
 
     private synchronized void note(boolean added) {
-        // A lease that is refreshed is reported like a new address: once is enough.
+        // A lease renewal is reported like a new address; show only changes.
         if (on && added != address) {
             address = added;
             String what = added ? "has the address " : "gave up the address ";

@@ -61,11 +61,11 @@ final class DemoHosts implements AutoCloseable {
         run("start", host, program.daemon().toString(), "-f");
     }
 
-    /** Runs one command of hosts.sh; its words in case of trouble become the exception's. */
+    /** Runs a hosts.sh command. On failure, its output becomes the exception's message. */
     void run(String... arguments) throws IOException {
         Path output = Files.createTempFile("heartbeat-demo-", ".out");
         try {
-            // Output to a file: what goes on in the background would keep a pipe open.
+            // Use a file, because background processes would keep a pipe open.
             Process process = builder(arguments).redirectOutput(output.toFile()).start();
             if (process.waitFor() != 0) {
                 throw new IOException(Files.readString(output).strip());
@@ -78,7 +78,7 @@ final class DemoHosts implements AutoCloseable {
         }
     }
 
-    /** Starts a command that goes on; the caller reads it, closing the hosts ends it. */
+    /** Starts a long-running command. The caller reads its output; {@link #close} ends it. */
     Process background(String... arguments) throws IOException {
         return builder(arguments).start();
     }
@@ -91,13 +91,13 @@ final class DemoHosts implements AutoCloseable {
         return builder.redirectErrorStream(true).redirectInput(Path.of("/dev/null").toFile());
     }
 
-    /** The moment at which hosts.sh pulled the plug, in microseconds since 1970. */
+    /** When hosts.sh cut the power, in microseconds since the epoch. */
     long powerCutMicros(String host) throws IOException {
         String seconds = Files.readString(disk(host).resolve("power_cut")).strip();
         return Long.parseLong(seconds.replace(".", "").replace(",", ""));
     }
 
-    /** The last lines of each host's log, for the case that something did not work. */
+    /** The last lines of each host's logs, for diagnosing a failed step. */
     String logs() {
         StringBuilder text = new StringBuilder();
         for (String host : NAMES) {

@@ -13,7 +13,7 @@ final class DemoInstructions {
         String root = hosts.environment().get("LAB_ROOT");
         String prefix = userNamespace ? enter(hosts) : "";
         out.println();
-        out.println("The hosts are still running. Play with them:");
+        out.println("The hosts are still running. Try these commands:");
         out.println(
                 "  demo() { %senv LAB=%s LAB_ROOT=%s bash %s \"$@\"; }"
                         .formatted(prefix, DemoHosts.LAB, root, hosts.script()));
@@ -22,11 +22,11 @@ final class DemoInstructions {
         out.println("  demo power_cut primary; demo power_on primary");
         out.println("  demo cut primary; demo heal primary      # the cable of eth0");
         out.println("  demo run switch ping " + DemoHosts.FLOATING + "     # the client");
-        out.println("  demo help                                # all that hosts can do");
+        out.println("  demo help                                # list all commands");
         out.println("  demo down                                # remove them");
     }
 
-    /** Without root the hosts live in a user namespace, which has to be entered first. */
+    /** Without root the hosts run in a user namespace, which must be entered first. */
     private static String enter(DemoHosts hosts) throws IOException {
         String pid = Files.readString(hosts.disk("switch").resolve("init")).split(" ")[0];
         return "nsenter -U --preserve-credentials -t " + pid + " ";

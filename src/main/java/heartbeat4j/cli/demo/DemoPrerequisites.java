@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Finds what this machine lacks for the demo, and says what to do about it. */
+/** Detects missing prerequisites of the demo and suggests a remedy. */
 final class DemoPrerequisites {
-    /** Program to the Debian package that brings it. */
+    /** The Debian package of each required program. */
     private static final Map<String, String> PROGRAMS =
             new TreeMap<>(
                     Map.of(
@@ -60,7 +60,7 @@ final class DemoPrerequisites {
         return Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
     }
 
-    /** Why an ordinary user cannot build hosts here; empty when he can. */
+    /** Why an unprivileged user cannot create the namespaces; empty if that works. */
     static Optional<String> namespaceObstacle() throws IOException {
         List<String> attempt =
                 List.of(
@@ -91,7 +91,7 @@ final class DemoPrerequisites {
     }
 
     private static String advice(String answer) {
-        String problem = "without root this kernel does not let us build hosts (" + answer + ").";
+        String problem = "cannot create namespaces without root (" + answer + ").";
         if (setting("/proc/sys/kernel/unprivileged_userns_clone").equals("0")) {
             return problem + remedy("kernel.unprivileged_userns_clone=1");
         }
@@ -112,7 +112,7 @@ final class DemoPrerequisites {
         try {
             return Files.readString(Path.of(file)).strip();
         } catch (IOException e) {
-            // This kernel has no such switch, so it is not what stops us.
+            // This kernel has no such sysctl, so it is not the cause.
             return "";
         }
     }

@@ -26,7 +26,7 @@ enum DemoProgram {
         };
     }
 
-    /** Put first on the hosts' PATH, so that "ha" and "cl_status" are these. */
+    /** The directory that comes first in the hosts' PATH, with "ha" and "cl_status". */
     Path commands() {
         return switch (this) {
             case ours -> home().resolve("bin");
@@ -34,7 +34,7 @@ enum DemoProgram {
         };
     }
 
-    /** What becomes /etc/ha.d of the hosts; a package keeps it in /etc itself. */
+    /** The template of the hosts' /etc/ha.d; a package installs it in /etc itself. */
     Path etc() {
         Path shipped = home().resolve("etc/ha.d");
         return this == ours && Files.isDirectory(shipped) ? shipped : Path.of("/etc/ha.d");
@@ -57,7 +57,7 @@ enum DemoProgram {
                 : Path.of("/usr/share/doc/heartbeat4j/README.md");
     }
 
-    /** The installation's top folder: above lib/ with our jar, or the build's target folder. */
+    /** The installation directory: the parent of the jar's directory, or target/heartbeat. */
     private static Path home() {
         String given = System.getProperty("heartbeat.home");
         if (given != null) {
@@ -76,7 +76,7 @@ enum DemoProgram {
                     ? folder.getParent()
                     : folder.resolve("heartbeat");
         } catch (URISyntaxException e) {
-            throw new IllegalStateException("our own jar has no path", e);
+            throw new IllegalStateException("cannot locate the heartbeat4j jar", e);
         }
     }
 }

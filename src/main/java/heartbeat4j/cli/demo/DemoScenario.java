@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Runs the demo's steps: both nodes up, a power cut, the takeover, the return. */
+/** Runs the demo's steps: startup, power cut, failover and failback. */
 final class DemoScenario {
     /** Longer than any step takes, even with slow timings on a busy machine. */
     private static final Duration STEP_MAX = Duration.ofMinutes(2);
@@ -30,7 +30,7 @@ final class DemoScenario {
         this.screen = screen;
     }
 
-    /** The exit code: 0, or 1 when a step did not happen. */
+    /** Returns the exit code: 0, or 1 if a step failed. */
     int tell() {
         try {
             introduce();
@@ -38,7 +38,7 @@ final class DemoScenario {
             takeover();
             comeBack();
             screen.line("Next");
-            screen.line("  ha demo --keep    leaves the two hosts running, for you to break");
+            screen.line("  ha demo --keep    leaves the two hosts running for experiments");
             screen.line("  two real hosts    six steps: \"Two hosts\" in " + DemoProgram.manual());
             return 0;
         } catch (IOException e) {
@@ -51,9 +51,9 @@ final class DemoScenario {
     private void introduce() {
         screen.line("Two hosts on this machine, each with its own network, processes and files:");
         screen.line("  primary    198.51.100.5    serves %s".formatted(DemoHosts.FLOATING));
-        screen.line("  secondary  198.51.100.6    takes over when primary is silent");
+        screen.line("  secondary  198.51.100.6    takes over when primary fails");
         screen.line(
-                "  client     198.51.100.254  asks %s every 20 ms".formatted(DemoHosts.FLOATING));
+                "  client     198.51.100.254  pings %s every 20 ms".formatted(DemoHosts.FLOATING));
         screen.line(
                 "  ha.cf: keepalive %s, deadtime %s, auto_failback on"
                         .formatted(timing.keepalive(), timing.deadtime()));
@@ -126,7 +126,7 @@ final class DemoScenario {
         }
     }
 
-    /** The live line: who is alive, and who answers the client. */
+    /** The progress line: each host's power state, and which host replies to the client. */
     private String now() {
         StringBuilder text = new StringBuilder("  ");
         power.forEach((host, state) -> text.append(host).append(' ').append(state).append("   "));
@@ -139,7 +139,7 @@ final class DemoScenario {
         lines.forEach(screen::line);
         if (client.longestGapMillis() > 0) {
             screen.line(
-                    "  The client went without for %d ms.".formatted(client.longestGapMillis()));
+                    "  The client saw an outage of %d ms.".formatted(client.longestGapMillis()));
         }
         screen.line("");
     }

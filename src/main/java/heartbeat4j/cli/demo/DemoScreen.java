@@ -20,7 +20,7 @@ final class DemoScreen {
         out.flush();
     }
 
-    /** Replaces the live line; where there is no terminal, nobody could see it move. */
+    /** Replaces the live line; does nothing without a terminal. */
     void live(Supplier<String> text) {
         if (terminal) {
             out.print(ERASE_LINE + text.get());

@@ -8,13 +8,13 @@ import java.util.List;
 
 /** The events of the current demo step, from several sources, in time order. */
 final class DemoTimeline {
-    /** More would not be read by anybody; what comes later is dropped. */
+    /** Keeps a step readable; later events are dropped. */
     private static final int EVENTS_MAX = 40;
 
-    /** The last answer before a power cut belongs to its story. */
+    /** Includes the last reply before a power cut in that step. */
     private static final long BEFORE_MICROS_MAX = 200_000;
 
-    /** One observation in microseconds since 1970. */
+    /** An event and its time in microseconds since the epoch. */
     record Event(long micros, String text) {}
 
     private final List<Event> events = new ArrayList<>();
@@ -34,13 +34,13 @@ final class DemoTimeline {
         events.add(new Event(begin, text));
     }
 
-    /** Moves the beginning to the moment at which it really happened, as somebody else saw it. */
+    /** Corrects the start of the step to the time that another process measured. */
     synchronized void beganAt(long micros) {
         begin = micros;
         events.set(0, new Event(micros, events.getFirst().text()));
     }
 
-    /** A log may say the same thing twice; once is enough. */
+    /** Adds an event unless it repeats the previous one. */
     synchronized void add(long micros, String text) {
         boolean told = events.getLast().text().equals(text);
         if (micros >= begin - BEFORE_MICROS_MAX && !told && events.size() < EVENTS_MAX) {

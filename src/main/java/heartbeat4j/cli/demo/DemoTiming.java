@@ -1,6 +1,6 @@
 package heartbeat4j.cli.demo;
 
-/** The three times of the demo's ha.cf, written as ha.cf writes them. */
+/** The timing directives of the demo's ha.cf, in ha.cf syntax. */
 record DemoTiming(String keepalive, String deadtime, String initdead) {
     String haCf() {
         return """

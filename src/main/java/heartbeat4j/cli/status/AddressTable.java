@@ -22,10 +22,10 @@ final class AddressTable {
                         "GROUP",
                         "LEASE",
                         "REFRESHED",
-                        "PUT BACK",
-                        "ON",
+                        "RESTORED",
+                        "INTERFACE",
                         "STATE",
-                        "WHY"));
+                        "REASON"));
         for (Address address : document.addresses()) {
             Optional<Lease> lease = address.lease();
             rows.add(
@@ -48,7 +48,7 @@ final class AddressTable {
 
     static List<List<String>> overlaps(StatusDocument document) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("IF", "AN ADDRESS IS ON BOTH FOR", "WHY"));
+        rows.add(List.of("FAILURE", "DUPLICATE ADDRESS FOR", "REASON"));
         for (Overlap overlap : document.overlaps()) {
             rows.add(List.of(overlap.when(), atMost(overlap.atMostMillis()), overlap.because()));
         }
@@ -57,7 +57,7 @@ final class AddressTable {
 
     private static String atMost(OptionalLong millis) {
         return millis.isEmpty()
-                ? "as long as that lasts"
+                ? "as long as it lasts"
                 : "%d.%d s at most"
                         .formatted(millis.getAsLong() / 1000, millis.getAsLong() % 1000 / 100);
     }

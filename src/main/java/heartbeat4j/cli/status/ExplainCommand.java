@@ -20,16 +20,14 @@ import java.util.concurrent.Callable;
 /** {@code ha explain}: why a group is where it is, or a node in its state. */
 @Command(
         name = "explain",
-        description =
-                "Says where each group should run, where it runs, and by which decisions that came"
-                        + " about.",
+        description = "Explain where each resource group runs, where it should run, and why.",
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            " 0:explained",
-            " 1:heartbeat is not running, or has no such group or node",
-            " 2:wrong switches",
-            "12:heartbeat runs and gave no answer within 5 s"
+            " 0:success",
+            " 1:heartbeat is not running, or the group or node is unknown",
+            " 2:invalid arguments",
+            "12:the daemon did not respond within 5 s"
         })
 public final class ExplainCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
@@ -38,10 +36,10 @@ public final class ExplainCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "NAME",
             completionCandidates = CompletionPlaceholders.Both.class,
-            description = "A group, one of its resources, or a node; all when absent.")
+            description = "A group, one of its resources, or a node (default: all groups).")
     private String name;
 
-    @Option(names = "--observe", description = "Ask the observer, also where a daemon runs.")
+    @Option(names = "--observe", description = "Query the observer even if a daemon is running.")
     private boolean observe;
 
     @Override
@@ -70,9 +68,7 @@ public final class ExplainCommand implements Callable<Integer> {
     }
 
     private static String unknown(String name, ExplainView view) {
-        return "ha: no group and no node is called "
-                + name
-                + "; there are: "
-                + String.join(", ", view.names());
+        return "ha: unknown group or node %s; valid names: %s"
+                .formatted(name, String.join(", ", view.names()));
     }
 }

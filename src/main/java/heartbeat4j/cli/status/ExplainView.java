@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 record ExplainView(StatusDocument document) {
     private static final int DECISIONS = 10;
 
-    /** What can be explained. */
+    /** The names of all groups and nodes. */
     List<String> names() {
         return Stream.concat(
                         document.groups().stream().map(GroupView::name),
@@ -26,7 +26,7 @@ record ExplainView(StatusDocument document) {
                 .toList();
     }
 
-    /** All groups; without any the nodes. */
+    /** Explains all groups, or all nodes if there are no groups. */
     Optional<String> all() {
         Stream<String> parts =
                 document.groups().isEmpty()
@@ -35,7 +35,7 @@ record ExplainView(StatusDocument document) {
         return Optional.of(String.join("\n\n", parts.toList()));
     }
 
-    /** Empty when nothing has that name. */
+    /** Explains one group or node; empty if the name is unknown. */
     Optional<String> of(String name) {
         return document.groups().stream()
                 .filter(group -> named(group, name))
@@ -45,7 +45,7 @@ record ExplainView(StatusDocument document) {
                 .or(() -> document.group(name).map(this::group));
     }
 
-    /** By its key, without the details that follow the address, or by one of its resources. */
+    /** Matches the group's name, that name without netmask and interface, or a resource. */
     private static boolean named(GroupView group, String name) {
         return group.name().equals(name)
                 || group.name().startsWith(name + "/")
@@ -78,7 +78,7 @@ record ExplainView(StatusDocument document) {
                 .map(it -> it.node() + ": " + it.because())
                 .or(
                         () ->
-                                Optional.of("no node: none would take it now")
+                                Optional.of("no node: none is eligible now")
                                         .filter(_ -> owners.isEmpty()))
                 .ifPresent(words -> lines.add("  wanted on     " + words));
         lines.add("  runs on       " + (owners.isEmpty() ? "nobody" : String.join(", ", owners)));
@@ -86,14 +86,14 @@ record ExplainView(StatusDocument document) {
                 .forEach(
                         fence ->
                                 lines.add(
-                                        "  waits for     the reset of %s %s"
+                                        "  waits for     fencing of %s %s"
                                                 .formatted(fence.node(), reset(fence))));
         document.condition().waits().stream()
                 .filter(wait -> concerns(wait, group))
                 .forEach(wait -> lines.add("  waits         " + wait));
         lines.add("  on this node  " + group.state() + ": " + group.reason());
         for (ResourceView resource : group.resources()) {
-            String lastRun = resource.lastRun().isEmpty() ? "not asked yet" : resource.lastRun();
+            String lastRun = resource.lastRun().isEmpty() ? "not run yet" : resource.lastRun();
             lines.add("    " + resource.text() + "  " + lastRun);
         }
         document.addresses().stream()
@@ -105,11 +105,11 @@ record ExplainView(StatusDocument document) {
 
     private String node(Node node) {
         StringJoiner lines = new StringJoiner("\n");
-        lines.add("node " + node.name() + (node.self() ? ", this one" : ""));
+        lines.add("node " + node.name() + (node.self() ? " (this node)" : ""));
         String heard =
                 node.silentMillis().isPresent()
-                        ? ", last heard " + StatusView.ago(node.silentMillis().getAsLong())
-                        : node.self() ? "" : ", never heard";
+                        ? ", last heartbeat " + StatusView.ago(node.silentMillis().getAsLong())
+                        : node.self() ? "" : ", no heartbeat received";
         lines.add("  state         " + node.state() + heard);
         String unheard = document.condition().unheard().get(node.name());
         if (unheard != null) {
@@ -122,7 +122,7 @@ record ExplainView(StatusDocument document) {
                                 it.kind().equals("standby")
                                         && it.target().equals(Optional.of(node.name())))
                 .forEach(it -> lines.add("  standby       " + SettingsView.origin(it)));
-        lines.add("  holds         " + node.holdings().orElse("not known"));
+        lines.add("  holds         " + node.holdings().orElse("unknown"));
         if (node.self() && document.condition().health() > 0) {
             lines.add("  condition     " + document.condition().words());
         }
@@ -134,7 +134,7 @@ record ExplainView(StatusDocument document) {
         lines.add("  links         " + (links.isEmpty() ? "-" : String.join(", ", links)));
         document.fences().stream()
                 .filter(fence -> fence.node().equals(node.name()))
-                .forEach(fence -> lines.add("  reset         " + reset(fence)));
+                .forEach(fence -> lines.add("  fencing       " + reset(fence)));
         decisions(lines, decision -> words(decision).contains(node.name()));
         return lines.toString();
     }
@@ -161,7 +161,10 @@ record ExplainView(StatusDocument document) {
         }
     }
 
-    /** Those that name another group only do not; most name none, and move all of one side. */
+    /**
+     * True unless the text names only other groups. Most decisions name none, because they move a
+     * whole local or foreign resource set.
+     */
     private boolean concerns(String words, GroupView group) {
         return words.contains(group.name())
                 || document.groups().stream().map(GroupView::name).noneMatch(words::contains);

@@ -14,7 +14,15 @@ final class HealthView {
 
     static List<List<String>> checks(StatusDocument document) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("CHECK", "HERE", "SINCE", "NEXT LOOK", "IF BAD", "FOR", "LAST ANSWER"));
+        rows.add(
+                List.of(
+                        "CHECK",
+                        "STATE",
+                        "SINCE",
+                        "NEXT CHECK",
+                        "ON FAILURE",
+                        "GROUPS",
+                        "LAST RESULT"));
         for (HealthCheckStatus check : document.checks()) {
             rows.add(
                     List.of(
@@ -41,25 +49,25 @@ final class HealthView {
     }
 
     private static String ifBad(HealthCheckStatus check) {
-        return check.weight().isEmpty() ? "unfit" : check.weight().getAsInt() + " points worse";
+        return check.weight().isEmpty() ? "unhealthy" : "penalty " + check.weight().getAsInt();
     }
 
     static List<List<String>> notified(StatusDocument document) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("GROUP", "TOLD", "ENDED", "COMMAND", "OUTCOME"));
+        rows.add(List.of("GROUP", "NOTIFIED", "ENDED", "COMMAND", "RESULT"));
         for (NotifyStatus told : document.notified()) {
             rows.add(
                     List.of(
                             told.group(),
                             told.role(),
-                            ago(told.endedMillis(), "runs"),
+                            ago(told.endedMillis(), "running"),
                             told.command(),
                             told.outcome()));
         }
         return rows;
     }
 
-    /** For one group, a line each; empty when nothing is watched for it and nobody was told. */
+    /** One line for each health check and notify command that applies to the group. */
     static List<String> of(StatusDocument document, String group) {
         List<String> lines = new ArrayList<>();
         for (HealthCheckStatus check : document.checks()) {
@@ -68,8 +76,8 @@ final class HealthView {
                         !check.bad()
                                 ? ""
                                 : check.weight().isEmpty()
-                                        ? ", so this node is unfit for it"
-                                        : ", so this node is %d points worse for it"
+                                        ? ", so this node is unhealthy for the group"
+                                        : ", so this node has a penalty of %d for the group"
                                                 .formatted(check.weight().getAsInt());
                 lines.add(
                         "  check         %s is %s: %s%s"
@@ -79,11 +87,11 @@ final class HealthView {
         for (NotifyStatus told : document.notified()) {
             if (told.group().equals(group)) {
                 lines.add(
-                        "  told          %s to %s: %s"
+                        "  notified      %s to %s: %s"
                                 .formatted(
                                         told.role(),
                                         told.command(),
-                                        told.outcome().isEmpty() ? "it runs" : told.outcome()));
+                                        told.outcome().isEmpty() ? "running" : told.outcome()));
             }
         }
         return lines;
@@ -93,13 +101,13 @@ final class HealthView {
         List<String> problems = new ArrayList<>();
         document.checks().stream()
                 .filter(HealthCheckStatus::bad)
-                .forEach(c -> problems.add("check " + c.name() + " is bad: " + c.answer()));
+                .forEach(c -> problems.add("check " + c.name() + " is failing: " + c.answer()));
         document.notified().stream()
                 .filter(NotifyStatus::failed)
                 .forEach(
                         told ->
                                 problems.add(
-                                        "%s, told that %s is %s: %s"
+                                        "notify command %s failed for %s (%s): %s"
                                                 .formatted(
                                                         told.command(),
                                                         told.group(),

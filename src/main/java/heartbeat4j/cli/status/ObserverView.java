@@ -15,7 +15,7 @@ record ObserverView(StatusDocument document, StatusDocument.Observed observed, b
         StringJoiner lines = new StringJoiner("\n");
         lines.add(
                 parts.paint(StatusView.BOLD, document.self())
-                        + " observes: sends nothing, starts nothing, "
+                        + " is observing (sends no packets, starts no resources), "
                         + document.phase());
         lines.add(
                 "heartbeat "
@@ -39,7 +39,7 @@ record ObserverView(StatusDocument document, StatusDocument.Observed observed, b
 
     private void groups(StatusView parts, StringJoiner lines) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("GROUP", "ANNOUNCED BY", "PREFERS", "HEARTBEAT4J WOULD", "WHY"));
+        rows.add(List.of("GROUP", "ANNOUNCED BY", "PREFERS", "HEARTBEAT4J WOULD", "REASON"));
         for (GroupView group : document.groups()) {
             String wanted = observed.wanted().get(group.name());
             rows.add(
@@ -53,7 +53,7 @@ record ObserverView(StatusDocument document, StatusDocument.Observed observed, b
         parts.table(rows, lines);
     }
 
-    /** A C node tells only changes, so at first nothing is known. */
+    /** Heartbeat 3 announces only changes, so the owner is unknown at first. */
     String announcedBy(GroupView group) {
         List<String> owners = document.owners(group);
         if (!owners.isEmpty()) {
@@ -63,7 +63,7 @@ record ObserverView(StatusDocument document, StatusDocument.Observed observed, b
                 document.nodes().stream()
                         .anyMatch(
                                 node -> node.holdings().isEmpty() && node.state().equals("active"));
-        return unknown ? "not told yet" : "nobody";
+        return unknown ? "unknown" : "nobody";
     }
 
     List<String> problems() {

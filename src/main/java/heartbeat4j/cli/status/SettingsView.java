@@ -12,7 +12,7 @@ import java.util.List;
 final class SettingsView {
     private SettingsView() {}
 
-    /** One for each setting that is on. */
+    /** One line for each active setting. */
     static List<String> lines(StatusDocument document) {
         return document.admin().settings().stream()
                 .map(it -> subject(document, it) + ": " + origin(it))
@@ -61,7 +61,7 @@ final class SettingsView {
                 : "%d h %d min".formatted(minutes / 60, minutes % 60);
     }
 
-    /** A setting is intended, and no problem in itself. */
+    /** A setting is not a problem in itself, but a node that ignores it is. */
     static List<String> problems(StatusDocument document) {
         return document.admin().ignoring().stream()
                 .filter(_ -> !document.admin().settings().isEmpty())

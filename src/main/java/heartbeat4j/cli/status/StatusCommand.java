@@ -19,15 +19,15 @@ import java.util.concurrent.Callable;
 /** {@code ha status}: shows the nodes, where each group runs, and why. */
 @Command(
         name = "status",
-        description = "Shows nodes, links, resource groups and the last decisions.",
+        description = "Show the status of nodes, links and resource groups, and recent decisions.",
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            " 0:all is well",
+            " 0:the cluster is healthy",
             " 1:heartbeat is not running",
-            " 2:wrong switches",
+            " 2:invalid arguments",
             " 6:running, but a node, link or group needs attention",
-            "12:heartbeat runs and gave no answer within 5 s"
+            "12:the daemon did not respond within 5 s"
         })
 public final class StatusCommand implements Callable<Integer> {
     private static final Duration WATCH_STEP = Duration.ofSeconds(1);
@@ -35,13 +35,13 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
 
-    @Option(names = "--json", description = "The whole status as one line of JSON.")
+    @Option(names = "--json", description = "Print the full status as one line of JSON.")
     private boolean json;
 
-    @Option(names = "--watch", description = "Again every second, until interrupted.")
+    @Option(names = "--watch", description = "Refresh every second until interrupted.")
     private boolean watch;
 
-    @Option(names = "--observe", description = "Ask the observer, also where a daemon runs.")
+    @Option(names = "--observe", description = "Query the observer even if a daemon is running.")
     private boolean observe;
 
     @Override

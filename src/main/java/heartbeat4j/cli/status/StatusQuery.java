@@ -16,13 +16,13 @@ import java.util.Optional;
 public final class StatusQuery {
     private StatusQuery() {}
 
-    /** What a command shows of it. */
+    /** Prints a status and returns the exit code. */
     @FunctionalInterface
     interface View {
         ExitCode show(StatusDocument document, String json);
     }
 
-    /** All of it, as people read it or as JSON. */
+    /** Prints the full status as text or JSON. */
     public static ExitCode show(
             DaemonEndpoint daemon,
             PrintWriter out,
@@ -51,7 +51,7 @@ public final class StatusQuery {
                     case ControlResult.Answered(List<String> lines) ->
                             read(String.join("", lines), err, view);
                     case ControlResult.NotRunning _ -> {
-                        // No mistake of the asking one, but what he wanted to know.
+                        // This is a result, not an error, so it goes to standard output.
                         out.println("Heartbeat is not running on this machine.");
                         yield ExitCode.FAILURE;
                     }

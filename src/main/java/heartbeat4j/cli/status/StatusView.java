@@ -12,7 +12,7 @@ import java.util.StringJoiner;
 
 /** Formats a status for people, and finds the problems that need attention. */
 public record StatusView(StatusDocument document, boolean coloured) {
-    /** Of services without a server; "ha director" has them all. */
+    /** How many virtual services without a real server are named; "ha director" lists all. */
     private static final int IDLE_NAMED = 10;
 
     private static final int DECISIONS = 5;
@@ -63,7 +63,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
         return lines.toString();
     }
 
-    /** What this node thinks of itself, and who decides when it misses the other one. */
+    /** Adds the tie-breaker state, this node's health and what it is waiting for. */
     private void condition(StringJoiner lines) {
         var condition = document.condition();
         if (!condition.tiebreaker().isEmpty()) {
@@ -107,7 +107,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
         boolean versions = document.nodes().stream().anyMatch(it -> it.version().isPresent());
         int columns = versions ? 6 : 5;
         rows.add(
-                List.of("NODE", "STATE", "HOLDS", "LAST HEARD", "LINKS", "VERSION")
+                List.of("NODE", "STATE", "HOLDS", "LAST SEEN", "LINKS", "VERSION")
                         .subList(0, columns));
         for (Node node : document.nodes()) {
             String version = node.self() ? document.version() : node.version().orElse("-");
@@ -144,11 +144,11 @@ public record StatusView(StatusDocument document, boolean coloured) {
 
     private void groups(StringJoiner lines) {
         if (document.groups().isEmpty()) {
-            lines.add("No resource groups: haresources names none.");
+            lines.add("No resource groups are configured in haresources.");
             return;
         }
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("GROUP", "HERE", "RUNS ON", "PREFERS", "WANTED HERE", "WHY"));
+        rows.add(List.of("GROUP", "HERE", "RUNS ON", "PREFERS", "WANTED HERE", "REASON"));
         for (GroupView group : document.groups()) {
             List<String> owners = document.owners(group);
             rows.add(
@@ -163,7 +163,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
         table(rows, lines);
     }
 
-    /** A table of its own, unless it has no rows but the headline. */
+    /** Adds a table unless it has only its heading. */
     private void further(List<List<String>> rows, StringJoiner lines) {
         if (rows.size() > 1) {
             lines.add("");
@@ -176,7 +176,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
             return;
         }
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("HELPER", "STATE", "WHY"));
+        rows.add(List.of("HELPER", "STATE", "REASON"));
         document.helpers().forEach(h -> rows.add(List.of(h.name(), h.state(), h.reason())));
         lines.add("");
         table(rows, lines);
@@ -219,9 +219,9 @@ public record StatusView(StatusDocument document, boolean coloured) {
 
     private String painted(String cell) {
         return switch (cell) {
-            case "active", "ping", "running", "good" -> paint(GREEN, cell);
+            case "active", "ping", "running", "passing" -> paint(GREEN, cell);
             case "init", "up", "starting", "stopping", "unknown" -> paint(YELLOW, cell);
-            case "dead", "failed", "blocked", "nobody", "never", "bad" -> paint(RED, cell);
+            case "dead", "failed", "blocked", "nobody", "never", "failing" -> paint(RED, cell);
             default -> cell.endsWith(" dead") ? paint(RED, cell) : cell;
         };
     }
@@ -248,7 +248,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
         }
     }
 
-    /** What an operator should look at; empty when all is well. */
+    /** The problems that need attention; empty if the cluster is healthy. */
     public List<String> problems() {
         List<String> problems = new ArrayList<>();
         for (Node node : document.nodes()) {
@@ -294,7 +294,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
         return problems;
     }
 
-    /** Why it may not be heard, or not hear this node, after a colon; mostly empty. */
+    /** The likely cause of lost heartbeats to or from the node, after a colon; usually empty. */
     private String unheard(Node node) {
         String words = document.condition().unheard().get(node.name());
         return words == null ? "" : ": " + words;

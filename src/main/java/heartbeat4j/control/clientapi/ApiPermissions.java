@@ -5,17 +5,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Who may use the client socket under which name: the apiauth lines and Heartbeat's own. */
+/** Authorizes client API users by the apiauth directives and Heartbeat's built-in defaults. */
 public final class ApiPermissions {
-    /** For clients without a name of their own. */
+    /** The entry for anonymous clients. */
     private static final String ANONYMOUS = "anon";
 
-    /** For names that have no line. */
+    /** The entry for client names without an apiauth directive. */
     private static final String OTHERS = "default";
 
     /**
-     * Heartbeat's own asking command belongs to this group by its set-group-id bit, which a shell
-     * script cannot have: who only asks counts as a member.
+     * Heartbeat's cl_status gets this group from its setgid bit, which a shell script cannot have.
+     * A query-only client therefore counts as a member.
      */
     private static final String ASKERS = "haclient";
 
@@ -41,7 +41,7 @@ public final class ApiPermissions {
         this.permissions = new LinkedHashMap<>(permissions);
     }
 
-    /** Heartbeat's word for why not, if not. */
+    /** Heartbeat's refusal text for an anonymous client; empty if it is authorized. */
     Optional<String> refuseAnonymous(ClientCredentials client, boolean onlyAsks) {
         Permission permission = permissions.get(ANONYMOUS);
         if (permission == null) {
@@ -51,7 +51,7 @@ public final class ApiPermissions {
         return asker ? Optional.empty() : judge(permission, client);
     }
 
-    /** Heartbeat's word for why not, if not. */
+    /** Heartbeat's refusal text for a named client; empty if it is authorized. */
     Optional<String> refuse(String name, ClientCredentials client) {
         Permission permission = permissions.getOrDefault(name, permissions.get(OTHERS));
         return permission == null

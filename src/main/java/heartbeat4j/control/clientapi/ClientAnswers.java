@@ -26,7 +26,7 @@ final class ClientAnswers {
         this.daemon = daemon;
     }
 
-    /** Empty for what is no question; one message, or one for each node or link. */
+    /** Returns one reply, or one per node or link; empty if the request is not a query. */
     Optional<List<ClientMessage>> answer(String kind, ClientMessage request) {
         return Optional.ofNullable(
                 switch (kind) {
@@ -79,7 +79,7 @@ final class ClientAnswers {
         return numbered(replies);
     }
 
-    /** All but the last say that there is more. */
+    /** Marks every reply but the last with "ok/more". */
     private static List<ClientMessage> numbered(List<ClientMessage> replies) {
         List<ClientMessage> all = new ArrayList<>();
         for (ClientMessage reply : replies) {

@@ -18,12 +18,12 @@ public interface ClientApiContext {
 
     Greeting greeting();
 
-    /** How messages are written, as ha.cf's msgfmt says. */
+    /** The message format set by the msgfmt directive. */
     Encoding encoding();
 
     Optional<String> parameter(String name);
 
-    /** Unknown while that node has not been heard. */
+    /** Unknown until a message from that node has been received. */
     NodeUuid uuid(NodeName node);
 
     /** What hb_setweight has set. */
@@ -32,13 +32,13 @@ public interface ClientApiContext {
     /** What hb_setsite has set. */
     String site(NodeName node);
 
-    /** Client programs whose work the daemon does itself, by name. */
+    /** The names of the client programs whose function is built into the daemon. */
     List<String> builtIn();
 
     /** False with {@code heartbeat -M}. */
     boolean managesResources();
 
-    /** So much is unacknowledged that clients should wait before they send more. */
+    /** Whether so many messages are unacknowledged that clients must wait before sending. */
     boolean congested();
 
     /** Sends a message of a named client to all nodes, this one included. */
@@ -47,18 +47,18 @@ public interface ClientApiContext {
     /** Asks another node whether that client is signed on there. */
     void wanted(NodeName node, String client, String asker);
 
-    /** The named clients that are signed on now. */
+    /** Publishes the names of the clients that are signed on. */
     void signedOn(List<String> names);
 
     void signal(long pid, int number);
 
-    /** Runs this as an event of its own, soon. */
+    /** Queues the work as a separate event. */
     void later(Runnable work);
 
     void announce(Notice notice);
 
     /**
-     * What a client is told when it signs on.
+     * The values that a client receives when it signs on.
      *
      * @param logFacility syslog's number; -1 for none
      */

@@ -35,7 +35,7 @@ public final class ClientApiService {
     private final Deque<Said> waiting = new ArrayDeque<>();
     private int generations;
 
-    /** A message of a client that is not heard further until it is answered. */
+    /** A deferred client message. The client's next message waits until this one is handled. */
     private record Said(ClientProgram client, ClientMessage message, Runnable heard) {}
 
     public ClientApiService(ClientApiContext daemon) {
@@ -48,9 +48,9 @@ public final class ClientApiService {
     }
 
     /**
-     * Answers, or lets the client wait while the other nodes do not keep up.
+     * Handles a client's message, or defers it while the cluster links are congested.
      *
-     * @param heard to be called when its next message may come
+     * @param heard called when the client's next message may be delivered
      */
     public void said(ClientChannel line, ClientMessage message, Runnable heard) {
         ClientProgram client = clients.get(line);
@@ -78,7 +78,7 @@ public final class ClientApiService {
         return message.type().equals(ClientMessage.REQUEST);
     }
 
-    /** Lets those that wait go on, once the other nodes have caught up. */
+    /** Handles deferred messages once the other nodes have caught up. */
     public void resume() {
         while (!waiting.isEmpty() && !daemon.congested()) {
             Said said = waiting.remove();
@@ -86,14 +86,14 @@ public final class ClientApiService {
         }
     }
 
-    /** There are clients that wait for the other nodes. */
+    /** Whether any message is deferred. */
     public boolean waiting() {
         return !waiting.isEmpty();
     }
 
     private void signOn(ClientProgram client, ClientMessage request) {
         if (!isRequest(request) || !request.text("reqtype").orElse("").equals("signon")) {
-            warn("%s was disconnected: its first message is no sign-on".formatted(client));
+            warn("%s was disconnected: its first message is not a sign-on".formatted(client));
             remove(client, "not signed on");
             return;
         }
@@ -122,7 +122,7 @@ public final class ClientApiService {
 
     private String remedy(String name) {
         return daemon.builtIn().contains(name)
-                ? "; heartbeat does the work of %s itself, remove what starts it".formatted(name)
+                ? "; %s is built into heartbeat, so do not start it separately".formatted(name)
                 : "";
     }
 
@@ -172,14 +172,14 @@ public final class ClientApiService {
             return;
         }
         if (daemon.builtIn().contains(client.id())) {
-            // A reload has brought the line: from now on two would decide.
+            // A reload has enabled the built-in function; both must not make decisions.
             warn("%s was disconnected%s".formatted(client, remedy(client.id())));
             remove(client, "duplicate add request");
             return;
         }
         Optional<String> binary = message.binaryField();
         if (message.type().isEmpty() || binary.isPresent()) {
-            String why = binary.map(name -> "field " + name + " is no text").orElse("no type");
+            String why = binary.map(name -> "field " + name + " is not text").orElse("no type");
             warn("message [%s] of %s not sent: %s".formatted(message.type(), client, why));
             return;
         }
@@ -229,7 +229,7 @@ public final class ClientApiService {
             case "clientstatus" -> clientStatusWanted(client, request);
             case "setfilter" -> deliver(client, setFilter(client, request));
             case "setsignal" -> deliver(client, setSignal(client, request));
-            // Our bound on what may wait for a client is above what Heartbeat's clients ask for.
+            // Ignored: the queue limit already exceeds what Heartbeat's clients request.
             case "set_sendqlen" -> {}
             default -> {
                 warn("bad request [%s] of %s".formatted(kind, client));
@@ -299,7 +299,7 @@ public final class ClientApiService {
         }
     }
 
-    /** Tells all clients, or the one it is addressed to. */
+    /** Delivers a message to its addressee, or to all subscribed clients if it has none. */
     public void tell(Supplier<List<Field>> message, boolean news) {
         if (clients.isEmpty()) {
             return;
@@ -311,7 +311,7 @@ public final class ClientApiService {
         ClientMessage told = new ClientMessage(message);
         Optional<String> to = told.text("to_id");
         for (ClientProgram client : List.copyOf(clients.values())) {
-            // An answer that it asked for reaches also a client that wants no news.
+            // A reply reaches its addressee even without a subscription to events.
             boolean addressed = to.isPresent() && to.get().equals(client.id());
             boolean answered = addressed && client.signedOn() && kind == ClientProgram.NEWS;
             if (answered || ((addressed || to.isEmpty()) && client.hears(kind))) {
@@ -323,20 +323,20 @@ public final class ClientApiService {
     private void deliver(ClientProgram client, ClientMessage message) {
         Optional<byte[]> body = message.body(daemon.encoding());
         if (body.isEmpty()) {
-            warn("message [%s] cannot be written for %s".formatted(message.type(), client));
+            warn("message [%s] cannot be encoded for %s".formatted(message.type(), client));
         } else if (client.line().send(body.get())) {
             if (client.signal() > 0) {
                 daemon.signal(client.pid(), client.signal());
             }
         } else if (clients.remove(client.line()) != null) {
-            warn("%s was disconnected: it does not read what it is told".formatted(client));
+            warn("%s was disconnected: it is not reading its messages".formatted(client));
             client.line().cut();
-            // Not within the step that has just told it something.
+            // Deferred, so as not to re-enter the step that is delivering this message.
             daemon.later(() -> farewell(client, "sendfail"));
         }
     }
 
-    /** A client has gone, or was cut off because of what it sent. */
+    /** Handles a client that has disconnected, or was disconnected for a protocol error. */
     public void gone(ClientChannel line, String why) {
         ClientProgram client = clients.get(line);
         if (client == null) {
@@ -368,7 +368,7 @@ public final class ClientApiService {
         }
     }
 
-    /** A new life of this node has begun, which does not know the clients yet. */
+    /** Publishes the clients again after this node has started a new generation. */
     public void introduceAll() {
         daemon.signedOn(names());
     }

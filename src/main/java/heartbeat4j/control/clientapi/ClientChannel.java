@@ -13,16 +13,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The daemon's connection to one client program. What is sent waits in a bounded queue, so that a
- * client that does not read holds up nobody.
+ * The daemon's connection to one client program. Outgoing messages wait in a bounded queue, so that
+ * a client that does not read cannot block the daemon.
  */
 public final class ClientChannel implements ConnectionSlot {
-    /** On reaching one of both, {@link #send} refuses and the caller disconnects the client. */
+    /** At either limit, {@link #send} fails and the caller disconnects the client. */
     static final int MESSAGES_MAX = 1024;
 
     static final long BYTES_MAX = 4L * 1024 * 1024;
 
-    /** What is nothing to write is the end. */
+    /** An empty buffer marks the end of the queue. */
     private static final ByteBuffer END = ByteBuffer.allocate(0);
 
     private final WritableByteChannel channel;
@@ -51,17 +51,17 @@ public final class ClientChannel implements ConnectionSlot {
         return lastHeard;
     }
 
-    /** It has said something. */
+    /** Records that a message was received. */
     void heard() {
         lastHeard = System.nanoTime();
     }
 
-    /** It has signed on, and may stay as long as it likes. */
+    /** Cancels the sign-on timeout. */
     void admit() {
         decided.countDown();
     }
 
-    /** Returns as soon as it has signed on or gone: nobody waits longer for a short question. */
+    /** Waits until the client has signed on or disconnected; false on timeout. */
     boolean decidedWithin(Duration limit) {
         try {
             return decided.await(limit.toNanos(), TimeUnit.NANOSECONDS);
@@ -71,7 +71,7 @@ public final class ClientChannel implements ConnectionSlot {
         }
     }
 
-    /** Never waits; false when too much is waiting already. */
+    /** Queues a message without blocking; false if the queue is full. */
     boolean send(byte[] body) {
         ByteBuffer frame = ClientFrames.frame(body);
         if (outgoing.size() >= MESSAGES_MAX
@@ -81,7 +81,7 @@ public final class ClientChannel implements ConnectionSlot {
         return outgoing.offer(frame);
     }
 
-    /** Disconnects when what waits has been written. */
+    /** Disconnects after the queued messages have been written. */
     void finish() {
         outgoing.add(END);
     }
@@ -94,7 +94,7 @@ public final class ClientChannel implements ConnectionSlot {
         close();
     }
 
-    /** Runs until the end. */
+    /** Writes queued messages until the connection ends. */
     void write() {
         try (channel) {
             for (ByteBuffer frame = outgoing.take();
@@ -107,7 +107,7 @@ public final class ClientChannel implements ConnectionSlot {
                 bytesWaiting.addAndGet(-length);
             }
         } catch (IOException e) {
-            // The client has gone; the reading side finds that too, and tells.
+            // The client has disconnected; the reading thread detects and reports that.
             outgoing.clear();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -118,7 +118,7 @@ public final class ClientChannel implements ConnectionSlot {
         try {
             channel.close();
         } catch (IOException e) {
-            // It is gone, which is what was wanted.
+            // The connection is unusable either way.
         }
     }
 }

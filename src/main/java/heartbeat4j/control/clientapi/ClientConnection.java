@@ -16,18 +16,18 @@ import java.util.Optional;
 
 /**
  * The client side of the client API, for this daemon or Heartbeat's: signs on anonymously and sends
- * queries. It waits as long as the daemon takes; its caller sets the limit.
+ * queries. It has no timeout; the caller must apply one.
  */
 public final class ClientConnection implements AutoCloseable {
-    /** What came of signing on. */
+    /** The result of signing on. */
     public sealed interface SignOn {
         /** The greeting has the daemon's version and timings. */
         record Accepted(ClientConnection connection, ClientMessage greeting) implements SignOn {}
 
-        /** A daemon runs and will not; Heartbeat's word for why. */
+        /** The daemon refused, with Heartbeat's refusal text. */
         record Refused(String reason) implements SignOn {}
 
-        /** Nobody answers on the socket. */
+        /** No daemon responds on the socket. */
         record NotRunning() implements SignOn {}
     }
 
@@ -52,7 +52,7 @@ public final class ClientConnection implements AutoCloseable {
         }
     }
 
-    /** For a program that the daemon itself speaks for. */
+    /** Signs on for a command that runs inside the daemon. */
     static SignOn signOn(ByteChannel channel, ClientCredentials program) {
         ClientConnection connection = new ClientConnection(channel, program.pid());
         try {
@@ -93,7 +93,7 @@ public final class ClientConnection implements AutoCloseable {
         }
     }
 
-    /** The next answer to a request of this kind; news that come meanwhile are skipped. */
+    /** Reads the next reply to a request of this kind, skipping events. */
     private Optional<ClientMessage> reply(String kind) throws IOException {
         for (Optional<ClientMessage> next = next(); next.isPresent(); next = next()) {
             ClientMessage message = next.get();
@@ -117,15 +117,15 @@ public final class ClientConnection implements AutoCloseable {
     }
 
     /**
-     * Empty when the daemon will not say; {@link #reason} then tells why, if anything does.
+     * Sends a query. Empty on failure; {@link #reason} then has the daemon's reason, if any.
      *
-     * @param arguments names and values in turn
+     * @param arguments alternating names and values
      */
     public Optional<ClientMessage> ask(String kind, String... arguments) {
         return list(kind, arguments).map(List::getFirst);
     }
 
-    /** As {@link #ask}, for what is answered with several messages. */
+    /** Like {@link #ask}, for queries with several replies. */
     public Optional<List<ClientMessage>> list(String kind, String... arguments) {
         reason = "";
         List<ClientMessage> all = new ArrayList<>();
@@ -148,7 +148,7 @@ public final class ClientConnection implements AutoCloseable {
         }
     }
 
-    /** Asks after a client program; another node's answer comes as news. */
+    /** Queries the status of a client program; another node's reply arrives as an event. */
     public Optional<String> clientStatus(String node, String client) {
         reason = "";
         try {
@@ -176,7 +176,7 @@ public final class ClientConnection implements AutoCloseable {
         return message;
     }
 
-    /** Why the last question was not answered; may be empty. */
+    /** Why the last query failed; may be empty. */
     public String reason() {
         return reason;
     }
@@ -187,7 +187,7 @@ public final class ClientConnection implements AutoCloseable {
         try (channel) {
             send(request("signoff"));
         } catch (IOException e) {
-            // The daemon has gone; it will not miss us.
+            // The daemon has closed the connection, so no sign-off is needed.
         }
     }
 }

@@ -6,14 +6,14 @@ import jdk.net.UnixDomainPrincipal;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 
-/** Who a client program is, as the kernel says; the group is its primary one. */
+/** The peer credentials of a client program; the group is its primary group. */
 public record ClientCredentials(long pid, int uid, int gid, String user, String group) {
-    /** Asks the kernel. */
+    /** Reads the credentials of a connection from the kernel. */
     public interface Reader {
         ClientCredentials of(SocketChannel client) throws IOException;
     }
 
-    /** Java knows the names, while the numbers are the kernel's. */
+    /** Adds the user and group names, which Java provides, to the kernel's numeric ids. */
     public static ClientCredentials named(SocketChannel client, long pid, int uid, int gid)
             throws IOException {
         UnixDomainPrincipal peer = client.getOption(ExtendedSocketOptions.SO_PEERCRED);

@@ -9,11 +9,11 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Cuts the byte stream of the client socket into messages: length and a magic number, both in the
- * machine's byte order, then so many bytes.
+ * The framing of the client socket: a length and a magic number, both in native byte order,
+ * followed by the body.
  */
 final class ClientFrames {
-    /** As in Heartbeat; who announces more is cut off before any of it is read. */
+    /** Heartbeat's limit. A client that announces more is disconnected before the body is read. */
     static final int BODY_BYTES_MAX = 256 * 1024;
 
     private static final int HEADER_BYTES = 8;
@@ -31,7 +31,7 @@ final class ClientFrames {
     /**
      * Reads the next body; empty at the end of the stream.
      *
-     * @throws ProtocolException when what comes is no frame, or ends within one
+     * @throws ProtocolException if the frame is invalid or truncated
      */
     static Optional<byte[]> read(ReadableByteChannel channel) throws IOException {
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.nativeOrder());
@@ -39,7 +39,7 @@ final class ClientFrames {
             if (header.position() == 0) {
                 return Optional.empty();
             }
-            throw new ProtocolException("it ended within a frame");
+            throw new ProtocolException("truncated frame");
         }
         int length = header.flip().getInt();
         if (header.getInt() != MAGIC) {
@@ -50,7 +50,7 @@ final class ClientFrames {
         }
         ByteBuffer body = ByteBuffer.allocate(length);
         if (!fill(channel, body)) {
-            throw new ProtocolException("it ended within a frame");
+            throw new ProtocolException("truncated frame");
         }
         return Optional.of(withoutNul(body.array()));
     }

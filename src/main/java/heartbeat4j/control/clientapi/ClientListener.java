@@ -2,21 +2,21 @@ package heartbeat4j.control.clientapi;
 
 /** Receives the events of client connections; called on their threads. */
 public interface ClientListener {
-    /** It hung up, and Heartbeat's word for that. */
+    /** Heartbeat's reason for a client that closed its connection. */
     String END = "EOF";
 
     void connected(ClientChannel line);
 
     /**
-     * A client said something; it is not heard further before this is answered.
+     * Receives a client's message. The next one is not delivered until this one is handled.
      *
-     * @param heard to be called once, when the next message may come
+     * @param heard must be called once, when the next message may be delivered
      */
     void said(ClientChannel line, ClientMessage message, Runnable heard);
 
-    /** A client has gone ({@link #END}), or was cut off for this reason. */
+    /** A client has disconnected ({@link #END}), or was disconnected for this reason. */
     void gone(ClientChannel line, String why);
 
-    /** Worth a line in the log, such as a client that was turned away. */
+    /** Logs a problem, such as a rejected client. */
     void complain(String text);
 }

@@ -21,7 +21,7 @@ public record ClientMessage(List<Field> fields) {
         fields = List.copyOf(fields);
     }
 
-    /** Names and values in turn. */
+    /** Creates a message from alternating names and values. */
     static ClientMessage of(String... namesAndValues) {
         List<Field> fields = new ArrayList<>();
         for (int i = 0; i < namesAndValues.length; i += 2) {
@@ -30,13 +30,13 @@ public record ClientMessage(List<Field> fields) {
         return new ClientMessage(fields);
     }
 
-    /** Either form is understood, with or without the final NUL. */
+    /** Accepts the classic and the netstring format, with or without the final NUL. */
     static Decoded<ClientMessage> read(byte[] body) {
         return PacketCodec.read(body)
                 .then(packet -> new Decoded.Accepted<>(new ClientMessage(packet.fields())));
     }
 
-    /** The body of a frame; empty when a field cannot be written in this form. */
+    /** The body of a frame; empty if a field cannot be written in this encoding. */
     Optional<byte[]> body(Encoding encoding) {
         return switch (PacketCodec.write(fields, encoding)) {
             case Encoded.Body(byte[] bytes) -> Optional.of(bytes);
@@ -44,7 +44,7 @@ public record ClientMessage(List<Field> fields) {
         };
     }
 
-    /** The first of that name; a field that is no text counts as missing. */
+    /** The first field of that name; empty if it is missing or not text. */
     public Optional<String> text(String name) {
         return field(name)
                 .flatMap(
@@ -65,7 +65,7 @@ public record ClientMessage(List<Field> fields) {
         return text("t").orElse("");
     }
 
-    /** The first field that is no text: the daemon can pass on texts only. */
+    /** The name of the first field that is not text; the daemon forwards only text fields. */
     Optional<String> binaryField() {
         return fields.stream()
                 .filter(field -> !(field.value() instanceof Field.Text))
@@ -83,7 +83,7 @@ public record ClientMessage(List<Field> fields) {
         return texts;
     }
 
-    /** The same with this text at the end, and no other of that name. */
+    /** A copy with this field at the end, replacing all fields of that name. */
     ClientMessage with(String name, String value) {
         List<Field> changed = new ArrayList<>(fields);
         changed.removeIf(field -> field.name().equals(name));

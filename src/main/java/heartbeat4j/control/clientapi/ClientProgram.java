@@ -31,7 +31,7 @@ final class ClientProgram {
         return line.credentials().pid();
     }
 
-    /** Counts the programs since the daemon started. */
+    /** The connection's sequence number since the daemon started. */
     int generation() {
         return generation;
     }
@@ -46,7 +46,7 @@ final class ClientProgram {
         return id;
     }
 
-    /** It may send messages; others are known by their process id only. */
+    /** Whether it has a name and may send messages; anonymous clients are identified by pid. */
     boolean named() {
         return named;
     }
@@ -64,7 +64,7 @@ final class ClientProgram {
         return signedOn && !onlyAsks && (filter & kind) != 0;
     }
 
-    /** Whether it may ask for more than news. */
+    /** Whether it may subscribe to more than the default events. */
     boolean mayOverhear() {
         return line.credentials().uid() == 0 && !onlyAsks;
     }

@@ -6,18 +6,18 @@ import java.util.function.Predicate;
 
 /** Authorises a sign-on, with Heartbeat's order of checks and its refusal texts. */
 final class ClientSignOn {
-    /** Ours: a program that promises to ask only, and gets no news. */
+    /** A heartbeat4j extension: marks a client that only sends queries and receives no events. */
     static final String ONLY_ASKS = "h4j_asks";
 
-    /** A longer name would overrun Heartbeat's own memory. */
+    /** A longer name would overflow a buffer in Heartbeat 3. */
     private static final int NAME_CHARACTERS_MAX = 31;
 
     private ClientSignOn() {}
 
     /**
-     * Notes in the client who it is; returns why it may not sign on, if not.
+     * Records the client's identity, and returns the refusal text if it may not sign on.
      *
-     * @param taken whether somebody is signed on under that name
+     * @param taken whether a name is already in use
      */
     static Optional<String> judge(
             ClientProgram client,

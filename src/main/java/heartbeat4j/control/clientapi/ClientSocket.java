@@ -19,14 +19,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
 /**
- * Listens on Heartbeat's client API socket, and splits each client's bytes into messages. Everybody
- * may connect; who may sign on is judged behind it.
+ * Listens on Heartbeat's client API socket, and splits each client's bytes into messages. Any user
+ * may connect; authorization happens at sign-on.
  */
 public final class ClientSocket implements AutoCloseable {
-    /** For one more, another one has to leave, and this is said: see {@link ConnectionSlot}. */
+    /** When reached, a new client evicts another, which is logged: see {@link ConnectionSlot}. */
     static final int CLIENTS_MAX = 128;
 
-    /** Who has not signed on by then is disconnected, so that idlers cannot keep others out. */
+    /** A client must sign on within this time, so that idle connections cannot block others. */
     static final Duration SIGN_ON_LIMIT = Duration.ofSeconds(10);
 
     private final UnixListener listener;
@@ -74,7 +74,7 @@ public final class ClientSocket implements AutoCloseable {
         }
     }
 
-    /** Lets a program in that is not at the socket itself; it is judged like all others. */
+    /** Connects a command that runs inside the daemon; it is authorized like any other client. */
     public ClientConnection.SignOn signOn(ClientCredentials program) throws IOException {
         InProcessChannel.Ends ends = InProcessChannel.open();
         if (hasRoom()) {
@@ -117,7 +117,7 @@ public final class ClientSocket implements AutoCloseable {
         lines.add(line);
         Thread.ofPlatform().daemon().name("client write").start(line::write);
         Thread.ofPlatform().daemon().name("client read").start(() -> read(channel, line));
-        Thread.ofPlatform().daemon().name("client patience").start(() -> awaitSignOn(line));
+        Thread.ofPlatform().daemon().name("client sign-on").start(() -> awaitSignOn(line));
     }
 
     private void awaitSignOn(ClientChannel line) {
@@ -148,7 +148,7 @@ public final class ClientSocket implements AutoCloseable {
         } catch (ProtocolException e) {
             why = e.getMessage();
         } catch (IOException e) {
-            // It ended with something unread, or we have disconnected it: as good as an end.
+            // A connection reset, or a close by the daemon: treat both as end of stream.
             why = ClientListener.END;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -159,7 +159,7 @@ public final class ClientSocket implements AutoCloseable {
         }
     }
 
-    /** Disconnects everybody and removes the socket file. */
+    /** Disconnects all clients and removes the socket file. */
     @Override
     public void close() throws IOException {
         listener.close();

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Heartbeat's named pipe, by which scripts hand messages to the daemon. One thread reads the pipe,
- * one cuts messages; when both are behind, the writers wait.
+ * Heartbeat's named pipe, through which scripts send messages to the daemon. One thread reads the
+ * pipe and another parses messages; if they fall behind, writers block.
  */
 public final class Fifo implements AutoCloseable {
     private static final int LINE_BYTES_MAX = 8192;
@@ -32,7 +32,7 @@ public final class Fifo implements AutoCloseable {
     private static final int FILE_TYPE = 0170000;
     private static final int FILE_TYPE_FIFO = 0010000;
 
-    /** A message whose end has not come is taken as it is after this long, as Heartbeat does. */
+    /** An unterminated message is accepted after this idle time, as in Heartbeat. */
     private static final Duration QUIET = Duration.ofSeconds(1);
 
     private static final ByteBuffer CLOSED = ByteBuffer.allocate(0);
@@ -52,7 +52,7 @@ public final class Fifo implements AutoCloseable {
     }
 
     /**
-     * Makes the pipe where there is none and begins to read.
+     * Creates the pipe if necessary and starts reading.
      *
      * @param messages gets the fields of each message, in order and repeats included
      * @param complaints gets the reason of each discarded message
@@ -61,7 +61,7 @@ public final class Fifo implements AutoCloseable {
             Path path, Consumer<List<Message.Text>> messages, Consumer<String> complaints) {
         try {
             createPipe(path);
-            // Read-write: with a writer of its own the pipe never comes to its end.
+            // Opened read-write, so that the pipe always has a writer and never reports EOF.
             FileChannel pipe =
                     FileChannel.open(
                             path,
@@ -81,7 +81,7 @@ public final class Fifo implements AutoCloseable {
         Files.createDirectories(path.toAbsolutePath().getParent());
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS) && !isPipe(path)) {
             if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-                throw new IOException("it is a folder; remove it");
+                throw new IOException("it is a directory; remove it");
             }
             // A script that wrote while no daemon had made the pipe left a plain file.
             Files.delete(path);
@@ -189,7 +189,7 @@ public final class Fifo implements AutoCloseable {
         }
     }
 
-    /** Any byte is kept as it is: names and values belong to the scripts. */
+    /** Uses ISO-8859-1 to preserve every byte, since the scripts choose the encoding. */
     private static LineBuffer newLines() {
         return new LineBuffer(LINE_BYTES_MAX, StandardCharsets.ISO_8859_1);
     }

@@ -9,11 +9,11 @@ import java.util.function.Consumer;
 
 /**
  * Reads the messages that scripts write: {@code name=value} lines between {@code >>>} and {@code
- * <<<}. What stands outside is skipped, as Heartbeat does.
+ * <<<}. Text outside the markers is skipped, as in Heartbeat.
  *
- * <p>Heartbeat's shell function writes a marker, the lines, and a marker in three goes, so that two
- * scripts at the same moment mix theirs; Heartbeat loses both messages then. Each script's lines
- * still come in one go and begin with the type, which is enough to tell the messages apart.
+ * <p>Heartbeat's shell function writes the start marker, the lines and the end marker separately,
+ * so concurrent scripts can interleave; Heartbeat then loses both messages. Each script's lines
+ * still arrive in one write and begin with the type, which is enough to separate the messages.
  */
 final class FifoParser {
     /** A message of more lines or characters is discarded, up to the next {@code >>>}. */
@@ -21,7 +21,7 @@ final class FifoParser {
 
     static final int CHARACTERS_MAX = 64 * 1024;
 
-    /** What came of the text between two markers. */
+    /** The result of parsing the text between two markers. */
     sealed interface Parsed {
         record Taken(List<Message.Text> fields) implements Parsed {
             public Taken {
@@ -59,7 +59,7 @@ final class FifoParser {
         }
         String name = line.substring(0, equals);
         if (name.equals("t") && typed && open > 1) {
-            // The lines of another script: those so far are whole.
+            // Another script's message begins, so the fields so far are complete.
             result.accept(take());
         }
         characters += line.length();
@@ -73,7 +73,7 @@ final class FifoParser {
         }
     }
 
-    /** Whose end it is does not matter: the lines so far are those of whole messages. */
+    /** Handles an end marker. Whichever script wrote it, the fields so far are complete. */
     private void finish(Consumer<Parsed> result) {
         if (!fields.isEmpty() || (open == 1 && !taken)) {
             result.accept(take());
@@ -82,12 +82,12 @@ final class FifoParser {
         taken &= open > 0;
     }
 
-    /** A message has begun and its end has not come. */
+    /** Whether a message has started but not ended. */
     boolean unfinished() {
         return open > 0;
     }
 
-    /** Ends the message where it stands, since nothing more came. */
+    /** Ends an unterminated message after a timeout. */
     Optional<Parsed> end() {
         Optional<Parsed> last =
                 open == 0 || (fields.isEmpty() && taken) ? Optional.empty() : Optional.of(take());

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /** Runs commands inside the daemon, so that their callers need not start a JVM. */
 public interface InProcessCommands {
-    /** What the caller's own process would have asked; its rights are those of the caller. */
+    /** The daemon as a command sees it, with the permissions of the calling process. */
     interface Daemon extends DaemonEndpoint {
         /** Signs on as a client program. */
         ClientConnection.SignOn signOn();
@@ -19,8 +19,8 @@ public interface InProcessCommands {
     /**
      * Runs on the thread of one client.
      *
-     * @return the exit code, then each line that it printed, after "1" for standard output or "2"
-     *     for standard error. Empty when the caller has to run it itself; then nothing was done
+     * @return the exit code, then each output line, prefixed with "1" for standard output or "2"
+     *     for standard error. Empty if nothing was done and the caller must run the command itself
      */
     Optional<List<String>> run(CommandInvocation call, Daemon daemon);
 }

@@ -26,7 +26,7 @@ final class AddressJson {
     static StatusDocument.Address readAddress(JsonObject json) {
         return new StatusDocument.Address(
                 json.get("address").getAsString(),
-                // A daemon that was started from an older version does not tell.
+                // An older daemon omits the key.
                 json.has("group") ? json.get("group").getAsString() : "",
                 json.get("on").getAsString(),
                 json.get("state").getAsString(),

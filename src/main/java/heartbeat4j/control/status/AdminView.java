@@ -18,7 +18,7 @@ public record AdminView(
         boolean probing,
         List<Transition> transitions,
         boolean transitionsComplete) {
-    /** Also from an observer, and from a daemon of an earlier release. */
+    /** No settings; also used for an observer and for a daemon of an earlier release. */
     public static final AdminView NONE = of(AdminStatus.NONE);
 
     /**

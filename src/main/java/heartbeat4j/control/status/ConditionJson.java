@@ -28,7 +28,7 @@ final class ConditionJson {
         return json;
     }
 
-    /** Older daemons say nothing of it, or less. */
+    /** Older daemons omit the object or some of its keys. */
     static Status.Condition read(JsonObject json) {
         if (json == null) {
             return Status.Condition.WELL;

@@ -33,7 +33,7 @@ final class DuplicateAddressRisk {
                 ? new StatusDocument.Overlap(
                         overlap.when(),
                         OptionalLong.empty(),
-                        "the resource script of %s gives it no lease".formatted(unleased))
+                        "the resource script of %s does not set a lease".formatted(unleased))
                 : overlap;
     }
 }

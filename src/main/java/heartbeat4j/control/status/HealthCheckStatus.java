@@ -13,16 +13,15 @@ import java.util.OptionalLong;
 /**
  * The state of one local health check.
  *
- * @param good absent before the first answer
- * @param sinceMillis for so long it has been that
- * @param row so many answers in a row spoke against that; at {@code fall} or {@code rise} it
- *     changes
- * @param weight so many points worse is the node while it is bad; absent: it is unfit
- * @param groups that need it; empty: all
- * @param words the last answer, for people; may be empty
- * @param answeredMillis how long ago that was
- * @param nextMillis in that time it is looked at again; absent while that is under way, and where
- *     it is not known
+ * @param good whether the check is passing; absent before the first result
+ * @param sinceMillis how long it has been in that state
+ * @param row the number of consecutive results that contradict the state, which changes at {@code
+ *     fall} or {@code rise}
+ * @param weight the node's penalty while the check fails; if absent, the node is unhealthy then
+ * @param groups the groups that depend on the check; empty means all
+ * @param words the last result as text; may be empty
+ * @param answeredMillis the age of the last result
+ * @param nextMillis the time until the next run; absent while it is running or if unknown
  */
 public record HealthCheckStatus(
         String name,
@@ -68,18 +67,18 @@ public record HealthCheckStatus(
         return good.equals(Optional.of(false));
     }
 
-    /** In a word. */
+    /** The state as {@code ha status} shows it. */
     public String state() {
-        return good.map(it -> it ? "good" : "bad").orElse("unknown");
+        return good.map(it -> it ? "passing" : "failing").orElse("unknown");
     }
 
-    /** The last answer, and how far it is from being believed. */
+    /** The last result, and the progress towards a state change. */
     public String answer() {
         String said = words.isEmpty() ? (answeredMillis.isEmpty() ? "none yet" : "-") : words;
         boolean turns = row > 0 && good.isPresent();
         return turns
                 ? "%s (%s %d of %d times)"
-                        .formatted(said, bad() ? "good" : "bad", row, bad() ? rise : fall)
+                        .formatted(said, bad() ? "passed" : "failed", row, bad() ? rise : fall)
                 : said;
     }
 }

@@ -6,8 +6,8 @@ import java.util.OptionalLong;
  * The last notify command that ran for a group.
  *
  * @param role MASTER, BACKUP, FAULT or STOP
- * @param outcome how it ended: the exit code, and what it said last; empty while it runs
- * @param endedMillis how long ago that was; absent while it runs
+ * @param outcome the exit code and the last output; empty while it runs
+ * @param endedMillis how long ago it ended; absent while it runs
  */
 public record NotifyStatus(
         String group,

@@ -7,11 +7,11 @@ import java.util.OptionalLong;
 /**
  * A node whose groups are not taken over until it has been fenced.
  *
- * @param device that should do it, or the node that has it
- * @param attempt the number of the present attempt, or of the next one
- * @param lastFailure why the one before failed; empty at the first
- * @param nextMillis in that time the next attempt begins; absent while one is under way
- * @param waitsFor what the next attempt waits for, a clause; may be empty
+ * @param device the fence device, or the node that has it
+ * @param attempt the number of the current or next attempt
+ * @param lastFailure why the previous attempt failed; empty for the first
+ * @param nextMillis the time until the next attempt; absent while one is in progress
+ * @param waitsFor a clause that explains what delays the next attempt; may be empty
  */
 public record PendingFence(
         String node,
@@ -30,7 +30,7 @@ public record PendingFence(
                 fence.waitsFor());
     }
 
-    /** How it stands, a sentence without its end. */
+    /** Describes the progress, without a final full stop. */
     public String words() {
         String stands =
                 nextMillis.isPresent()
@@ -39,7 +39,7 @@ public record PendingFence(
                                         attempt,
                                         nextMillis.getAsLong() / 1000,
                                         nextMillis.getAsLong() % 1000 / 100)
-                        : "attempt %d is under way".formatted(attempt);
+                        : "attempt %d in progress".formatted(attempt);
         return stands
                 + (waitsFor.isEmpty() ? "" : ", as " + waitsFor)
                 + (lastFailure.isEmpty() ? "" : "; the last one failed: " + lastFailure);

@@ -28,19 +28,19 @@ import java.util.function.Function;
  *
  * @param holdings none, local, foreign or all; what {@code cl_status rscstatus} says when settled
  * @param nodes cluster members and ping nodes in ha.cf order
- * @param pings how many ping nodes answer here and at the other node, a sentence; may be empty
- * @param quorum present among more than two nodes
- * @param parameters the ha.cf directives in force, values as written
- * @param balancer present where a load balancer runs
- * @param overlaps for how long two nodes can have one address, by kind of failure
- * @param fences the resets of nodes that are waited for
- * @param checks what this node watches on itself
- * @param notified for each group, the last command that was told what this node is for it
+ * @param pings a sentence on how many ping nodes this node and the peer reach; may be empty
+ * @param quorum present in a cluster of more than two nodes
+ * @param parameters the effective ha.cf directives, with values as written
+ * @param balancer present if a load balancer is running
+ * @param overlaps how long two nodes can hold the same virtual IP, by kind of failure
+ * @param fences the pending fencing operations
+ * @param checks this node's health checks
+ * @param notified the last notify command of each group
  * @param admin maintenance, standby and disabled groups
- * @param addresses the floating addresses that this host has
- * @param dropped packets that were dropped unread since the start, by reason
- * @param ignored messages of members that were not acted on in this life, by reason
- * @param observed present when it comes from an observer, which takes no part itself
+ * @param addresses the virtual IPs on this host
+ * @param dropped counts of packets dropped since startup, by reason
+ * @param ignored counts of members' messages ignored in this generation, by reason
+ * @param observed present in the status of an observer
  */
 public record StatusDocument(
         String version,
@@ -92,8 +92,9 @@ public record StatusDocument(
      *
      * @param type normal or ping
      * @param state init, up, active, ping or dead
-     * @param silentMillis since its last heartbeat; absent when never heard and for this node
-     * @param version of a peer's program, once that is known
+     * @param silentMillis the time since its last heartbeat; absent if none was received, and for
+     *     this node
+     * @param version a peer's software version, once known
      */
     public record Node(
             String name,
@@ -120,8 +121,8 @@ public record StatusDocument(
     /**
      * A resource group as this node sees it; the state is a word such as running.
      *
-     * @param standing absent beside a node that speaks of sides only
-     * @param wanted absent while no node would take it, and from an older daemon
+     * @param standing absent if a peer reports only local and foreign resource sets
+     * @param wanted absent while no node is eligible, and from an older daemon
      */
     public record GroupView(
             String name,
@@ -137,20 +138,20 @@ public record StatusDocument(
         }
     }
 
-    /** Who owns a group by the votes of a majority, and what this node is about to do with it. */
+    /** A group's owners by majority vote, and what this node is about to do with the group. */
     public record Standing(List<String> owners, String words) {
         public Standing {
             owners = List.copyOf(owners);
         }
     }
 
-    /** Where the rules want a group, and why. */
+    /** The node on which a group should run, and why. */
     public record Wanted(String node, String because) {}
 
-    /** Whether a majority hears this node, and the figures in words. */
+    /** Whether this node has quorum, and the vote counts as text. */
     public record Quorum(boolean present, String words) {}
 
-    /** One resource and what its script last said. */
+    /** A resource and the result of the last run of its script. */
     public record ResourceView(String text, String lastRun) {
         /** Its last status call could not determine its state. */
         public boolean unknown() {
@@ -158,10 +159,10 @@ public record StatusDocument(
         }
     }
 
-    /** What was decided how long ago, and why. */
+    /** A past decision with its age and reason. */
     public record Decision(long agoMillis, String what, String because) {}
 
-    /** What one link has carried, by the counters' names. */
+    /** The traffic counters of one link, by name. */
     public record Counters(String link, SortedMap<String, Long> values) {
         public Counters {
             values = new TreeMap<>(values);
@@ -169,18 +170,18 @@ public record StatusDocument(
     }
 
     /**
-     * What ha.cf puts beside the daemon: the watchdog, the stonith device, a respawned program.
+     * An auxiliary component from ha.cf: the watchdog, the fence device or a respawned program.
      *
-     * @param name its line of ha.cf, without secrets
-     * @param attention an operator should look at it
+     * @param name its ha.cf line, without secrets
+     * @param attention whether it needs an operator's attention
      */
     public record Helper(String name, String state, String reason, boolean attention) {}
 
     /**
-     * The load balancer in few words.
+     * A summary of the load balancer.
      *
-     * @param idle services that no server of theirs serves
-     * @param problems what else needs an operator
+     * @param idle the virtual services without an available real server
+     * @param problems other problems that need attention
      * @param notes facts that are not problems
      */
     public record Balancer(
@@ -193,7 +194,7 @@ public record StatusDocument(
     }
 
     /**
-     * For how long two nodes can have one address.
+     * How long two nodes can hold the same virtual IP.
      *
      * @param when the kind of failure
      * @param atMostMillis absent: as long as the failure lasts
@@ -201,13 +202,13 @@ public record StatusDocument(
     public record Overlap(String when, OptionalLong atMostMillis, String because) {}
 
     /**
-     * A floating address that this host has, and whether its neighbours know.
+     * A virtual IP on this host, and the state of its announcement.
      *
      * @param on the interface; empty while it is on none
      * @param state starting, announced, confirmed, not confirmed, not announced, conflict, missing
      *     or here
-     * @param attention an operator should look at it
-     * @param lease absent where its script does not tell what it does
+     * @param attention whether it needs an operator's attention
+     * @param lease absent if its script does not report how it manages the address
      */
     public record Address(
             String address,
@@ -219,18 +220,18 @@ public record StatusDocument(
             Optional<Lease> lease) {}
 
     /**
-     * How an address is kept.
+     * The lease of a virtual IP.
      *
-     * @param seconds it lives so long without a refresh; absent: until its script removes it
-     * @param refreshedMillis how long ago it was refreshed last
-     * @param lost how often it went without its script, and was put back
+     * @param seconds its lifetime without renewal; if absent, it stays until its script removes it
+     * @param refreshedMillis the time since the last renewal
+     * @param lost how often the address disappeared and was restored
      */
     public record Lease(OptionalInt seconds, Optional<Long> refreshedMillis, long lost) {}
 
     /**
-     * What an observer adds.
+     * The part of the status that only an observer reports.
      *
-     * @param differences what the cluster does otherwise now than heartbeat4j would
+     * @param differences where the cluster currently differs from what heartbeat4j would do
      * @param wanted by group, the node on which heartbeat4j would run it; absent while it would
      *     wait or cannot know
      */
@@ -242,9 +243,9 @@ public record StatusDocument(
     }
 
     /**
-     * What the daemon adds to what the core knows.
+     * The status values that come from the daemon rather than the core.
      *
-     * @param nextLooks in so many milliseconds a check is looked at again
+     * @param nextLooks the milliseconds until a health check runs again
      */
     public record Surroundings(
             String version,
@@ -296,7 +297,7 @@ public record StatusDocument(
                 Optional.empty());
     }
 
-    /** What an observer on that host knows; none of the nodes is itself. */
+    /** The status of an observer on that host; no node is marked as self. */
     public static StatusDocument of(
             String host, Observation seen, Moment now, Surroundings daemon) {
         SortedMap<String, String> wanted = new TreeMap<>();
@@ -393,12 +394,12 @@ public record StatusDocument(
         return value.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Names are folded, as Heartbeat does: an operator may write them in capitals. */
+    /** Finds a node by name, ignoring case as Heartbeat does. */
     public Optional<Node> node(String name) {
         return nodes.stream().filter(node -> node.name().equalsIgnoreCase(name)).findFirst();
     }
 
-    /** By its name, or by a resource, address or script that no other group has. */
+    /** Finds a group by its name, or by a resource, address or script unique to it. */
     public Optional<GroupView> group(String name) {
         List<Group> lines = groups.stream().map(StatusDocument::line).toList();
         List<Group> found = GroupFinder.matches(lines, name);
@@ -417,18 +418,18 @@ public record StatusDocument(
                 resources.isEmpty() ? List.of(Resource.parse(group.name())) : resources);
     }
 
-    /** It is disabled, and maintenance does not postpone that. */
+    /** Whether the group is disabled and maintenance does not postpone that. */
     public boolean disabled(GroupView group) {
         return admin.disabled().contains(group.name()) && !admin.unmanaged().contains(group.name());
     }
 
-    /** Who runs a group, as far as this node knows, in ha.cf order; more than one is a split. */
+    /** The nodes known to run a group, in ha.cf order; more than one means split brain. */
     public List<String> owners(GroupView group) {
         if (disabled(group)) {
             return List.of();
         }
         if (group.standing().isPresent()) {
-            // One of two nodes that owns what does not run there is not said to run it.
+            // With two nodes, this node counts only if the group is actually running here.
             boolean here = quorum.isPresent() || group.state().equals("running");
             return group.standing().get().owners().stream()
                     .filter(owner -> here || !owner.equals(self))
@@ -452,7 +453,7 @@ public record StatusDocument(
                         .isPresent();
     }
 
-    /** Last first. */
+    /** The most recent decisions, newest first. */
     public List<Decision> newestDecisions(int most) {
         return decisions.stream()
                 .sorted(Comparator.comparingLong(Decision::agoMillis))

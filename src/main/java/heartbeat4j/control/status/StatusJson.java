@@ -20,12 +20,12 @@ import java.util.function.Function;
  * commands start sooner, and the format changes only on purpose.
  */
 public final class StatusJson {
-    /** Grows when a field changes its meaning or goes; new fields leave it. */
+    /** Incremented when a key is removed or changes its meaning, but not when one is added. */
     public static final int SCHEMA = 1;
 
     private StatusJson() {}
 
-    /** A status, or why the text is none. */
+    /** A parsed status, or the reason why the text is invalid. */
     public sealed interface Read {
         record Understood(StatusDocument document) implements Read {}
 
@@ -59,7 +59,7 @@ public final class StatusJson {
         json.add("condition", ConditionJson.write(document.condition()));
         json.add("fences", array(document.fences(), FenceJson::write));
         json.add("addresses", array(document.addresses(), AddressJson::write));
-        // Where scripts have looked for them before the two lists became one.
+        // Kept for scripts that read this key from before the two lists were merged.
         json.add("leases", array(kept(document), AddressJson::write));
         json.add("checks", array(document.checks(), HealthJson::write));
         json.add("notified", array(document.notified(), HealthJson::write));
@@ -224,7 +224,7 @@ public final class StatusJson {
             return schema == SCHEMA
                     ? new Read.Understood(document(json))
                     : new Read.Misunderstood(
-                            "the daemon speaks status schema "
+                            "the daemon uses status schema "
                                     + schema
                                     + ", this command "
                                     + SCHEMA
@@ -234,7 +234,7 @@ public final class StatusJson {
                 | NullPointerException
                 | UnsupportedOperationException
                 | NumberFormatException e) {
-            return new Read.Misunderstood("not a status: " + e.getMessage());
+            return new Read.Misunderstood("invalid status from the daemon: " + e.getMessage());
         }
     }
 
