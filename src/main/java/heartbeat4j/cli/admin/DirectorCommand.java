@@ -13,6 +13,7 @@ import heartbeat4j.control.DaemonEndpoint;
 import heartbeat4j.control.RuntimePaths;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -145,11 +146,7 @@ public final class DirectorCommand implements Callable<Integer> {
 
     /** A subcommand whose effect can expire. */
     abstract static class ForSomeTime extends OneServer {
-        @Option(
-                names = "--for",
-                paramLabel = "TIME",
-                description = "As 90s, 30m or 8h; without it until \"ready\" is said.")
-        String time = "";
+        @Mixin ExpiryOption expiry;
     }
 
     /** {@code ha director drain}: no new connections for a server. */
@@ -160,7 +157,7 @@ public final class DirectorCommand implements Callable<Integer> {
     static final class Drain extends ForSomeTime {
         @Override
         public Integer call() {
-            return RequestSender.give(spec, OperatorRequest.weigh(server, 0, time));
+            return RequestSender.give(spec, OperatorRequest.weigh(server, 0, expiry.time()));
         }
     }
 
@@ -175,7 +172,7 @@ public final class DirectorCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            return RequestSender.give(spec, OperatorRequest.weigh(server, weight, time));
+            return RequestSender.give(spec, OperatorRequest.weigh(server, weight, expiry.time()));
         }
     }
 

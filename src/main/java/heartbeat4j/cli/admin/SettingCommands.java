@@ -24,7 +24,6 @@ import java.util.function.Function;
 
 /** The {@code ha} commands that switch maintenance, standby and disabled groups on and off. */
 public final class SettingCommands {
-    private static final String FOR = "End it after this time, such as 90s, 30m, 2h or 1d.";
     private static final String GROUP = "Group name, or a resource unique to the group.";
     private static final String NODE = "Node name (default: this node).";
 
@@ -114,17 +113,20 @@ public final class SettingCommands {
                 description = "End maintenance: probe the resources, then manage them again.")
         private boolean off;
 
-        @Option(names = "--for", paramLabel = "TIME", description = FOR)
-        private String time = "";
+        @Mixin private ExpiryOption expiry;
 
         @Override
         public Integer call() {
-            if (off && !time.isEmpty()) {
+            if (off && !expiry.time().isEmpty()) {
                 throw new ParameterException(
                         spec.commandLine(), "--off and --for exclude each other");
             }
             return set(
-                    "maintenance", group, !off, time, _ -> off ? this::notRunning : WaitGoals.NONE);
+                    "maintenance",
+                    group,
+                    !off,
+                    expiry.time(),
+                    _ -> off ? this::notRunning : WaitGoals.NONE);
         }
 
         private Optional<GroupView> notRunning(StatusDocument status) {
@@ -166,12 +168,11 @@ public final class SettingCommands {
                 description = NODE)
         private String node = "";
 
-        @Option(names = "--for", paramLabel = "TIME", description = FOR)
-        private String time = "";
+        @Mixin private ExpiryOption expiry;
 
         @Override
         public Integer call() {
-            return set("standby", node, true, time, this::goal);
+            return set("standby", node, true, expiry.time(), this::goal);
         }
 
         private Goal goal(StatusDocument before) {
@@ -246,8 +247,7 @@ public final class SettingCommands {
                 description = GROUP)
         private String group;
 
-        @Option(names = "--for", paramLabel = "TIME", description = FOR)
-        private String time = "";
+        @Mixin private ExpiryOption expiry;
 
         @Override
         public Integer call() {
@@ -255,7 +255,7 @@ public final class SettingCommands {
                     "disabled",
                     group,
                     true,
-                    time,
+                    expiry.time(),
                     it -> WaitGoals.stopped(WaitGoals.named(it, group)));
         }
     }
