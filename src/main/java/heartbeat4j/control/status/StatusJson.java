@@ -16,8 +16,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Writes a status as one line of JSON and reads it back, field by field: without reflection the
- * commands start sooner, and the format changes only on purpose.
+ * Writes a status as one line of JSON and reads it back, field by field, so that the format changes
+ * only on purpose. Gson's record binding is not used: its first write takes about 40 ms of CPU on
+ * the event loop instead of 5, and its first read 90 ms instead of 3, even with an AOT cache.
  */
 public final class StatusJson {
     /** Incremented when a key is removed or changes its meaning, but not when one is added. */
