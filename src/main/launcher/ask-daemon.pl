@@ -27,7 +27,7 @@ my $call = join "\t", 'call', $name, $called, $date, $coloured, $dated, @argumen
 return if length $call > 1000 || $call =~ /[^ -~\t]/ || grep /\t/, @ARGV;
 
 local $SIG{ALRM} = sub {
-    print STDERR "$who: heartbeat runs but gave no answer within 5 s\n" if $name ne 'cl_status';
+    print STDERR "$who: the daemon did not respond within 5 s\n" if $name ne 'cl_status';
     exit 12;
 };
 local $SIG{PIPE} = 'IGNORE';
@@ -48,7 +48,7 @@ return if !$runs || $answer =~ /^(refused|error): /;
 if ($answer !~ /^ok\n(\d+)\n(.*)\n\z/s) {
     # It has just ended. A question may be asked again, an order may not.
     return if $name eq 'cl_status' || $first eq 'status';
-    print STDERR "$who: the daemon hung up without an answer\n";
+    print STDERR "$who: the daemon closed the connection without a response\n";
     exit 1;
 }
 my ($code, $lines) = ($1, $2);

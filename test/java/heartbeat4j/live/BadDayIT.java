@@ -139,7 +139,7 @@ class BadDayIT {
         try (Sandbox sandbox = new Sandbox()) {
             sandbox.folder("lib/fifo");
 
-            refused(sandbox, 1, "lib/fifo: it is a folder; remove it");
+            refused(sandbox, 1, "lib/fifo: it is a directory; remove it");
             assertEquals(
                     List.of("lib/fifo", "lib/hb_generation", "lib/hb_uuid"), sandbox.leftBehind());
         }

@@ -301,7 +301,7 @@ class DirectorIT {
             lab.await("web2 serves", () -> page(lab, other).equals("web2"));
             String view = bob.command("ha", "director").text();
             assertTrue(view.contains("/etc/ha.d/b.cf: active here"), view);
-            assertTrue(view.contains("/etc/ha.d/ldirectord.cf: stands by here"), view);
+            assertTrue(view.contains("/etc/ha.d/ldirectord.cf: standby here"), view);
 
             bob.powerCut();
 
@@ -355,7 +355,7 @@ class DirectorIT {
                 "one that returns learns what was said meanwhile",
                 () -> {
                     String view = alice.command("ha", "director").text();
-                    return view.contains("stands by here") && !view.contains("drained");
+                    return view.contains("standby here") && !view.contains("drained");
                 });
     }
 

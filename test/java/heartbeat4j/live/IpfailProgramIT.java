@@ -102,7 +102,7 @@ class IpfailProgramIT {
 
             cluster.lab.await(
                     "the refusal is logged",
-                    () -> ours.log("ha-log").contains("does the work of ipfail itself"));
+                    () -> ours.log("ha-log").contains("ipfail is built into heartbeat"));
             assertTrue(
                     ours.log("ha-log").contains("duplicate add request"), cluster.lab::diagnostics);
             cluster.lab.await(

@@ -18,8 +18,8 @@ import java.util.concurrent.Callable;
         description = {
             "Confirm that a node is powered off when its fence device cannot.",
             "This node then takes over its groups immediately. First verify that the node is off,"
-                    + " or disconnect its power: otherwise services run on both nodes and can corrupt"
-                    + " data on shared storage."
+                    + " or disconnect its power: otherwise services run on both nodes and can"
+                    + " corrupt data on shared storage."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
