@@ -46,7 +46,7 @@ class MoreThanTwoNodesTest {
         assertEquals(3, policy.nodes().size());
         assertEquals(List.of("primary", "secondary"), candidates(policy, 0));
         assertEquals(
-                List.of("haresources:1: \"third\" is a witness and owns nothing"),
+                List.of("haresources:1: \"third\" is a witness and cannot own resources"),
                 errors(checked("witness third\n", "third httpd\n")));
     }
 
@@ -55,7 +55,7 @@ class MoreThanTwoNodesTest {
         List<String> errors = errors(checked("witness secondary\n", "primary httpd\n"));
 
         assertEquals(1, errors.size(), errors.toString());
-        assertTrue(errors.getFirst().contains("a witness votes between two nodes or more"));
+        assertTrue(errors.getFirst().contains("a witness requires at least two nodes"));
     }
 
     @Test
@@ -77,8 +77,11 @@ class MoreThanTwoNodesTest {
                 Explanation.of(accepted(checked("node third\n", "third httpd\n"))).toString();
         String two = Explanation.of(accepted(checked("", "primary httpd\n"))).toString();
 
-        assertTrue(three.contains("only nodes that 2 of 3 members hear may own a group"), three);
-        assertTrue(two.contains("two nodes that do not hear each other both run everything"), two);
+        assertTrue(
+                three.contains(
+                        "a node may own a group only while 2 of 3 members receive its heartbeats"),
+                three);
+        assertTrue(two.contains("if the nodes lose contact, both run all groups"), two);
     }
 
     @Test
@@ -90,7 +93,7 @@ class MoreThanTwoNodesTest {
                                 "primary httpd\n"));
 
         assertTrue(
-                warnings.toString().contains("ipfail does nothing among more than two nodes"),
+                warnings.toString().contains("ipfail has no effect with more than two nodes"),
                 warnings.toString());
     }
 
@@ -116,7 +119,7 @@ class MoreThanTwoNodesTest {
         assertTrue(
                 Judged.warnings(checked("node third\n", lines))
                         .toString()
-                        .contains("1001 groups, but nodes vote on 1000 at most"));
+                        .contains("1001 groups exceed the voting limit of 1000"));
         assertTrue(
                 errors(checked("groups_move alone\n", lines))
                         .getFirst()

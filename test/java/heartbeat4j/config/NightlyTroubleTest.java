@@ -12,7 +12,7 @@ import java.util.List;
 class NightlyTroubleTest {
     private static final String WANTS = "/etc/systemd/system/multi-user.target.wants";
     private static final String STARTS =
-            "haresources:1: warning: \"httpd\" starts at boot too (%s), on every node; say"
+            "haresources:1: warning: \"httpd\" is also started at boot (%s); on every node, run"
                     + " \"systemctl disable httpd\"";
 
     private final FakeSurroundings host = new FakeSurroundings();
@@ -62,15 +62,16 @@ class NightlyTroubleTest {
 
         assertEquals(
                 List.of(
-                        "ha.cf: warning: everybody may write /etc/ha.d/ha.cf and so run anything as"
-                                + " root; say \"chmod o-w /etc/ha.d/ha.cf\"",
-                        "ha.cf:7: warning: everybody may write /bin/sleep and so run anything as"
-                                + " root; say \"chmod o-w /bin/sleep\"",
-                        "haresources: warning: group staff may write /etc/ha.d/haresources and so"
-                                + " run anything as root; say \"chmod g-w /etc/ha.d/haresources\"",
-                        "haresources:1: warning: /etc/ha.d/resource.d/httpd belongs to user joe,"
-                                + " who could run anything as root by it; say \"chown root"
-                                + " /etc/ha.d/resource.d/httpd\", or move the command to"
+                        "ha.cf: warning: every user can write to /etc/ha.d/ha.cf and thereby run"
+                                + " commands as root; run \"chmod o-w /etc/ha.d/ha.cf\"",
+                        "ha.cf:7: warning: every user can write to /bin/sleep and thereby run"
+                                + " commands as root; run \"chmod o-w /bin/sleep\"",
+                        "haresources: warning: group staff can write to /etc/ha.d/haresources"
+                                + " and thereby run commands as root; run \"chmod g-w"
+                                + " /etc/ha.d/haresources\"",
+                        "haresources:1: warning: /etc/ha.d/resource.d/httpd is owned by user"
+                                + " joe, who could use it to run commands as root; run \"chown"
+                                + " root /etc/ha.d/resource.d/httpd\", or move the command to"
                                 + " /usr/local/sbin"),
                 warnings("respawn root /bin/sleep 9\n"));
     }

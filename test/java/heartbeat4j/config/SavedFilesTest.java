@@ -78,7 +78,7 @@ class SavedFilesTest {
         List<String> resources = Judged.warnings(Judged.haresources("primary" + blank + "httpd\n"));
         List<String> keys = Judged.warnings(Judged.authkeys("auth 1\n1" + blank + "sha1 secret\n"));
 
-        String expected = ": warning: a blank of this line is a non-breaking one";
+        String expected = ": warning: the line contains a non-breaking space";
         assertTrue(resources.getFirst().startsWith("haresources:1" + expected), "" + resources);
         assertTrue(keys.getFirst().startsWith("authkeys:2" + expected), "" + keys);
     }

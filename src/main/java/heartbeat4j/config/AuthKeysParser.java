@@ -16,10 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * Reads authkeys. No message repeats a word of the file: any word may be a secret in the wrong
- * place.
- */
+/** Parses authkeys. Messages never quote the file, because any token may be a misplaced secret. */
 final class AuthKeysParser {
     private static final int KEY_LENGTH_SHORT = 16;
     private static final String SCANF_WHITE = " \t\n\r\f\u000b";
@@ -29,12 +26,12 @@ final class AuthKeysParser {
     private final Map<Integer, AuthKeys.Key> keys = new TreeMap<>();
     private boolean keyLineFailed;
 
-    /** Of the last auth line; negative before the first one. */
+    /** The key number of the last auth line; negative before the first one. */
     private int wanted = -1;
 
     private Place wantedAt;
 
-    /** The last key that stood behind an auth line naming it: it signs. */
+    /** The signing key: the last key that was defined below an auth line that selects it. */
     private int signing = -1;
 
     private AuthKeysParser(String file, Problems problems) {
@@ -71,14 +68,14 @@ final class AuthKeysParser {
         if (!number.present()) {
             place.error(
                     "this line starts with \"a\" but is not \"auth NUMBER\"; write for example"
-                            + " \"auth 1\", and put # in front of a remark");
+                            + " \"auth 1\", or start a comment with #");
             wantedAt = place;
             keyLineFailed = true;
             return;
         }
         if (SCANF_WHITE.indexOf(tail.charAt(0)) < 0) {
             place.note(
-                    "\"auth%d\" is understood as \"auth %d\"; a blank makes it clearer",
+                    "\"auth%d\" is read as \"auth %d\"; add the space",
                     number.value(), number.value());
         }
         wanted = number.value();
@@ -88,14 +85,14 @@ final class AuthKeysParser {
     private void keyLine(Place place, String line) {
         Int number = ValueParser.integer(line);
         if (line.contains("\u00c2\u00a0")) {
-            place.warn("a blank of this line is a non-breaking one, as on web pages; type it anew");
+            place.warn("the line contains a non-breaking space; replace it with a plain space");
         }
         List<String> words = split(number.tail());
         Method method = words.isEmpty() ? null : Method.named(words.getFirst()).orElse(null);
         if (!number.present()) {
             place.error(
-                    "neither \"auth NUMBER\" nor \"NUMBER METHOD KEY\"; write for example"
-                            + " \"1 sha1 SECRET\", and put # in front of a remark");
+                    "expected \"auth NUMBER\" or \"NUMBER METHOD KEY\"; write for example \"1"
+                            + " sha1 SECRET\", or start a comment with #");
         } else if (number.value() < 0 || number.value() > AuthKeys.NUMBER_MAX) {
             place.error(
                     "key number %d is not between 0 and %d", number.value(), AuthKeys.NUMBER_MAX);
@@ -105,7 +102,7 @@ final class AuthKeysParser {
                     number.value(), number.value());
         } else if (method == null) {
             place.error(
-                    "key %d has an unknown method%s; known are %s, in lower case",
+                    "key %d has an unknown method%s; valid methods are %s, in lower case",
                     number.value(), suggestion(words.getFirst()), methods());
         } else if (fits(place, number.value(), method, words)) {
             keep(place, number.value(), method, words);
@@ -133,7 +130,7 @@ final class AuthKeysParser {
     private static boolean fits(Place place, int number, Method method, List<String> words) {
         if (method == Method.CRC && words.size() > 1) {
             place.error(
-                    "key %d: crc takes no key, and a remark counts as one; remove what follows"
+                    "key %d: crc takes no key, and a comment is read as one; remove what follows"
                             + " crc",
                     number);
             return false;
@@ -158,8 +155,8 @@ final class AuthKeysParser {
         }
         if (words.size() > 2 && !words.get(2).startsWith("#")) {
             place.warn(
-                    "key %d has several words; only the first one is the key, and quotation"
-                            + " marks belong to it",
+                    "key %d has several words; only the first is used, including any quotation"
+                            + " marks",
                     number);
         }
         remarkOnStrength(place, number, method, secret);
@@ -168,17 +165,19 @@ final class AuthKeysParser {
     private static void remarkOnStrength(Place place, int number, Method method, String secret) {
         if (method == Method.CRC) {
             place.warn(
-                    "key %d: crc is a checksum; anybody on the network can forge messages. Use"
-                            + " sha1 with a secret, or sha256 where all nodes run heartbeat4j",
+                    "key %d: crc is only a checksum, so anyone on the network can forge"
+                            + " messages. Use sha1 with a secret, or sha256 where all nodes run"
+                            + " heartbeat4j",
                     number);
         } else if (secret.length() < KEY_LENGTH_SHORT) {
             place.note(
-                    "key %d is short and easily guessed; \"openssl rand -hex 20\" makes a good one",
+                    "key %d is short and easily guessed; generate one with \"openssl rand -hex"
+                            + " 20\"",
                     number);
         } else if (secret.chars().distinct().count() < 6) {
             place.note(
-                    "key %d repeats a few characters and is easily guessed; \"openssl rand -hex"
-                            + " 20\" makes a good one",
+                    "key %d repeats a few characters and is easily guessed; generate one with"
+                            + " \"openssl rand -hex 20\"",
                     number);
         }
     }
@@ -186,7 +185,7 @@ final class AuthKeysParser {
     private Optional<AuthKeys> finish() {
         if (wanted < 0) {
             if (!keyLineFailed) {
-                wantedAt.error("no line says which key signs; add \"auth NUMBER\" above the keys");
+                wantedAt.error("no signing key is selected; add \"auth NUMBER\" above the keys");
             }
             return Optional.empty();
         }
@@ -195,12 +194,13 @@ final class AuthKeysParser {
             return Optional.empty();
         }
         if (signing != wanted) {
-            wantedAt.warn("key %d is not defined below this line; key %d signs", wanted, signing);
+            wantedAt.warn(
+                    "key %d is not defined below this line; signing with key %d", wanted, signing);
         }
         AuthKeys.Key key = keys.get(signing);
         if (key.method() == Method.SHA256 || key.method() == Method.SHA512) {
             wantedAt.note(
-                    "Heartbeat 3 does not know %s; all nodes must run heartbeat4j",
+                    "Heartbeat 3 does not support %s; all nodes must run heartbeat4j",
                     key.method().word());
         }
         return Optional.of(new AuthKeys(signing, List.copyOf(new ArrayList<>(keys.values()))));

@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The texts of the three configuration files, one character for each byte; absent when there is no
- * such file.
+ * The contents of ha.cf, authkeys and haresources, with one character for each byte. A missing file
+ * is empty.
  */
 public record ConfigFiles(
         Optional<String> haCf, Optional<String> authkeys, Optional<String> haresources) {
@@ -40,12 +40,12 @@ public record ConfigFiles(
     private static final int WRITABLE_BY_OTHERS = 0022;
     private static final int PERMISSIONS = 07777;
 
-    /** Bytes as {@link ConfigFiles} wants them. */
+    /** Decodes file contents to the representation that {@link ConfigFiles} expects. */
     public static String text(byte[] bytes) {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
-    /** Judges all files in one run and reports every problem of all of them. */
+    /** Validates all three files in one pass and reports all their problems. */
     public ConfigResult check(HostFacts surroundings) {
         Problems problems = new Problems();
         ConfigDraft draft =
@@ -64,7 +64,7 @@ public record ConfigFiles(
         count(draft, groups.size(), problems.at(HARESOURCES, 0));
         HealthConfig health = HealthConfig.NONE;
         List<ResourceTimeout> timeouts = List.of();
-        // Names cannot be judged by a haresources that is itself wrong.
+        // Names in ha.cf cannot be resolved against an invalid haresources.
         if (!problems.failed(HARESOURCES)) {
             HealthTargets targets = new HealthTargets(draft, groups);
             health = targets.orders();
@@ -78,20 +78,20 @@ public record ConfigFiles(
                 problems.sorted());
     }
 
-    /** A heartbeat has room for so many groups; beyond that a group gets no votes. */
+    /** A heartbeat carries a limited number of groups; further groups get no votes. */
     private static void count(ConfigDraft draft, int groups, Problems.Place file) {
         if (groups <= OwnershipReport.WORDS_MAX) {
             return;
         }
         if (draft.nodes.size() > 2) {
             file.warn(
-                    "%d groups, but nodes vote on %d at most, and start no others; put"
-                            + " several resources into one line",
+                    "%d groups exceed the voting limit of %d, and the rest never start; combine"
+                            + " resources into fewer lines",
                     groups, OwnershipReport.WORDS_MAX);
         } else if ("alone".equals(draft.parameters.get("groups_move"))) {
             file.error(
-                    "%d groups, but at most %d can move alone; put several resources into one"
-                            + " line, or say groups_move together in ha.cf",
+                    "%d groups, but at most %d can move alone; combine resources into fewer"
+                            + " lines, or set \"groups_move together\" in ha.cf",
                     groups, OwnershipReport.WORDS_MAX);
         }
     }
@@ -102,7 +102,7 @@ public record ConfigFiles(
             return new NodeName(name);
         }
         problems.at(HA_CF, 0)
-                .error("this host's name %s cannot be a node's name", ConfigText.quoted(name));
+                .error("this host's name %s is not a valid node name", ConfigText.quoted(name));
         return new NodeName("localhost");
     }
 
@@ -115,20 +115,21 @@ public record ConfigFiles(
         } else if (!PlainText.of(text.get()).equals(text.get())) {
             problems.at(file, 0)
                     .note(
-                            "saved by another system (byte order mark, UTF-16 or old line ends):"
-                                    + " read all the same, but Heartbeat 3 would not");
+                            "the file has a byte order mark, UTF-16 encoding or CR line ends;"
+                                    + " heartbeat4j accepts that, but Heartbeat 3 does not");
         }
         return text.map(PlainText::of);
     }
 
-    /** Both files name programs that root runs. */
+    /** Checks the permissions of ha.cf or haresources, which name programs that root runs. */
     private static void rights(Problems problems, HostFacts host, String file) {
         SafeFiles.warn(host, problems.at(file, 0), host.folder() + "/" + file, false);
     }
 
     private static String purpose(String file) {
         return switch (file) {
-            case AUTHKEYS -> "it holds the keys with which nodes sign; root must own it, mode 600";
+            case AUTHKEYS ->
+                    "it holds the packet signing keys and must be owned by root with mode 600";
             case HARESOURCES -> "it lists the resources; an empty file means none";
             default -> "it lists the nodes and the links between them";
         };
@@ -144,25 +145,25 @@ public record ConfigFiles(
         return text.flatMap(t -> AuthKeysParser.parse(AUTHKEYS, t, problems));
     }
 
-    /** Whoever knows the keys, or can put his own there, commands the cluster. */
+    /** Anyone who can read or replace the keys controls the cluster. */
     private static void rights(Place place, HostFacts host, Entry file) {
         int mode = file.mode() & PERMISSIONS;
         boolean readable = (mode & READABLE_BY_OTHERS) != 0;
         if (readable || (mode & WRITABLE_BY_OTHERS) != 0) {
             place.error(
-                    "others may %s it (mode %o); run \"chmod 600 authkeys\" there",
+                    "other users can %s the file (mode %o); run \"chmod 600 authkeys\"",
                     readable ? "read" : "write", mode);
         }
         boolean own = host.user(host.runsAs()).filter(u -> u.id() == file.userId()).isPresent();
         if (file.userId() != 0 && !own) {
             place.error(
-                    "it belongs to user %s, who can read and change it; run \"chown root"
-                            + " authkeys\" there",
+                    "the file is owned by user %s, who can read and change the keys; run \"chown"
+                            + " root authkeys\"",
                     ConfigText.visible(file.owner()));
         }
     }
 
-    /** The file names only: the texts hold keys. */
+    /** Omits the contents, which include keys. */
     @Override
     public String toString() {
         return "ConfigFiles[" + HA_CF + ", " + AUTHKEYS + ", " + HARESOURCES + "]";

@@ -12,7 +12,7 @@ import java.util.List;
 public sealed interface ConfigResult {
     List<Problem> problems();
 
-    /** It can be used; the problems are warnings and notes. */
+    /** The configuration is usable; its problems are warnings and notes. */
     record Accepted(Configuration configuration, List<Problem> problems) implements ConfigResult {
         public Accepted {
             problems = List.copyOf(problems);
@@ -23,7 +23,7 @@ public sealed interface ConfigResult {
         }
     }
 
-    /** It cannot be used; at least one problem is an error. */
+    /** The configuration is unusable; at least one problem is an error. */
     record Rejected(List<Problem> problems) implements ConfigResult {
         public Rejected {
             problems = List.copyOf(problems);

@@ -42,7 +42,7 @@ import java.util.Set;
 
 /** Builds the {@link Configuration} from a draft that has no errors. */
 final class ConfigurationFactory {
-    /** Stands for "for ever": twelve days of one attempt a second. */
+    /** Stands for "unlimited": twelve days at one attempt per second. */
     static final int STOP_RETRIES_MAX = 1_000_000;
 
     private static final Map<String, ApiPermission> API_BUILT_IN = new LinkedHashMap<>();
@@ -183,7 +183,7 @@ final class ConfigurationFactory {
                 parameter("watchdog"));
     }
 
-    /** A line for a built-in client replaces its permission. */
+    /** An apiauth line for a built-in client replaces that client's default permission. */
     private Map<String, ApiPermission> apiauth() {
         Map<String, ApiPermission> all = new LinkedHashMap<>(API_BUILT_IN);
         all.putAll(draft.apiauth);
@@ -211,7 +211,7 @@ final class ConfigurationFactory {
                 stopFailure());
     }
 
-    /** As Heartbeat does it where something makes sure that the machine is off. */
+    /** Defaults to a reboot, as in Heartbeat, if a fence device or watchdog can enforce it. */
     private StopFailure stopFailure() {
         boolean surely = draft.fence.isPresent() || draft.occurred("watchdog");
         return parameter("on_stop_failure")
@@ -229,7 +229,7 @@ final class ConfigurationFactory {
                 orOff("announce_refresh", AddressRules.REFRESH_DEFAULT));
     }
 
-    /** A time of which the word off is another value. */
+    /** The duration of a directive that also accepts {@code off}; empty for off. */
     private Optional<Duration> orOff(String name, Duration usual) {
         if (parameter(name).filter("off"::equals).isPresent()) {
             return Optional.empty();

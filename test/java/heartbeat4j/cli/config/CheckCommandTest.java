@@ -58,10 +58,10 @@ class CheckCommandTest {
         assertEquals(0, exit, out.toString());
         String text = out.toString();
         assertTrue(text.startsWith("nodes: alice, bob; this node is alice"), text);
-        assertTrue(text.contains("deadtime 30 s (default): a node silent that long is dead"), text);
+        assertTrue(text.contains("deadtime 30 s (default): silence after which a node is"), text);
         assertTrue(text.contains("initdead 30 s (from deadtime)"), text);
         assertTrue(text.contains("auto_failback: off: a group stays"), text);
-        assertTrue(text.contains("group web belongs to alice: web"), text);
+        assertTrue(text.contains("group web prefers alice: web"), text);
         assertTrue(text.endsWith("valid: 0 errors, 0 warnings, 0 notes\n"), text);
         assertFalse(text.contains(SECRET));
     }

@@ -31,7 +31,7 @@ class CommandValidatorTest {
     private List<String> said(String command) {
         return Judged.all(Judged.HA_CF + "notify " + command + "\n", host).problems().stream()
                 .map(Problem::toString)
-                .filter(text -> !text.contains("Heartbeat 3 does not know"))
+                .filter(text -> !text.contains("Heartbeat 3 does not support"))
                 .map(text -> text.replace("ha.cf:7: ", "").replace("notify: ", ""))
                 .toList();
     }
@@ -49,12 +49,12 @@ class CommandValidatorTest {
 
         assertEquals(
                 List.of(
-                        "everybody may write /opt and so run anything as root; say \"chmod o-w"
-                                + " /opt\"",
-                        "everybody may write /opt/ha/check and so run anything as root; say \"chmod"
-                                + " o-w /opt/ha/check\"",
-                        "group staff may write /opt/ha and so run anything as root; say \"chmod g-w"
-                                + " /opt/ha\""),
+                        "every user can write to /opt and thereby run commands as root; run"
+                                + " \"chmod o-w /opt\"",
+                        "every user can write to /opt/ha/check and thereby run commands as root;"
+                                + " run \"chmod o-w /opt/ha/check\"",
+                        "group staff can write to /opt/ha and thereby run commands as root; run"
+                                + " \"chmod g-w /opt/ha\""),
                 said("/opt/ha/check"));
     }
 
@@ -65,8 +65,8 @@ class CommandValidatorTest {
 
         assertEquals(
                 List.of(
-                        "/home/joe belongs to user joe, who could run anything as root by it; say"
-                                + " \"chown root /home/joe\", or move the command to"
+                        "/home/joe is owned by user joe, who could use it to run commands as"
+                                + " root; run \"chown root /home/joe\", or move the command to"
                                 + " /usr/local/sbin"),
                 said("/home/joe/check"));
         assertEquals(List.of(), said("user=joe /home/joe/check"));
@@ -88,14 +88,14 @@ class CommandValidatorTest {
 
         assertEquals(
                 List.of(
-                        "warning: others may make files in /tmp: if /tmp/check is ever cleared"
-                                + " away, any user can put another in its place; /usr/local/sbin is"
-                                + " safer"),
+                        "warning: other users can create files in /tmp: if /tmp/check is ever"
+                                + " deleted, they can replace it; move the command to"
+                                + " /usr/local/sbin"),
                 said("/tmp/check"));
         assertEquals(
                 List.of(
-                        "/tmp/his belongs to user joe, who could run anything as root by it; say"
-                                + " \"chown -h root /tmp/his\", or move the command to"
+                        "/tmp/his is owned by user joe, who could use it to run commands as"
+                                + " root; run \"chown -h root /tmp/his\", or move the command to"
                                 + " /usr/local/sbin"),
                 said("/tmp/his"));
     }
@@ -111,10 +111,11 @@ class CommandValidatorTest {
 
         assertEquals(
                 List.of(
-                        "everybody may write /srv/x and so run anything as root; say \"chmod o-w"
-                                + " /srv/x\""),
+                        "every user can write to /srv/x and thereby run commands as root; run"
+                                + " \"chmod o-w /srv/x\""),
                 said("/etc/ha.d/check"));
-        assertEquals(List.of("/srv/circle is a link that leads in a circle"), said("/srv/circle"));
+        assertEquals(
+                List.of("/srv/circle has too many levels of symbolic links"), said("/srv/circle"));
         assertEquals(
                 List.of("/srv/lost does not exist: there is no /srv/nothing"), said("/srv/lost"));
     }
@@ -129,14 +130,14 @@ class CommandValidatorTest {
         assertEquals(List.of(), said("/private/check"));
         assertEquals(
                 List.of(
-                        "user nobody may not enter /private; move the command to a folder like"
-                                + " /usr/local/bin"),
+                        "user nobody cannot access /private; move the command to a directory"
+                                + " such as /usr/local/bin"),
                 said("user=nobody /private/check"));
         assertEquals(
-                List.of("user nobody may not run /opt/ha/own; say \"chmod a+rx /opt/ha/own\""),
+                List.of("user nobody cannot execute /opt/ha/own; run \"chmod a+rx /opt/ha/own\""),
                 said("user=nobody /opt/ha/own"));
         assertEquals(
-                List.of("/opt/ha/plain is not executable; say \"chmod a+x /opt/ha/plain\""),
+                List.of("/opt/ha/plain is not executable; run \"chmod a+x /opt/ha/plain\""),
                 said("/opt/ha/plain"));
         assertEquals(List.of("/opt/ha is not a file"), said("/opt/ha"));
     }
@@ -147,8 +148,8 @@ class CommandValidatorTest {
         host.files.put("/opt/ha/check.py", FileKind.PLAIN);
         List<String> open =
                 List.of(
-                        "everybody may write /opt/ha/check.py and so run anything as root; say"
-                                + " \"chmod o-w /opt/ha/check.py\"");
+                        "every user can write to /opt/ha/check.py and thereby run commands as"
+                                + " root; run \"chmod o-w /opt/ha/check.py\"");
 
         assertEquals(open, said("python3 -u /opt/ha/check.py"));
         assertEquals(open, said("timeout 5 /opt/ha/check.py"));

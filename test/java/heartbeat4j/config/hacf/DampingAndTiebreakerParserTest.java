@@ -48,7 +48,7 @@ class DampingAndTiebreakerParserTest {
         List<String> errors = errors(checked("flap_damping " + words + "\n"));
 
         assertEquals(1, errors.size(), errors.toString());
-        assertTrue(errors.getFirst().contains("flap_damping needs off, or how many moves"));
+        assertTrue(errors.getFirst().contains("flap_damping needs off, or a number of moves"));
     }
 
     @Test
@@ -81,17 +81,17 @@ class DampingAndTiebreakerParserTest {
         assertTrue(
                 explained("keepalive 1\ndeadtime 10\ntiebreaker ping 192.0.2.1\n")
                         .contains(
-                                "groups of a silent node are taken 10 s after its last heartbeat,"
-                                        + " while 1 of 1 answer"));
+                                "a silent node's groups are taken over 10 s after its last"
+                                        + " heartbeat, if 1 of 1 reply"));
     }
 
     @Test
     void whatTwoNodesCannotPromiseIsSaidWithAndWithoutATieBreaker() {
-        assertTrue(explained("").contains("do not hear each other both run everything"));
+        assertTrue(explained("").contains("lose contact, both run all groups"));
         assertTrue(explained("").contains("a tiebreaker"));
         String with = explained("tiebreaker ping 192.0.2.1\n");
-        assertTrue(with.contains("ask the tie-breaker"), with);
-        assertTrue(with.contains("if both do, both run everything"), with);
-        assertTrue(with.contains("if none does, nothing runs"), with);
+        assertTrue(with.contains("the tie-breaker decides"), with);
+        assertTrue(with.contains("if both do, both run all groups"), with);
+        assertTrue(with.contains("if neither does, nothing runs"), with);
     }
 }

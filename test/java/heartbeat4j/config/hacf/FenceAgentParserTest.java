@@ -60,7 +60,7 @@ class FenceAgentParserTest {
             textBlock =
                     """
                     secondary                                  | needs "[timeout=60s] NODE AGENT
-                    primary fence_ipmilan ip=192.0.2.61        | there is a line for primary already
+                    primary fence_ipmilan ip=192.0.2.61        | duplicate line for primary
                     third fence_ipmilan ip=192.0.2.61          | third is not a node of ha.cf
                     third fence_ipmilan ip=192.0.2.61          | secondary could not be fenced
                     secondary fence_ipmi ip=192.0.2.61         | install the package fence-agents
@@ -92,7 +92,7 @@ class FenceAgentParserTest {
         ConfigResult checked = withSecondLine("secondary fence_ipmilan\nfence_command /bin/true");
 
         assertEquals(1, Judged.errors(checked).size());
-        assertTrue(Judged.errors(checked).getFirst().contains("exclude each other"));
+        assertTrue(Judged.errors(checked).getFirst().contains("are mutually exclusive"));
     }
 
     @Test

@@ -87,12 +87,13 @@ class FenceDirectiveParserTest {
         assertError("fence_command sbin/fence\n", "is not a full path");
         assertError("fence_command /usr/local/sbin/nothing\n", "does not exist");
         assertError("fence_command /etc/passwd\n", "is not executable");
-        assertError("fence_command /tmp/fence\n", "say \"chmod o-w /tmp/fence\"");
+        assertError("fence_command /tmp/fence\n", "run \"chmod o-w /tmp/fence\"");
     }
 
     @Test
     void aCommandAndADeviceExcludeEachOther() {
-        assertError(COMMAND + "stonith_host * null secondary\n", "exclude each other; keep one");
+        assertError(
+                COMMAND + "stonith_host * null secondary\n", "are mutually exclusive; keep one");
     }
 
     @Test
@@ -105,7 +106,7 @@ class FenceDirectiveParserTest {
                 orders("stonith_host * null secondary\nfence_delay 8\n").delay());
         assertError(COMMAND + "fence_delay 601\n", "is more than 600 s");
         assertTrue(
-                warnings(haCfWith("fence_delay 3\n")).toString().contains("does nothing without"));
+                warnings(haCfWith("fence_delay 3\n")).toString().contains("has no effect without"));
     }
 
     @Test
@@ -120,7 +121,7 @@ class FenceDirectiveParserTest {
         assertTrue(
                 warnings(haCfWith("on_stop_failure fence-me\n"))
                         .toString()
-                        .contains("by what another node could reset this one"));
+                        .contains("no fence device is configured"));
     }
 
     @Test
@@ -132,7 +133,7 @@ class FenceDirectiveParserTest {
         assertError(lines + "node third\nquorum off\n", "remove \"quorum off\"");
         assertError("witness third\nself_fence watchdog\n", "needs a device");
         String missing = "witness third\nwatchdog /dev/missing\nself_fence watchdog\n";
-        assertTrue(warnings(haCfWith(missing)).toString().contains("can own nothing"));
+        assertTrue(warnings(haCfWith(missing)).toString().contains("cannot run any group"));
         assertError("self_fence on\n", "write one of watchdog, off");
     }
 
@@ -140,8 +141,8 @@ class FenceDirectiveParserTest {
     void whatIsDoneIsSaid() {
         String said = Explanation.of(accepted(haCfWith(COMMAND))).toString();
 
-        assertTrue(said.contains("reset with fence_command /usr/local/sbin/fence before"), said);
-        assertTrue(said.contains("the node that holds less waits 5 s first"), said);
-        assertTrue(said.contains("a resource does not stop: this machine reboots at once"), said);
+        assertTrue(said.contains("fenced with fence_command /usr/local/sbin/fence before"), said);
+        assertTrue(said.contains("the node that runs fewer groups waits 5 s first"), said);
+        assertTrue(said.contains("if a stop fails: this node reboots immediately"), said);
     }
 }

@@ -38,10 +38,11 @@ class HaCfTest {
 
         assertEquals(
                 List.of(
-                        "authkeys:1: neither \"auth NUMBER\" nor \"NUMBER METHOD KEY\"; write for"
-                                + " example \"1 sha1 SECRET\", and put # in front of a remark",
-                        "ha.cf: no medium; add for example \"ucast eth0 ADDRESS-OF-PEER\"",
-                        "ha.cf: no node; add \"node primary OTHER\"",
+                        "authkeys:1: expected \"auth NUMBER\" or \"NUMBER METHOD KEY\"; write"
+                                + " for example \"1 sha1 SECRET\", or start a comment with #",
+                        "ha.cf: no heartbeat link is configured; add for example \"ucast eth0"
+                                + " ADDRESS-OF-PEER\"",
+                        "ha.cf: no nodes are configured; add \"node primary OTHER\"",
                         "ha.cf:1: unknown directive \"deadtme\", did you mean \"deadtime\"?",
                         "ha.cf:3: unknown directive \"foo\""),
                 errors(checked));
@@ -118,7 +119,7 @@ class HaCfTest {
                 Judged.all("node primary\nucast eth0 198.51.100.6\n", Judged.AUTHKEYS, "");
 
         assertEquals("yes", accepted(checked).parameters().get("use_logd"));
-        assertTrue(notes(checked).toString().contains("nothing says where to log"));
+        assertTrue(notes(checked).toString().contains("no log destination is set"));
     }
 
     @ParameterizedTest
@@ -155,7 +156,7 @@ class HaCfTest {
         assertEquals(new MediumConfig.Bcast("eth0", 700), media.get(0));
         assertEquals(new MediumConfig.Bcast("eth1", 700), media.get(1));
         assertEquals(800, assertInstanceOf(MediumConfig.Ucast.class, media.get(2)).port());
-        assertTrue(warnings(checked).toString().contains("ha.cf:4: warning: udpport must stand"));
+        assertTrue(warnings(checked).toString().contains("ha.cf:4: warning: udpport must precede"));
     }
 
     /** A second name may be longer than a main one. */
@@ -224,8 +225,8 @@ class HaCfTest {
         assertEquals(Duration.ofSeconds(90), accepted(checked).limits().stop());
         assertEquals(
                 List.of(
-                        "ha.cf:7: note: Heartbeat 3 does not know script_timeout and would not"
-                                + " start"),
+                        "ha.cf:7: note: Heartbeat 3 does not support script_timeout and would"
+                                + " not start"),
                 notes(checked));
     }
 
@@ -242,7 +243,7 @@ class HaCfTest {
         AddressRules changed = accepted(haCfWith(lines)).addressRules();
 
         assertEquals(
-                "the neighbours are asked for 200 ms, a stranger's is not taken;"
+                "probed for conflicts for 200 ms; one that a non-cluster host uses is not taken;"
                         + " announced every 60 s",
                 usual.toString());
         assertEquals(
@@ -253,7 +254,7 @@ class HaCfTest {
                         Optional.empty()),
                 changed);
         assertEquals(
-                "taken without asking the neighbours; announced every 60 s",
+                "added without a conflict probe; announced every 60 s",
                 accepted(haCfWith("address_probe off\n")).addressRules().toString());
     }
 
@@ -279,7 +280,7 @@ class HaCfTest {
         String haCf = Judged.HA_CF.replace("node primary secondary", "node =");
 
         assertEquals(
-                List.of("ha.cf:6: no node; add \"node primary OTHER\""),
+                List.of("ha.cf:6: no nodes are configured; add \"node primary OTHER\""),
                 errors(Judged.all(haCf, Judged.AUTHKEYS, "")));
     }
 
@@ -309,7 +310,7 @@ class HaCfTest {
         ConfigResult checked = haCfWith("auto_failback legacy\n" + ipfail);
 
         assertEquals(Configuration.Ipfail.OFF_IN_LEGACY, accepted(checked).ipfail());
-        assertTrue(warnings(checked).getLast().contains("ipfail does nothing"), checked::toString);
+        assertTrue(warnings(checked).getLast().contains("ipfail has no effect"), checked::toString);
     }
 
     @Test

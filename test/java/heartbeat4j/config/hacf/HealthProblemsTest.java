@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /** What people type wrongly about health, and the whole sentence that they read. */
 class HealthProblemsTest {
-    private static final String OURS = "Heartbeat 3 does not know ";
+    private static final String OURS = "Heartbeat 3 does not support ";
 
     private static final Path CASES = Path.of("test/config/health.txt");
 
@@ -62,13 +62,13 @@ class HealthProblemsTest {
         assertEquals(
                 List.of(
                         "ha.cf:7: monitor Delay::1: \"httpd::gr\u00fcn\" cannot be monitored: it"
-                                + " has characters beyond ASCII"),
+                                + " contains non-ASCII characters"),
                 Judged.errors(checked));
         assertEquals(
                 List.of(
                         "ha.cf:7: warning: monitor Delay::1: the script \"Delay\" has no"
-                                + " \"status\"; it must exit with 0 while the service runs, and"
-                                + " only then"),
+                                + " \"status\" action; add one that exits with 0 only while the"
+                                + " service runs"),
                 Judged.warnings(checked));
     }
 
@@ -77,13 +77,14 @@ class HealthProblemsTest {
         assertEquals(
                 List.of(
                         "track_process: weight=\u22122: write a number from -253 to 253",
-                        "warning: \"\u2212\" comes from a text program; type the plain character"),
+                        "warning: \"\u2212\" is a typographic character; replace it with its"
+                                + " ASCII form"),
                 said("track_process nginx weight=\u22122"));
         assertEquals(
                 List.of(
                         "unknown directive \"monitor\u00a0httpd\"",
-                        "warning: a blank of this line is a non-breaking one, as on web pages; type"
-                                + " it anew"),
+                        "warning: the line contains a non-breaking space; replace it with a"
+                                + " plain space"),
                 said("monitor\u00a0httpd"));
         assertEquals(List.of(), said("monitor httpd  # \u201cthe web\u201d"));
     }

@@ -62,14 +62,14 @@ class AddressLinesTest {
 
         assertEquals(
                 List.of(
-                        "haresources:2: warning: 198.51.100.50 stands in line 1 too, as"
-                                + " \"198.51.100.50/24/eth0\": both groups have to run"
-                                + " on one node. Name all services of an address in one line",
-                        "haresources:4: warning: FD00:00cf:0:0:0:0:0:0050 stands in line 3 too, as"
-                                + " \"IPv6addr::fd00:cf:0:0:0:0:0:50/64\": both groups have to run"
-                                + " on one node. Name all services of an address in one"
+                        "haresources:2: warning: 198.51.100.50 also appears in line 1, as"
+                                + " \"198.51.100.50/24/eth0\": both groups must run on the same"
+                                + " node; list all services of a virtual IP in one line",
+                        "haresources:4: warning: FD00:00cf:0:0:0:0:0:0050 also appears in line"
+                                + " 3, as \"IPv6addr::fd00:cf:0:0:0:0:0:50/64\": both groups must"
+                                + " run on the same node; list all services of a virtual IP in one"
                                 + " line",
-                        "haresources:5: warning: 198.51.100.51 stands in this line too, as"
+                        "haresources:5: warning: 198.51.100.51 also appears in this line, as"
                                 + " \"198.51.100.51\""),
                 warnings(text));
     }

@@ -120,10 +120,10 @@ class HaResourcesTest {
 
         assertEquals(
                 List.of(
-                        "haresources:1: warning: %s gives its addresses no lease: they stay here"
+                        "haresources:1: warning: %s does not support address leases:"
                                         .formatted(path)
-                                + " when this daemon hangs or is killed, and the other node takes"
-                                + " them all the same"),
+                                + " if this daemon hangs or is killed, its virtual IPs stay here"
+                                + " while the peer takes them over"),
                 warnings(Judged.all(Judged.HA_CF, host, lines)));
         assertEquals(
                 List.of(), warnings(Judged.all(Judged.HA_CF + "address_lease off\n", host, lines)));
@@ -144,6 +144,6 @@ class HaResourcesTest {
         List<String> errors = errors(haresources("primary,secondary httpd\n"));
 
         assertEquals(1, errors.size(), errors.toString());
-        assertTrue(errors.getFirst().contains("an order of nodes is for more than two"));
+        assertTrue(errors.getFirst().contains("a node list requires more than two nodes"));
     }
 }

@@ -89,9 +89,9 @@ class OwnAddressesTest {
     void heartbeatsToAFloatingAddressAreWarnedOf() {
         String lines = UNICAST + "ucast eth0 198.51.100.100\n";
 
-        assertOne("stands in the unicast line", warnings(lines, "198.51.100.100/24/eth0"));
+        assertOne("appears in the unicast line", warnings(lines, "198.51.100.100/24/eth0"));
         host.has("eth0", "198.51.100.100", 24);
-        assertOne("stands in the unicast line", warnings(lines, "198.51.100.100/24/eth0"));
+        assertOne("appears in the unicast line", warnings(lines, "198.51.100.100/24/eth0"));
     }
 
     @Test
@@ -115,7 +115,7 @@ class OwnAddressesTest {
                 }) {
             host.texts.clear();
             host.texts.put(file[0], file[1]);
-            assertOne(file[0] + " gives it to eth0", errors(BROADCAST, "198.51.100.5/24/eth0"));
+            assertOne(file[0] + " assigns it to eth0", errors(BROADCAST, "198.51.100.5/24/eth0"));
         }
     }
 
@@ -133,10 +133,10 @@ class OwnAddressesTest {
     @Test
     void floatingAddressThatIsAlsoSetAtBootIsWarnedOf() {
         host.texts.put("/etc/network/interfaces", "iface eth0:0\n address 198.51.100.100\n");
-        assertOne("at boot too", warnings(BROADCAST, "198.51.100.100/24/eth0"));
+        assertOne("to this host at boot", warnings(BROADCAST, "198.51.100.100/24/eth0"));
 
         host.has("eth0", "198.51.100.100", 24);
-        assertOne("at boot too", warnings(BROADCAST, "198.51.100.100/24/eth0"));
+        assertOne("to this host at boot", warnings(BROADCAST, "198.51.100.100/24/eth0"));
     }
 
     @Test
@@ -162,7 +162,7 @@ class OwnAddressesTest {
 
     @Test
     void hostThatTellsWhetherTheNetworkWorksMustNotFloat() {
-        String expected = "the node that has it always reaches it";
+        String expected = "its owner always reaches it";
         String ping = BROADCAST + "ping 198.51.100.100\n";
         String tiebreaker = BROADCAST + "tiebreaker ping 198.51.100.100\n";
 

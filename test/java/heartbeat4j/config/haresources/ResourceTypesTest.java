@@ -103,10 +103,10 @@ class ResourceTypesTest {
     @Test
     void aUnitThatIsEnabledUnderAnotherNameIsFound() {
         host.texts.put("/etc/systemd/system/multi-user.target.wants/nfs-server.service", "");
-        assertWarning("nfs-kernel-server", "starts at boot too");
+        assertWarning("nfs-kernel-server", "is also started at boot");
 
         host.scripts.add("nfs-kernel-server");
-        assertWarning("nfs-kernel-server", "starts at boot too");
+        assertWarning("nfs-kernel-server", "is also started at boot");
     }
 
     @Test

@@ -55,8 +55,7 @@ class AuthKeysTest {
 
         assertEquals(1, accepted(checked).keys().signing());
         assertEquals(
-                "[authkeys:1: note: \"auth1\" is understood as \"auth 1\"; a blank makes it"
-                        + " clearer]",
+                "[authkeys:1: note: \"auth1\" is read as \"auth 1\"; add the space]",
                 notes(checked).toString());
     }
 
@@ -75,7 +74,7 @@ class AuthKeysTest {
         ConfigResult checked = authkeys("auth 1\n1 " + method + " " + KEY + "\n");
 
         assertEquals(method, accepted(checked).keys().signingKey().method().word());
-        assertTrue(notes(checked).getFirst().contains("Heartbeat 3 does not know " + method));
+        assertTrue(notes(checked).getFirst().contains("Heartbeat 3 does not support " + method));
     }
 
     @Test
@@ -123,12 +122,12 @@ class AuthKeysTest {
         "0600, root,   ''",
         "0400, root,   ''",
         "0700, root,   ''",
-        "0640, root,   'others may read it (mode 640); run \"chmod 600 authkeys\" there'",
-        "0604, root,   'others may read it (mode 604); run \"chmod 600 authkeys\" there'",
-        "0622, root,   'others may write it (mode 622); run \"chmod 600 authkeys\" there'",
-        "0620, root,   'others may write it (mode 620); run \"chmod 600 authkeys\" there'",
-        "0600, nobody, 'it belongs to user nobody, who can read and change it; run \"chown root"
-                + " authkeys\" there'"
+        "0640, root,   'other users can read the file (mode 640); run \"chmod 600 authkeys\"'",
+        "0604, root,   'other users can read the file (mode 604); run \"chmod 600 authkeys\"'",
+        "0622, root,   'other users can write the file (mode 622); run \"chmod 600 authkeys\"'",
+        "0620, root,   'other users can write the file (mode 620); run \"chmod 600 authkeys\"'",
+        "0600, nobody, 'the file is owned by user nobody, who can read and change the keys; run"
+                + " \"chown root authkeys\"'"
     })
     void onlyRootMayHaveTheKeys(String octal, String owner, String error) {
         FakeSurroundings host = new FakeSurroundings();

@@ -37,13 +37,13 @@ import java.util.stream.Stream;
         name = "check",
         mixinStandardHelpOptions = true,
         description =
-                "Checks ha.cf, authkeys, haresources and ldirectord.cf and says what they mean.",
+                "Validate ha.cf, authkeys, haresources and ldirectord.cf, and summarise them.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:valid",
-            "2:wrong switches",
-            "5:invalid: heartbeat would not start, or its load balancer",
-            "6:valid, with --strict and warnings"
+            "2:usage error",
+            "5:invalid: heartbeat or its load balancer would not start",
+            "6:valid, but --strict was given and there are warnings"
         })
 public final class CheckCommand implements Callable<Integer> {
     static final int INVALID = 5;
@@ -52,20 +52,20 @@ public final class CheckCommand implements Callable<Integer> {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "Folder of the files; $HA_DIR or /etc/ha.d by default.")
+            description = "Configuration directory (default: $HA_DIR or /etc/ha.d).")
     private Optional<Path> folder = Optional.empty();
 
-    @Option(names = "--strict", description = "Warnings fail too, with exit code 6.")
+    @Option(names = "--strict", description = "Exit with 6 if there are warnings.")
     private boolean strict;
 
     @Option(
             names = "--node",
             paramLabel = "NAME",
             completionCandidates = CompletionPlaceholders.Nodes.class,
-            description = "Judges as if on the node of this name.")
+            description = "Validate as if running on this node.")
     private Optional<String> node = Optional.empty();
 
-    @Option(names = "--json", description = "Prints one JSON object.")
+    @Option(names = "--json", description = "Print one JSON object.")
     private boolean json;
 
     @Spec private CommandSpec spec;
@@ -90,9 +90,7 @@ public final class CheckCommand implements Callable<Integer> {
         return exitCode(checked, balancers);
     }
 
-    /**
-     * What the daemon knows beyond these files: what waits, and where other nodes' files differ.
-     */
+    /** What the running daemon reports: pending waits, and mismatches with other nodes' files. */
     private static List<String> running() {
         Path socket = RuntimePaths.of(System.getenv()).controlSocket();
         return switch (ControlClient.ask(socket, new ControlRequest.Status())) {
@@ -198,8 +196,8 @@ public final class CheckCommand implements Callable<Integer> {
     }
 
     /**
-     * A load balancer's file that no group needs keeps nothing from starting, and one that is
-     * missing only its resource, as a missing script does.
+     * An unused load balancer file does not affect the exit code. A missing one is a warning, like
+     * a missing script, because only its resource fails.
      */
     private int exitCode(ConfigResult checked, List<Verdict> balancers) {
         List<Verdict> used = balancers.stream().filter(Verdict::used).toList();

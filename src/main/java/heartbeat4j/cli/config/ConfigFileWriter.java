@@ -29,7 +29,7 @@ final class ConfigFileWriter {
         this.force = force;
     }
 
-    /** The key of an import into the same folder stays: other nodes may have it already. */
+    /** Reuses the key of an earlier import, because other nodes may already have it. */
     String keyOrFresh() {
         Matcher key = KEY.matcher(present(ConfigFiles.AUTHKEYS));
         if (key.find()) {
@@ -48,7 +48,7 @@ final class ConfigFileWriter {
         }
     }
 
-    /** Problems; when there is one, nothing is written. */
+    /** Returns the problems; if an existing file conflicts, nothing is written. */
     List<String> write(Map<String, String> files) {
         List<String> problems = new ArrayList<>();
         files.forEach(
@@ -58,8 +58,8 @@ final class ConfigFileWriter {
                     if (other && !force) {
                         problems.add(
                                 folder.resolve(name)
-                                        + " is there and says something else; choose another folder"
-                                        + " with -o, or replace it with --force");
+                                        + " already exists with different contents; choose another"
+                                        + " directory with -o, or replace it with --force");
                     }
                 });
         if (!problems.isEmpty()) {
@@ -76,7 +76,7 @@ final class ConfigFileWriter {
         return problems;
     }
 
-    /** The key is never readable for others, not even for a moment. */
+    /** Sets the mode at creation, so that the key is never readable by others. */
     private void write(String name, String text) throws IOException {
         String plain = text.startsWith("#!") ? "rwxr-xr-x" : "rw-r--r--";
         String mode = name.equals(ConfigFiles.AUTHKEYS) ? "rw-------" : plain;

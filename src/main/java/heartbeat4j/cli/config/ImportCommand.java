@@ -34,18 +34,18 @@ import java.util.function.ToIntFunction;
         name = "import",
         mixinStandardHelpOptions = true,
         description = {
-            "Reads keepalived.conf, of one host or of each, and writes ha.cf, authkeys, haresources"
-                    + " and ldirectord.cf. Says which lines act in another way here or are left"
-                    + " out, and what remains to be done. A ldirectord.cf is checked and written in"
-                    + " one form.",
+            "Convert the keepalived.conf of one or all hosts to ha.cf, authkeys, haresources and"
+                    + " ldirectord.cf. Report the lines that behave differently or are omitted,"
+                    + " and the remaining manual steps. Given an ldirectord.cf, validate and"
+                    + " normalise it.",
             "Example: ha import alice.conf bob.conf --node alice --node bob -o new"
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:written",
-            "1:a file cannot be read or written; the reason is said",
-            "2:wrong switches",
-            "5:the input has mistakes"
+            "1:a file cannot be read or written",
+            "2:usage error",
+            "5:the input has errors"
         })
 public final class ImportCommand implements Callable<Integer> {
     private static final int NOT_WRITTEN = 1;
@@ -53,37 +53,38 @@ public final class ImportCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "FILE",
             arity = "0..*",
-            description = "keepalived.conf of each host; this host's own one by default.")
+            description = "The keepalived.conf of each host (default: this host's).")
     private List<Path> files = List.of(Path.of("/etc/keepalived/keepalived.conf"));
 
     @Option(
             names = "--node",
             paramLabel = "NAME",
             description =
-                    "Whose file it is, in the order of the files, as \"uname -n\" prints it there."
-                            + " This host's name by default; with several files, their names. Where"
-                            + " keepalived runs with \"-i ID\": NAME=ID.")
+                    "The node name (\"uname -n\") for each FILE, in order. Default: this host's"
+                            + " name or, with several files, the file names. Use NAME=ID if"
+                            + " keepalived runs with \"-i ID\".")
     private List<String> nodes = new ArrayList<>();
 
     @Option(
             names = "--peer",
             paramLabel = "NAME",
             description =
-                    "Another node, whose file is not given, as NAME or NAME=ID. May be repeated.")
+                    "A further node whose file is not given, as NAME or NAME=ID. May be"
+                            + " repeated.")
     private List<String> peers = new ArrayList<>();
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "DIR",
             description =
-                    "Folder for the new files; ha.d by default. A ldirectord.cf is printed without"
-                            + " it.")
+                    "Output directory (default: ha.d). Without this option, an ldirectord.cf is"
+                            + " printed to standard output.")
     private Optional<Path> folder = Optional.empty();
 
-    @Option(names = "--force", description = "Replaces files there that say something else.")
+    @Option(names = "--force", description = "Overwrite existing files that differ.")
     private boolean force;
 
-    /** What keepalived calls the nodes, where it was told another name. */
+    /** For each node, the ID that keepalived was given with {@code -i}. */
     private final Map<String, String> ids = new HashMap<>();
 
     @Spec private CommandSpec spec;
@@ -117,7 +118,7 @@ public final class ImportCommand implements Callable<Integer> {
 
     private int balancer(ImportResult imported, PrintWriter out) {
         if (files.size() > 1) {
-            throw wrong("one ldirectord.cf at a time");
+            throw wrong("only one ldirectord.cf can be imported at a time");
         }
         return result(
                 imported,
@@ -131,7 +132,9 @@ public final class ImportCommand implements Callable<Integer> {
                     printToDo(err, ready);
                     String text = letters(String.join("", ready.files().values()));
                     if (!System.out.charset().newEncoder().canEncode(text)) {
-                        err.println("some letters cannot be printed here; write the file with -o");
+                        err.println(
+                                "some characters cannot be printed in this locale; write the"
+                                        + " file with -o");
                     }
                     err.flush();
                     out.print(text);
@@ -140,7 +143,7 @@ public final class ImportCommand implements Callable<Integer> {
                 out);
     }
 
-    /** In the texts of files, characters stand for single bytes. */
+    /** Decodes file contents, which have one character for each byte, as UTF-8 if possible. */
     private static String letters(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
         String decoded = new String(bytes, StandardCharsets.UTF_8);
@@ -152,7 +155,7 @@ public final class ImportCommand implements Callable<Integer> {
         return switch (imported) {
             case ImportResult.Refused(var mistakes) -> {
                 mistakes.forEach(out::println);
-                out.println("nothing is written: " + counted(mistakes.size(), "mistake"));
+                out.println("nothing is written: " + counted(mistakes.size(), "error"));
                 yield CheckCommand.INVALID;
             }
             case ImportResult.Unusable(var problems) -> {
@@ -174,7 +177,9 @@ public final class ImportCommand implements Callable<Integer> {
             inputs.add(new Input(node(i), files.get(i).toString(), text(files.get(i))));
         }
         if (inputs.stream().map(Input::node).distinct().count() < inputs.size()) {
-            throw wrong("whose files are these? Name each host: --node NAME --node NAME");
+            throw wrong(
+                    "the files do not have distinct node names; name each host: --node NAME"
+                            + " --node NAME");
         }
         return inputs;
     }
@@ -195,7 +200,7 @@ public final class ImportCommand implements Callable<Integer> {
         String[] parts = given.split("=", 2);
         String name =
                 KeepalivedImport.nodeName(parts[0])
-                        .orElseThrow(() -> wrong("\"" + parts[0] + "\" cannot be a node's name"));
+                        .orElseThrow(() -> wrong("\"" + parts[0] + "\" is not a valid node name"));
         if (parts.length > 1) {
             ids.put(name, parts[1]);
         }

@@ -38,7 +38,7 @@ final class IncludedFiles implements IncludeResolver {
                 }
             }
         } catch (IOException | UncheckedIOException | PatternSyntaxException _) {
-            return sources; // Who includes them says that there are none.
+            return sources; // The caller reports a pattern without matches.
         }
         return sources;
     }
@@ -49,7 +49,7 @@ final class IncludedFiles implements IncludeResolver {
             if (Files.isRegularFile(file) && Files.size(file) <= ConfigFiles.BYTES_MAX) {
                 return new Source(file.toString(), ConfigFiles.text(Files.readAllBytes(file)));
             }
-            problem = "is no file of at most " + ConfigFiles.BYTES_MAX + " bytes";
+            problem = "is not a regular file of at most " + ConfigFiles.BYTES_MAX + " bytes";
         } catch (IOException e) {
             problem = "cannot be read (" + e.getMessage() + ")";
         }
@@ -60,7 +60,7 @@ final class IncludedFiles implements IncludeResolver {
         return name.toString().chars().anyMatch(c -> WILD.indexOf(c) >= 0);
     }
 
-    /** Alternatives in braces may hold further folders. */
+    /** The extra search depth for alternatives in braces, which may contain directories. */
     private static int braces(String pattern) {
         return pattern.contains("{") ? 4 : 0;
     }

@@ -24,10 +24,10 @@ final class DampingAndTiebreakerExplanation {
 
     private static String damping(FlapLimit flaps) {
         return flaps.off()
-                ? "flap_damping: off, groups may move to and fro without end"
-                : "flap_damping: a group that moved %d times in %s moves no more by itself for a"
+                ? "flap_damping: off, groups may move any number of times"
+                : "flap_damping: a group that moved %d times in %s is not moved automatically"
                                 .formatted(flaps.moves(), shown(flaps.period().toMillis()))
-                        + " while, unless its node fails or an operator orders it";
+                        + " for a while, unless its node fails; manual moves still work";
     }
 
     private static List<String> tiebreaker(Configuration configuration) {
@@ -36,16 +36,16 @@ final class DampingAndTiebreakerExplanation {
         long wait = configuration.policy().tiebreakWait().toMillis();
         List<String> addresses = tiebreaker.addresses().stream().map(NodeName::text).toList();
         return List.of(
-                "tiebreaker %s: groups of a silent node are taken %s after its last heartbeat,"
+                "tiebreaker %s: a silent node's groups are taken over %s after"
                                 .formatted(String.join(", ", addresses), shown(wait))
-                        + " while %d of %d answer; a node that reaches neither the other one nor"
+                        + " its last heartbeat, if %d of %d reply; a node that reaches"
                                 .formatted(tiebreaker.needed(), addresses.size())
-                        + " any of these for %s stops its groups".formatted(shown(hold)),
-                "with the tie-breaker at most one of two nodes that miss each other goes on, if"
-                        + " only one of them still reaches it; if both do, both run everything"
-                        + " (only a stonith device, or the search for a rival before an address is"
-                        + " taken, decides then), and if none does, nothing runs; a Heartbeat 3"
-                        + " does not ask it and does not stop");
+                        + " neither its peer nor any of these for %s stops its groups"
+                                .formatted(shown(hold)),
+                "in a partition, if only one node reaches the tie-breaker, only that node runs"
+                        + " groups; if both do, both run all groups unless fencing or the address"
+                        + " conflict probe prevents it; if neither does, nothing runs; a Heartbeat"
+                        + " 3 node ignores the tie-breaker and does not stop");
     }
 
     private static String shown(long millis) {

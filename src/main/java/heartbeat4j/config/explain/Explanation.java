@@ -28,7 +28,7 @@ public final class Explanation {
         this.configuration = configuration;
     }
 
-    /** Sentences in reading order. */
+    /** The full description, one statement per line. */
     public static List<String> of(Configuration configuration) {
         return new Explanation(configuration).lines();
     }
@@ -50,7 +50,7 @@ public final class Explanation {
         lines.add(stopFailure());
         lines.add(LeaseExplanation.of(configuration));
         lines.add(LeaseExplanation.restart(configuration));
-        lines.add("addresses: " + configuration.addressRules());
+        lines.add("virtual IPs: " + configuration.addressRules());
         HealthExplanation.cables(configuration).ifPresent(lines::add);
         lines.add(quorum());
         if (configuration.nodes().size() > 1) {
@@ -92,7 +92,7 @@ public final class Explanation {
             case MediumConfig.Serial m -> "serial " + m.device() + ": not used";
             case MediumConfig.Ping m -> pingNode(m.host());
             case MediumConfig.PingGroup m ->
-                    "ping group %s: answers when one of its hosts does: %s"
+                    "ping group %s: reachable if any of its hosts replies: %s"
                             .formatted(m.name(), String.join(", ", m.hosts()));
             case MediumConfig.Ping6 m -> pingNode(m.host());
         };
@@ -109,13 +109,13 @@ public final class Explanation {
 
     private List<String> times(Timing timing) {
         return List.of(
-                time("keepalive", timing.keepalive(), "a heartbeat is sent this often"),
-                time("warntime", timing.warntime(), "silence that long is logged"),
+                time("keepalive", timing.keepalive(), "interval between heartbeats"),
+                time("warntime", timing.warntime(), "silence after which a warning is logged"),
                 time(
                         "deadtime",
                         timing.deadtime(),
-                        "a node silent that long is dead, and its groups move"),
-                time("initdead", timing.initdead(), "the same while this node starts"));
+                        "silence after which a node is declared dead and its groups fail over"),
+                time("initdead", timing.initdead(), "deadtime while this node starts"));
     }
 
     private String time(String name, Duration duration, String meaning) {
@@ -137,17 +137,16 @@ public final class Explanation {
     private String failback() {
         return switch (configuration.failback()) {
             case ON ->
-                    "on: a group returns to its own node "
-                            + HealthExplanation.wayHome(configuration.health());
+                    "on: a group fails back " + HealthExplanation.wayHome(configuration.health());
             case OFF -> "off: a group stays where it is until that node fails or hands over";
             case LEGACY ->
-                    "legacy: a group returns to its own node, by the protocol of Heartbeat 1;"
-                            + " between two nodes of heartbeat4j "
+                    "legacy: a group fails back by the Heartbeat 1 protocol; between two"
+                            + " heartbeat4j nodes "
                             + HealthExplanation.wayHome(configuration.health());
         };
     }
 
-    /** Where a node has more than one. */
+    /** Empty unless some node is the preferred node of several groups. */
     private Optional<String> groupsMove() {
         long homes = configuration.groups().stream().map(Group::preferred).distinct().count();
         if (configuration.nodes().size() < 2 || homes == configuration.groups().size()) {
@@ -158,7 +157,7 @@ public final class Explanation {
                 switch (configuration.groupMoves()) {
                     case ALONE ->
                             pair
-                                    ? "groups_move alone: each group moves by itself"
+                                    ? "groups_move alone: each group moves independently"
                                     : "groups_move alone: the groups of a dead node"
                                             + " are spread over the others";
                     case LINKED ->
@@ -167,8 +166,8 @@ public final class Explanation {
                     case TOGETHER, AS_HEARTBEAT ->
                             pair
                                     ? "groups_move together: all groups of a node move as one"
-                                    : "groups_move together: the groups of a dead node"
-                                            + " go to the next one";
+                                    : "groups_move together: the groups of a dead node move to the"
+                                            + " next node";
                 });
     }
 
@@ -196,44 +195,47 @@ public final class Explanation {
                 .means()
                 .map(
                         by ->
-                                "a dead node is reset with %s before its groups are taken%s"
+                                ("a dead node is fenced with %s before its groups are taken"
+                                                + " over%s")
                                         .formatted(ConfigText.visible(by.name()), fenceDelay()))
-                .orElse("no stonith device: a dead node's groups are taken without resetting it");
+                .orElse("no fence device: a dead node's groups are taken over without fencing");
     }
 
     private String fenceDelay() {
         Duration delay = configuration.fencing().delay();
         return delay.isPositive() && configuration.nodes().size() == 2
-                ? "; the node that holds less waits %s first".formatted(shown(delay))
+                ? "; the node that runs fewer groups waits %s first".formatted(shown(delay))
                 : "";
     }
 
     private String stopFailure() {
         return switch (configuration.fencing().stopFailure()) {
-            case REBOOT -> "a resource does not stop: this machine reboots at once";
-            case FENCE_ME -> "a resource does not stop: this node asks to be reset by another one";
-            case BLOCK -> "a resource does not stop: its group stays here, blocked, until it does";
+            case REBOOT -> "if a stop fails: this node reboots immediately";
+            case FENCE_ME -> "if a stop fails: this node asks a peer to fence it";
+            case BLOCK ->
+                    "if a stop fails: the group stays blocked on this node until the resource"
+                            + " stops";
         };
     }
 
-    /** What the nodes can promise when they do not hear each other. */
+    /** Describes what happens in a network partition. */
     private String quorum() {
         int nodes = configuration.nodes().size();
         int majority = nodes / 2 + 1;
         if (nodes > 2) {
             return configuration.quorum().required()
-                    ? "quorum: only nodes that %d of %d members hear may own a group"
+                    ? ("quorum: a node may own a group only while %d of %d members receive its"
+                                    + " heartbeats")
                             .formatted(majority, nodes)
-                    : "quorum off: when all links are cut, each part runs everything it can";
+                    : "quorum off: in a split brain, each partition runs all groups that it can";
         }
         return configuration.fencing().means().isPresent()
-                ? "two nodes that do not hear each other: each resets the other before it takes"
-                        + " anything"
+                ? "if the nodes lose contact, each fences the other before it takes over"
                 : configuration.tiebreaker().configured()
-                        ? "two nodes that do not hear each other ask the tie-breaker"
-                        : "two nodes that do not hear each other both run everything: two links"
-                                + " that share nothing, a stonith device, a tiebreaker, or a third"
-                                + " node with a witness line prevent it";
+                        ? "if the nodes lose contact, the tie-breaker decides"
+                        : "if the nodes lose contact, both run all groups (split brain); prevent"
+                                + " that with two independent links, a fence device, a tiebreaker"
+                                + " or a witness";
     }
 
     private String watchdog(String device) {
@@ -267,7 +269,7 @@ public final class Explanation {
     private static String group(Group group) {
         List<String> resources =
                 group.resources().stream().map(r -> ConfigText.visible(r.text())).toList();
-        return "group %s belongs to %s: %s"
+        return "group %s prefers %s: %s"
                 .formatted(
                         ConfigText.visible(group.name().text()),
                         String.join(", then ", names(group.order())),
@@ -293,7 +295,7 @@ public final class Explanation {
         return limits.timeouts().stream().map(ResourceTimeout::resource).distinct().toList();
     }
 
-    /** The same for programs: numbers, names and lists. */
+    /** The main settings as values for JSON output. */
     public static Map<String, Object> values(Configuration configuration) {
         Timing timing = configuration.timing();
         Map<String, Object> values = new LinkedHashMap<>();

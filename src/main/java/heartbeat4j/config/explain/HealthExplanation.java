@@ -27,17 +27,17 @@ public final class HealthExplanation {
         health.monitors().forEach(monitor -> lines.add(monitor(monitor)));
         if (health.monitors().isEmpty() && !configuration.groups().isEmpty()) {
             lines.add(
-                    "no monitor: a service that ends by itself stays down; \"monitor %s\" looks"
+                    "no monitor: a service that crashes stays down; add \"monitor %s\""
                                     .formatted(
                                             shown(configuration.groups().getFirst().name().text()))
-                            + " after that group");
+                            + " to check that group");
         }
         health.watches().forEach(watch -> lines.add(watch(watch)));
         health.notifies().forEach(notify -> lines.add(notify(notify)));
         return lines;
     }
 
-    /** What follows from a cable without a line about it; empty where nothing could. */
+    /** Describes the implicit link check of virtual IP interfaces; empty if it cannot matter. */
     static Optional<String> cables(Configuration configuration) {
         boolean addresses =
                 configuration.groups().stream()
@@ -49,8 +49,9 @@ public final class HealthExplanation {
         String dead = "whose interface is down or has no carrier";
         return Optional.of(
                 configuration.health().addressInterfaces()
-                        ? "cables: an address %s goes to a node where it has one".formatted(dead)
-                        : "cables: an address %s stays there (track_interface off)"
+                        ? "link tracking: a virtual IP %s moves to a node with a working link"
+                                .formatted(dead)
+                        : "link tracking: a virtual IP %s does not move (track_interface off)"
                                 .formatted(dead));
     }
 
@@ -62,7 +63,7 @@ public final class HealthExplanation {
                         .orElse("all of " + group + " is");
         Duration hanging = monitor.interval().plus(monitor.timeout()).multipliedBy(monitor.fall());
         String moves = monitor.resource().isPresent() ? group + " moves" : "the group moves";
-        return "%s looked at every %s; after %s %s%s"
+        return "%s checked every %s; after %s %s%s"
                 .formatted(
                         asked,
                         time(monitor.interval()),
@@ -84,7 +85,7 @@ public final class HealthExplanation {
                         .formatted(ValueParser.written(monitor.grace()));
     }
 
-    /** From a failure just before a look to one just after it, or to a check that hangs. */
+    /** The detection time: for a failure just before a check, just after one, and for a hang. */
     private static String failures(int fall, Duration interval, Duration hanging) {
         String latest = time(interval.multipliedBy(fall));
         String soonest = time(interval.multipliedBy(fall - 1L));
@@ -103,9 +104,10 @@ public final class HealthExplanation {
         boolean all = check.groups().isEmpty();
         String groups = all ? "all groups" : groups(check.groups());
         return check.weight().isPresent()
-                ? "%s this node is %s worse for %s; a better one takes over"
+                ? "%s this node loses %s for %s; a healthier node takes over"
                         .formatted(bad, points(check.weight().getAsInt()), groups)
-                : "%s this node is unfit for %s; a fit node takes over".formatted(bad, groups);
+                : "%s this node is unhealthy for %s; a healthy node takes over"
+                        .formatted(bad, groups);
     }
 
     public static String points(int points) {
@@ -125,11 +127,11 @@ public final class HealthExplanation {
                     quorum == 1
                             ? "while no process %s runs".formatted(name)
                             : "while fewer than %d processes %s run".formatted(quorum, name);
-            case Probe.File _ -> "while the file %s says anything but 0".formatted(name);
+            case Probe.File _ -> "while the file %s contains anything but 0".formatted(name);
         };
     }
 
-    /** A run that hangs delays the next one. */
+    /** The detection time for a script that hangs; each such run delays the next one. */
     private static Duration hanging(Probe.Script script, int fall) {
         Duration longer =
                 script.interval().compareTo(script.timeout()) > 0
@@ -152,20 +154,21 @@ public final class HealthExplanation {
                                         switch (role) {
                                             case MASTER -> "when %s has started here";
                                             case BACKUP -> "when %s does not run here but could";
-                                            case FAULT -> "when this node is unfit for %s";
+                                            case FAULT -> "when this node is unhealthy for %s";
                                             case STOP -> "when heartbeat stops, for %s";
                                         })
-                        .orElse("when this node becomes something else for %s");
+                        .orElse("when this node's role changes for %s");
         return "%s, user %s runs %s"
                 .formatted(when.formatted(group), notify.user(), shown(notify.command()));
     }
 
-    /** When a group returns to its own node. */
+    /** Describes when a group fails back to its preferred node. */
     static String wayHome(HealthConfig health) {
         String when =
                 health.preemptDelay().isPositive()
-                        ? "once that has been well for " + time(health.preemptDelay())
-                        : "as soon as that node is back";
+                        ? "once its preferred node has been healthy for "
+                                + time(health.preemptDelay())
+                        : "as soon as its preferred node is back";
         return when + health.failbackWindow().map(hours -> ", between " + hours.words()).orElse("");
     }
 

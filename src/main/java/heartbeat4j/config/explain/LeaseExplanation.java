@@ -10,8 +10,8 @@ import java.time.Duration;
 /** Describes the lease of virtual IPs, and how long two nodes can hold the same one without it. */
 final class LeaseExplanation {
     private static final String UNBOUNDED =
-            "; when this daemon hangs or is killed, the other node takes its addresses while they"
-                    + " are still here, for as long as that lasts";
+            "; if this daemon hangs or is killed, its virtual IPs stay here indefinitely while"
+                    + " the peer takes them over";
 
     private LeaseExplanation() {}
 
@@ -34,18 +34,19 @@ final class LeaseExplanation {
 
     private static String asked(int seconds) {
         String text =
-                "%d s; when this daemon hangs or is killed, its addresses go after that time, and"
-                        + " another heartbeat4j takes them when nobody answers for them any more."
-                        + " Beside a node that does not ask, as Heartbeat 3: ";
+                "%d s; if this daemon hangs or is killed, its virtual IPs expire after that"
+                        + " time, and a heartbeat4j peer takes them over once its probes get no"
+                        + " reply. With a peer that does not probe, such as Heartbeat 3: ";
         return text.formatted(seconds);
     }
 
-    /** For how long a daemon may be away on purpose. */
+    /** Describes how long a planned restart may take without a failover. */
     static String restart(Configuration configuration) {
         int seconds =
                 AddressLease.restartSeconds(AddressLease.RESTART_SECONDS, configuration.timing());
         return seconds == 0
-                ? "planned restart: moves the groups, since initdead leaves no time for more"
+                ? "planned restart: moves the groups, because initdead is too short to keep them"
+                        + " here"
                 : "planned restart (ha restart): nothing moves if it takes less than %d s%s"
                         .formatted(
                                 seconds,
@@ -57,16 +58,16 @@ final class LeaseExplanation {
     private static String held(int seconds, Timing timing) {
         Duration gone = AddressLease.gone(seconds);
         String text =
-                "%d s; when this daemon hangs or is killed, its addresses are gone %s after its"
+                "%d s; if this daemon hangs or is killed, its virtual IPs expire %s after its"
                         + " last heartbeat";
         String start = text.formatted(seconds, ConfigText.duration(gone.toMillis()));
         Duration beyond = gone.minus(timing.deadtime());
         return beyond.isPositive()
                 ? start
-                        + "; another heartbeat4j waits for that, a Heartbeat 3 takes them after"
-                        + " deadtime, so that both have them for up to "
+                        + "; a heartbeat4j peer waits for that, but Heartbeat 3 takes over after"
+                        + " deadtime, so both nodes have them for up to "
                         + ConfigText.duration(beyond.toMillis())
-                : start + ", before the other node may take them";
+                : start + ", before the peer may take them over";
     }
 
     private static String none(AddressLease lease, Timing timing) {
@@ -75,11 +76,11 @@ final class LeaseExplanation {
         }
         int least = AddressLease.least(timing.keepalive());
         String needed = ConfigText.duration(AddressLease.gone(least).toMillis());
-        return "none, since the shortest one, %d s, is over after %s only and deadtime is %s"
+        return "none, because the shortest lease, %d s, takes %s to expire and deadtime is %s"
                         .formatted(least, needed, ConfigText.duration(timing.deadtime().toMillis()))
                 + UNBOUNDED
                 + "; a deadtime of "
                 + needed
-                + " or a shorter keepalive ends that";
+                + " or a shorter keepalive enables the lease";
     }
 }

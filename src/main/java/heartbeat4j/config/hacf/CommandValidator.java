@@ -15,11 +15,11 @@ import java.util.regex.Pattern;
  * Validates the command at the end of a directive, and refuses one that other users could modify.
  */
 final class CommandValidator {
-    /** Of root on every distribution. */
+    /** The search path for commands; root owns these directories on every distribution. */
     private static final List<String> FOLDERS =
             List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
 
-    /** They run what an argument names. */
+    /** Interpreters and wrappers, which run the program that an argument names. */
     private static final Pattern RUNS_ANOTHER =
             Pattern.compile(
                     "(|ba|da|k|z|a)sh|busybox|env|timeout|nice|ionice|nohup|setsid|stdbuf|flock"
@@ -36,8 +36,8 @@ final class CommandValidator {
     }
 
     /**
-     * For {@code sh -c "exec ..."}, with the full path of its program; absent, with an error, when
-     * it cannot or must not be run.
+     * Returns the command for {@code sh -c "exec ..."}, with the full path of its program. Reports
+     * an error and returns empty if the command cannot be run or is unsafe.
      */
     static Optional<String> of(HostFacts host, DirectiveOptions settings, String user) {
         String text = settings.rest().strip();
@@ -66,14 +66,14 @@ final class CommandValidator {
                 command.arguments().stream().filter(settings::isSetting).findFirst();
         if (misplaced.isPresent()) {
             settings.error(
-                    "%s stands behind the command; write it in front, or the whole command in"
-                            + " quotation marks if it belongs there",
+                    "option %s must precede the command; to pass it as an argument, quote the"
+                            + " whole command",
                     ConfigText.quoted(misplaced.get()));
             return Optional.empty();
         }
-        // There is such a program, and it is never meant here.
+        // "script" is keepalived's keyword; the program script(1) is never meant here.
         if (command.program().equals("script")) {
-            settings.error("write the command itself, without the word script in front of it");
+            settings.error("remove the keyword \"script\" before the command");
             return Optional.empty();
         }
         Optional<String> path = pathOf(command.program());
@@ -90,7 +90,7 @@ final class CommandValidator {
         return Optional.of(command.withProgram(path.get()).text());
     }
 
-    /** Found without a path. */
+    /** Whether the name is that of a program in the search path. */
     static boolean isProgram(HostFacts host, String word) {
         return !word.isEmpty() && !word.contains("/") && find(host, word).isPresent();
     }
@@ -119,7 +119,7 @@ final class CommandValidator {
         return found;
     }
 
-    /** {@code python3 /opt/check.py}, {@code sh -c '/opt/check | grep -q ok'}. */
+    /** Finds the file in {@code python3 /opt/check.py} or {@code sh -c '/opt/check | grep ok'}. */
     private Optional<String> fileNamedIn(List<String> arguments) {
         return arguments.stream()
                 .map(argument -> ConfigText.firstWord(ConfigText.withoutLeadingWhite(argument)))

@@ -40,15 +40,15 @@ public final class ConfigDraft {
     public final Map<String, Integer> numbers = new HashMap<>();
     public final Map<String, Boolean> truths = new HashMap<>();
 
-    /** Where a directive stood last, good or bad. */
+    /** The last occurrence of each directive, valid or not. */
     public final Map<String, Place> places = new HashMap<>();
 
     public final Set<NodeName> nodes = new LinkedHashSet<>();
 
-    /** How many cluster nodes stand before each in the file. */
+    /** For each ping node, the number of cluster nodes that precede it in the file. */
     public final Map<String, Integer> pingNodes = new LinkedHashMap<>();
 
-    /** Members that own nothing. */
+    /** Members that vote but run no resources. */
     public final Set<NodeName> witnesses = new LinkedHashSet<>();
 
     public final Set<String> stonithHosts = new LinkedHashSet<>();
@@ -58,7 +58,7 @@ public final class ConfigDraft {
     public final List<MediumConfig> media = new ArrayList<>();
     int mediaCount;
 
-    /** The udpport that held when a medium type was used first; it stays with the type. */
+    /** The udpport in effect at the first use of each medium type; the type keeps that port. */
     final Map<String, Integer> portOfType = new HashMap<>();
 
     public Failback failback = Failback.LEGACY;
@@ -72,7 +72,7 @@ public final class ConfigDraft {
     final HealthDraft health = new HealthDraft();
     public final ResourceTimeoutParser timeouts = new ResourceTimeoutParser();
 
-    /** In their order. */
+    /** In file order. */
     public final Set<NodeName> tiebreakers = new LinkedHashSet<>();
 
     public final Map<String, String> env = new LinkedHashMap<>();
@@ -117,7 +117,7 @@ public final class ConfigDraft {
         if (mediaCount == MEDIA_MAX + 1) {
             place.error("more than %d media", MEDIA_MAX);
         } else if (media.contains(medium)) {
-            place.note("the same medium occurs above; this line adds nothing");
+            place.note("duplicate medium; this line is ignored");
         } else if (mediaCount <= MEDIA_MAX) {
             media.add(medium);
         }

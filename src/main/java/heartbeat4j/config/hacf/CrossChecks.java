@@ -56,20 +56,26 @@ public final class CrossChecks {
         boolean tried = MEDIA.stream().anyMatch(draft::occurred);
         boolean any = !draft.media.isEmpty();
         if (!any && !tried) {
-            draft.placeOf("").error("no medium; add for example \"ucast eth0 ADDRESS-OF-PEER\"");
+            draft.placeOf("")
+                    .error(
+                            "no heartbeat link is configured; add for example \"ucast eth0"
+                                    + " ADDRESS-OF-PEER\"");
         } else if (any && draft.media.stream().allMatch(m -> m.link().isEmpty())) {
             draft.placeOf("")
-                    .warn("no medium reaches the other nodes; add a ucast, bcast or mcast line");
+                    .warn(
+                            "no configured medium carries heartbeats; add a ucast, bcast or"
+                                    + " mcast line");
         }
     }
 
     private void nodes() {
         Place place = draft.placeOf("node");
         if (draft.nodes.isEmpty()) {
-            // What is wrong with the names was said; one that was left out was not.
+            // Invalid names are already reported as errors, but an ignored name is not.
             if (!draft.occurred("node") || !draft.problems.failed(draft.file)) {
                 place.error(
-                        "no node; add \"node %s OTHER\"", ConfigText.visible(draft.self.text()));
+                        "no nodes are configured; add \"node %s OTHER\"",
+                        ConfigText.visible(draft.self.text()));
             }
         } else if (!draft.knows(draft.self)) {
             String shortName = ConfigText.untilFirst(".", draft.self.text());
@@ -77,21 +83,21 @@ public final class CrossChecks {
                     draft.nodes.stream()
                             .anyMatch(n -> ConfigText.untilFirst(".", n.text()).equals(shortName));
             place.error(
-                    "this node, %s, is not among the nodes; names must be those of \"uname -n\"%s",
+                    "this node, %s, is not among the nodes; node names must match \"uname -n\"%s",
                     ConfigText.quoted(draft.self.text()),
-                    related ? ", with or without domain as there" : "");
+                    related ? ", including whether it has a domain" : "");
         } else if (!draft.witnesses.isEmpty() && draft.nodes.size() - draft.witnesses.size() < 2) {
             draft.placeOf("witness")
-                    .error("a witness votes between two nodes or more that can own something");
+                    .error("a witness requires at least two nodes that are not witnesses");
         } else if (draft.nodes.size() == 1) {
-            place.note("a cluster of one node: nobody takes over");
+            place.note("the cluster has only one node, so there is no failover");
         }
     }
 
-    /** What does nothing among more than two nodes. */
+    /** Warns about settings that have no effect with more than two nodes. */
     private void pairOnly() {
         if (draft.nodes.size() > 2 && draft.clients.stream().anyMatch(Client::ipfail)) {
-            draft.placeOf("respawn").warn("ipfail does nothing among more than two nodes");
+            draft.placeOf("respawn").warn("ipfail has no effect with more than two nodes");
         }
     }
 
@@ -103,10 +109,10 @@ public final class CrossChecks {
         }
         Place place = draft.placeOf("tiebreaker");
         if (draft.nodes.size() != 2) {
-            place.warn("tiebreaker does nothing here: it decides between two nodes");
+            place.warn("tiebreaker has no effect unless there are exactly two nodes");
         } else if (draft.tiebreakers.size() == 1) {
             place.note(
-                    "while %s is down, a node that misses the other one runs nothing; two or three"
+                    "while %s is down, a node that loses its peer stops all groups; two or three"
                             + " addresses are safer",
                     draft.tiebreakers.iterator().next());
         }
@@ -121,7 +127,7 @@ public final class CrossChecks {
         }
     }
 
-    /** Two members of one name could not be told apart. */
+    /** Drops ping nodes that have the name of a cluster node: names must be unique. */
     private void pingNodes() {
         for (NodeName node : draft.nodes) {
             if (draft.pingNodes.remove(node.text()) != null) {
@@ -134,7 +140,7 @@ public final class CrossChecks {
         }
     }
 
-    /** Only with times that could be read; their own errors are reported already. */
+    /** Skips times that could not be parsed, which are already reported. */
     private void times() {
         if (!draft.millis.containsKey("keepalive") || !draft.millis.containsKey("deadtime")) {
             return;
@@ -212,7 +218,7 @@ public final class CrossChecks {
                         && !draft.occurred("logfile")
                         && !draft.occurred("debugfile");
         if (!facility.equals("none")) {
-            // Recorded for scripts that write to these files without asking.
+            // Recorded for scripts that write to these files unconditionally.
             draft.parameters.putIfAbsent("logfile", "/dev/null");
             draft.parameters.putIfAbsent("debugfile", "/dev/null");
         }
@@ -221,11 +227,11 @@ public final class CrossChecks {
         }
         if (!draft.occurred("use_logd")) {
             draft.parameters.put("use_logd", "yes");
-            draft.placeOf("").note("nothing says where to log; add \"logfacility local0\"");
+            draft.placeOf("").note("no log destination is set; add \"logfacility local0\"");
         } else if (!draft.truths.getOrDefault("use_logd", true)) {
             draft.placeOf("use_logd")
                     .error(
-                            "use_logd is off and nothing else says where to log; add"
+                            "use_logd is off and no other log destination is set; add"
                                     + " \"logfacility local0\"");
         }
     }
@@ -236,11 +242,11 @@ public final class CrossChecks {
         }
         Place place = draft.placeOf("respawn");
         if (draft.failback == Failback.LEGACY) {
-            place.warn("ipfail does nothing with auto_failback legacy; write on or off");
+            place.warn("ipfail has no effect with auto_failback legacy; write on or off");
         } else if (draft.pingNodes.isEmpty()) {
-            place.warn("ipfail has nothing to count; add \"ping ADDRESS\" of a router");
+            place.warn("ipfail has no ping nodes; add \"ping ADDRESS\" with a router's address");
         } else {
-            place.note("ipfail is built in: heartbeat does its work and does not start it");
+            place.note("ipfail is built in; the program is not started");
         }
     }
 
@@ -251,10 +257,10 @@ public final class CrossChecks {
         if (legacy && !draft.occurred("nice_failback")) {
             draft.placeOf("auto_failback")
                     .warn(
-                            "auto_failback %s: a returning node takes its groups back, and C"
-                                    + " Heartbeat has no hb_standby then; write auto_failback on"
-                                    + " or off",
-                            draft.occurred("auto_failback") ? "legacy" : "missing means legacy");
+                            "auto_failback %s: groups fail back to a returning node, and"
+                                    + " Heartbeat 3 disables hb_standby; write auto_failback on or"
+                                    + " off",
+                            draft.occurred("auto_failback") ? "legacy" : "defaults to legacy");
         }
     }
 }

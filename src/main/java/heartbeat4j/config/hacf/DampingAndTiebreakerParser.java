@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /** Parses {@code flap_damping} and {@code tiebreaker}. */
 final class DampingAndTiebreakerParser {
-    /** Each of them is asked with every heartbeat; the rest is refused. */
+    /** Each address is pinged with every heartbeat; further addresses are an error. */
     private static final int ADDRESSES_MAX = 8;
 
     private final ConfigDraft draft;
@@ -35,8 +35,8 @@ final class DampingAndTiebreakerParser {
         int moves = words.isEmpty() ? 0 : ValueParser.integer(words.getFirst()).value();
         if (period.isEmpty() || moves < 2 || moves > FlapLimit.MOVES_MAX) {
             place.error(
-                    "flap_damping needs off, or how many moves (2 to %d) in what time; write for"
-                            + " example \"flap_damping 4 5m\"",
+                    "flap_damping needs off, or a number of moves (2 to %d) and a period; write"
+                            + " for example \"flap_damping 4 5m\"",
                     FlapLimit.MOVES_MAX);
         } else {
             draft.flaps = new FlapLimit(moves, period.get());
@@ -54,8 +54,8 @@ final class DampingAndTiebreakerParser {
                             || (!word.contains("%") && IpParser.v6(word).isPresent());
             if (!address || !NodeName.isValid(word)) {
                 place.error(
-                        "tiebreaker ping: %s is not an address; names and zones are not possible"
-                                + " here",
+                        "tiebreaker ping: %s is not an address; host names and zones are not"
+                                + " supported",
                         ConfigText.quoted(word));
             } else if (draft.tiebreakers.size() >= ADDRESSES_MAX) {
                 place.error("tiebreaker: more than %d addresses", ADDRESSES_MAX);

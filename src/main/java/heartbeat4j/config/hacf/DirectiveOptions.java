@@ -20,8 +20,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The {@code KEY=VALUE} options of a directive, and its remaining arguments. What is wrong is
- * reported; {@link #good()} tells in the end whether anything was.
+ * The {@code KEY=VALUE} options of a directive, and its remaining arguments. Errors are reported as
+ * they are found; {@link #good()} returns whether there were none.
  */
 final class DirectiveOptions {
     private static final String SEPARATORS = " \t\n\r\f,";
@@ -29,10 +29,10 @@ final class DirectiveOptions {
     private static final Pattern UNIT_APART =
             Pattern.compile("(" + ValueParser.UNITS + ")(\\s.*)?");
 
-    /** One or several: people mix them up, and nothing hangs on it. */
+    /** {@code group=} is accepted as a synonym, because the two are easily confused. */
     private static final String GROUPS = "groups";
 
-    private static final String WITHOUT_BLANK = "write %s without a blank";
+    private static final String WITHOUT_BLANK = "write %s without spaces";
     private static final List<String> TIMES =
             List.of("interval", "timeout", "grace", "start", "stop");
 
@@ -52,9 +52,9 @@ final class DirectiveOptions {
     }
 
     /**
-     * Settings and names in any order.
+     * Parses options and names in any order.
      *
-     * @param subject what a message begins with: the directive, and a name where it has one
+     * @param subject the prefix of messages: the directive, and its name argument if it has one
      */
     static DirectiveOptions among(Place place, String subject, String text, List<String> keys) {
         DirectiveOptions settings = new DirectiveOptions(place, subject, text, keys);
@@ -64,14 +64,14 @@ final class DirectiveOptions {
         return settings;
     }
 
-    /** Settings in front of a command, which is the rest. */
+    /** Parses the options that precede a command; {@link #rest()} is the command. */
     static DirectiveOptions before(Place place, String subject, String text, List<String> keys) {
         DirectiveOptions settings = new DirectiveOptions(place, subject, text, keys);
         settings.next();
         return settings;
     }
 
-    /** Takes settings up to the next other word; false when there is none. */
+    /** Consumes options up to the next other argument; returns false if there is none. */
     private boolean next() {
         rest = ConfigText.withoutLeading(SEPARATORS, rest);
         Matcher key = KEY.matcher(rest);
@@ -89,7 +89,7 @@ final class DirectiveOptions {
         return key.equals("group") || key.equals(GROUPS);
     }
 
-    /** A list goes on behind a comma, whatever blanks stand around it. */
+    /** Consumes one value. A list continues after a comma, even with spaces around it. */
     private String value(boolean list) {
         char first = rest.isEmpty() ? ' ' : rest.charAt(0);
         int end = first == '"' || first == '\'' ? rest.indexOf(first, 1) : -1;
@@ -114,19 +114,19 @@ final class DirectiveOptions {
         if (!keys.contains(key)) {
             String hint =
                     written.equals("script") || written.equals("command")
-                            ? "; the command stands at the end of the line, without it"
+                            ? "; put the command at the end of the line, without an option name"
                             : written.equals(written.toUpperCase(Locale.ROOT))
-                                    ? "; a variable for a command is set by \"env %s=%s COMMAND\""
+                                    ? "; set an environment variable with \"env %s=%s COMMAND\""
                                             .formatted(
                                                     ConfigText.visible(written),
                                                     ConfigText.visible(value))
                                     : ConfigText.nearest(key, keys)
                                             .map(near -> ", did you mean \"" + near + "=\"?")
                                             .orElse(
-                                                    "; known are "
+                                                    "; valid options are "
                                                             + String.join("=, ", keys)
                                                             + "=");
-            error("there is no setting %s%s", ConfigText.quoted(written + "="), hint);
+            error("unknown option %s%s", ConfigText.quoted(written + "="), hint);
         } else if (value.isEmpty()) {
             String next = ConfigText.firstWord(ConfigText.withoutLeadingWhite(rest));
             rest = ConfigText.withoutLeadingWhite(rest).substring(next.length());
@@ -145,10 +145,10 @@ final class DirectiveOptions {
         }
     }
 
-    /** {@code interval 5}, as in keepalived's file, and {@code interval = 5}. */
+    /** Rejects keepalived's syntax {@code interval 5}, and {@code interval = 5}. */
     private void refuseBlanks() {
         if (rest.startsWith("{")) {
-            error("there are no blocks in ha.cf; write all of it on this line");
+            error("ha.cf has no blocks; put all options on this line");
             rest = "";
         }
         List<String> next = ConfigText.words(rest);
@@ -164,19 +164,19 @@ final class DirectiveOptions {
         }
     }
 
-    /** A word without the quotation marks around it. */
+    /** Removes enclosing quotation marks. */
     static String unquoted(String word) {
         return word.length() > 2 && word.matches("([\"']).*\\1")
                 ? word.substring(1, word.length() - 1)
                 : word;
     }
 
-    /** What is neither a setting nor part of one. */
+    /** The arguments that are not options. */
     List<String> words() {
         return List.copyOf(words);
     }
 
-    /** The command behind the settings. */
+    /** The command that follows the options. */
     String rest() {
         return rest;
     }
@@ -195,7 +195,7 @@ final class DirectiveOptions {
             error("%s=%s is not a time; write 500ms, 5s or 2m", key, ConfigText.visible(text));
         } else if (time.get().compareTo(least) < 0 || time.get().compareTo(most) > 0) {
             error(
-                    "%s=%s is out of bounds; %s to %s are possible",
+                    "%s=%s is out of range (%s to %s)",
                     key,
                     ConfigText.visible(text),
                     ValueParser.written(least),
@@ -206,18 +206,18 @@ final class DirectiveOptions {
         return usual;
     }
 
-    /** Absent when the line does not set it. */
+    /** Empty if the line does not set the option. */
     Optional<Duration> time(String key, Duration least, Duration most) {
         return Optional.of(key).filter(values::containsKey).map(_ -> time(key, least, least, most));
     }
 
-    /** Warns of a timeout that makes a check that hangs the last to be noticed. */
+    /** Warns if the timeout makes a hang take longer to detect than a failure. */
     void judgeTimeout(Duration interval, Duration timeout, int fall) {
         Duration usual = interval.multipliedBy(fall);
         if (values.containsKey("timeout") && timeout.compareTo(usual) > 0) {
             warn(
-                    "timeout %s is longer than interval x fall (%s): a check that hangs is noticed"
-                            + " later than one that fails",
+                    "timeout %s is longer than interval x fall (%s): a hung check is detected"
+                            + " later than a failed one",
                     ValueParser.written(timeout), ValueParser.written(usual));
         }
     }
@@ -237,12 +237,13 @@ final class DirectiveOptions {
         return number;
     }
 
-    /** Points by which a node is worse; absent: unfit, which keepalived writes as 0 too. */
+    /** The penalty of a failed check; empty (weight 0, as in keepalived) means unhealthy. */
     OptionalInt weight(int most) {
         int weight = number("weight", 0, -most, most);
         if (weight > 0) {
             place.note(
-                    "%s: weight=%d counts as weight=%d: this node is %s worse while that is bad",
+                    "%s: weight=%d is treated as weight=%d: this node loses %s while the check"
+                            + " fails",
                     subject, weight, -weight, HealthExplanation.points(weight));
         }
         return weight == 0 ? OptionalInt.empty() : OptionalInt.of(Math.abs(weight));
@@ -256,7 +257,7 @@ final class DirectiveOptions {
         return ConfigText.values(values.getOrDefault(GROUPS, ""));
     }
 
-    /** One of this line's settings, wherever it stands. */
+    /** Whether the argument has the form of one of this directive's options. */
     boolean isSetting(String word) {
         Matcher key = KEY.matcher(word);
         return key.lookingAt() && keys.contains(isList(key.group(1)) ? GROUPS : key.group(1));

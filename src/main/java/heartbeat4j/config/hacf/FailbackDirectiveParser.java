@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 final class FailbackDirectiveParser {
     private static final Duration DELAY_MAX = Duration.ofHours(24);
 
-    /** After "on", in any order. */
+    /** An optional "on", then "after" and "window" in any order. */
     private static final Pattern TIMES =
             Pattern.compile("(?:on )?(?:(?:after (\\S+)|window (\\S+))(?: |$)){1,2}");
 
@@ -53,7 +53,8 @@ final class FailbackDirectiveParser {
     }
 
     /**
-     * Takes {@code after TIME} and {@code window HOURS} away; what remains is on, off or legacy.
+     * Consumes {@code after TIME} and {@code window HOURS}, and returns the remaining values: on,
+     * off or legacy.
      */
     List<String> autoFailback(Place place, List<String> words) {
         draft.health.failbackAfter = Optional.empty();
@@ -66,7 +67,7 @@ final class FailbackDirectiveParser {
         if (!matcher.matches()) {
             place.error(
                     "auto_failback %s: write \"auto_failback after 60s\", \"auto_failback window"
-                            + " 02:00-04:00\", or both one behind the other",
+                            + " 02:00-04:00\", or both on one line",
                     ConfigText.quoted(line));
             return List.of();
         }
@@ -81,13 +82,14 @@ final class FailbackDirectiveParser {
         if (delayed == draft.health.failbackAfter.isPresent()
                 && timed == draft.health.failbackWindow.isPresent()) {
             place.note(
-                    "Heartbeat 3 knows auto_failback on, off and legacy only and would not start");
+                    "Heartbeat 3 supports only auto_failback on, off and legacy, and would not"
+                            + " start");
         }
         return List.of("on");
     }
 
     private static Optional<Window> window(Place place, String text) {
-        // The midnight at the end of the day.
+        // 24:00 is midnight at the end of the day.
         Matcher hours = HOURS.matcher(text.replace("24:00", "00:00"));
         if (hours.matches()) {
             Window window =
@@ -99,7 +101,8 @@ final class FailbackDirectiveParser {
             }
         }
         place.error(
-                "auto_failback window %s: write from when to when, as 02:00-04:00 or 22:30-05:00",
+                "auto_failback window %s: expected a start and a different end time, such as"
+                        + " 02:00-04:00 or 22:30-05:00",
                 ConfigText.quoted(text));
         return Optional.empty();
     }

@@ -32,9 +32,9 @@ final class FenceAgentParser {
     }
 
     /**
-     * Takes one line.
+     * Parses one line.
      *
-     * @param words those after the timeout
+     * @param words the arguments after the timeout
      */
     void add(Place place, Duration timeout, List<String> words) {
         if (words.size() < 2
@@ -45,7 +45,7 @@ final class FenceAgentParser {
         }
         NodeName node = new NodeName(ConfigText.lowerCase(words.getFirst()));
         if (places.putIfAbsent(node, place) != null) {
-            place.error("fence_agent: there is a line for %s already; keep one", node);
+            place.error("fence_agent: duplicate line for %s; keep one", node);
             return;
         }
         Optional<Map<String, String>> options = options(place, words.subList(2, words.size()));
@@ -62,7 +62,7 @@ final class FenceAgentParser {
         for (int i = 0; i < words.size(); i++) {
             String[] pair = words.get(i).split("=", 2);
             if (pair.length < 2 || !pair[0].matches("[a-z][a-z0-9_-]*")) {
-                place.error("fence_agent: option %d is not NAME=VALUE without blanks", i + 1);
+                place.error("fence_agent: option %d is not NAME=VALUE without spaces", i + 1);
                 return Optional.empty();
             }
             options.put(pair[0], pair[1]);
@@ -144,7 +144,7 @@ final class FenceAgentParser {
         }
     }
 
-    /** After the whole file: the lines must match the nodes. */
+    /** Checks, after the whole file is parsed, that the lines match the nodes. */
     void finish() {
         if (places.isEmpty()) {
             return;

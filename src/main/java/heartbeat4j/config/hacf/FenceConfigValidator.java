@@ -34,7 +34,7 @@ final class FenceConfigValidator {
         if (!used.isEmpty() && !STONITH.contains(used.getLast())) {
             for (String other : used.subList(0, used.size() - 1)) {
                 draft.placeOf(used.getLast())
-                        .error("%s and %s exclude each other; keep one", used.getLast(), other);
+                        .error("%s and %s are mutually exclusive; keep one", used.getLast(), other);
             }
         }
     }
@@ -55,9 +55,11 @@ final class FenceConfigValidator {
                     ConfigText.duration(millis),
                     ConfigText.duration(FenceConfig.DELAY_MAX.toMillis()));
         } else if (!anyDevice()) {
-            place.warn("fence_delay does nothing without stonith, fence_agent or fence_command");
+            place.warn("fence_delay has no effect without stonith, fence_agent or fence_command");
         } else if (draft.nodes.size() > 2) {
-            place.warn("fence_delay does nothing among more than two nodes: a majority resets");
+            place.warn(
+                    "fence_delay has no effect with more than two nodes, where the majority"
+                            + " fences");
         }
     }
 
@@ -66,8 +68,8 @@ final class FenceConfigValidator {
         if (word.equals("fence-me") && !anyDevice()) {
             draft.placeOf("on_stop_failure")
                     .warn(
-                            "on_stop_failure fence-me: no line says by what another node could"
-                                    + " reset this one; add fence_command or stonith_host");
+                            "on_stop_failure fence-me: no fence device is configured; add"
+                                    + " fence_command or stonith_host");
         }
     }
 
@@ -75,7 +77,7 @@ final class FenceConfigValidator {
         boolean divided = "off".equals(draft.parameters.get("quorum"));
         if (draft.nodes.size() > 2 && divided && anyDevice()) {
             draft.placeOf("quorum")
-                    .warn("quorum off: the parts of a divided cluster reset each other");
+                    .warn("quorum off: the partitions of a split cluster will fence each other");
         }
     }
 
@@ -102,8 +104,8 @@ final class FenceConfigValidator {
                 && draft.surroundings.file(device) == HostFacts.FileKind.MISSING) {
             draft.placeOf("watchdog")
                     .warn(
-                            "watchdog %s does not exist, so this node can own nothing; load a"
-                                    + " driver, for example: modprobe softdog",
+                            "watchdog %s does not exist, so this node cannot run any group; load"
+                                    + " a driver, for example: modprobe softdog",
                             ConfigText.quoted(device));
         }
     }

@@ -17,7 +17,7 @@ import java.util.Optional;
 final class FenceDirectiveParser {
     private static final int HOST_MAX = 99;
 
-    /** Part of cluster-glue; it knows the devices. */
+    /** The program of cluster-glue that drives the devices. */
     private static final String STONITH = "/usr/sbin/stonith";
 
     private static final String PLUGINS = "/usr/lib/stonith/plugins/";
@@ -77,7 +77,7 @@ final class FenceDirectiveParser {
         }
     }
 
-    /** Lines for other hosts are skipped unread: the same file serves all nodes. */
+    /** Lines for other hosts are not validated, because all nodes share the file. */
     private void stonithHost(Place place, String rest) {
         List<String> words = ConfigText.words(rest);
         if (words.isEmpty()) {
@@ -117,7 +117,7 @@ final class FenceDirectiveParser {
         return known;
     }
 
-    /** Where the plugins are elsewhere, the device's own check will tell. */
+    /** If the plugin directory is elsewhere, the device's status check finds a missing plugin. */
     private boolean isPlugin(String type) {
         return draft.surroundings.file(PLUGINS) != FileKind.DIRECTORY
                 || draft.surroundings.file(PLUGINS + type) == FileKind.EXECUTABLE;
@@ -158,7 +158,7 @@ final class FenceDirectiveParser {
         return limit;
     }
 
-    /** Whoever can change the program can reset every node. */
+    /** Checks the program's permissions: anyone who can modify it can fence every node. */
     static boolean isSafe(ConfigDraft draft, Place place, String directive, String path) {
         if (!path.startsWith("/")) {
             place.error("%s %s is not a full path", directive, ConfigText.quoted(path));

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads ha.cf line by line into a draft; a bad line is reported and reading goes on. */
+/** Parses ha.cf line by line into a draft, reporting invalid lines and continuing. */
 public final class HaCfParser {
     /** Media of Heartbeat's sources and old releases that no package contains. */
     private static final List<String> MEDIA_NEVER_SHIPPED =
@@ -38,7 +38,7 @@ public final class HaCfParser {
     private final ValueDirectives values;
     private final LineDirectives lines;
 
-    /** Directives of ours of which that was said. */
+    /** The heartbeat4j extensions for which the compatibility note was already reported. */
     private final Set<String> own = new HashSet<>();
 
     private HaCfParser(ConfigDraft draft) {
@@ -76,14 +76,14 @@ public final class HaCfParser {
         warnOfLostText(piece);
     }
 
-    /** Old Macintosh line ends: everything behind the first of them is lost. */
+    /** Warns about classic Mac OS line ends: the text after a carriage return is ignored. */
     private void warnOfLostText(Piece piece) {
         String code = ConfigText.untilFirst("#", piece.text());
         int end = code.indexOf('\r');
         if (end >= 0 && !ConfigText.withoutLeadingWhite(code.substring(end)).isEmpty()) {
             draft.problems
                     .at(draft.file, piece.line())
-                    .warn("text behind a carriage return is ignored; end lines with a newline");
+                    .warn("text after a carriage return is ignored; end lines with a newline");
         }
     }
 
@@ -94,13 +94,13 @@ public final class HaCfParser {
         }
         if (WORDS_OF_KEEPALIVED.contains(name)) {
             place.error(
-                    "%s is a word of keepalived; \"ha import\" makes ha.cf from its file", name);
+                    "%s is a keepalived keyword; convert keepalived.conf with \"ha import\"", name);
             return;
         }
         String word = ConfigText.untilFirst(",:=", name);
         if (word.length() < name.length() && Directive.named(word).isPresent()) {
             place.error(
-                    "unknown directive %s; write a blank behind %s", ConfigText.quoted(name), word);
+                    "unknown directive %s; add a space after %s", ConfigText.quoted(name), word);
             return;
         }
         String hint =
@@ -147,21 +147,21 @@ public final class HaCfParser {
 
     private void remark(Place place, Directive directive, List<String> all) {
         if (directive.recorded() && all.size() > 1) {
-            place.warn("%s has several values; the last one counts", directive.name());
+            place.warn("%s has several values; the last one is used", directive.name());
         }
         if (directive.effect() == Effect.OWN) {
             if (own.add(directive.name())) {
-                place.note("Heartbeat 3 does not know %s and would not start", directive.name());
+                place.note("Heartbeat 3 does not support %s and would not start", directive.name());
             }
         } else if (directive.effect() == Effect.NONE && !directive.name().equals("serial")) {
             place.note("%s is accepted and has no effect here", directive.name());
         } else if (directive.effect() == Effect.LATER) {
             place.warn(
-                    "%s is not carried out in this version; do not rely on it", directive.name());
+                    "%s is not implemented in this version; do not rely on it", directive.name());
         }
     }
 
-    /** As if the line had been there; this comes after the file, so that media are not affected. */
+    /** Applies the defaults after the file is parsed, so that they do not affect media. */
     private void fillInDefaults() {
         for (Directive directive : Directive.all()) {
             String name = directive.name();

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 
 /** Warns about health check directives that are valid but probably not what was intended. */
 final class HealthConfigValidator {
-    /** A single bad answer within that time may be a busy moment. */
+    /** Up to this interval, a single failed check may only be a load spike. */
     private static final Duration HASTY = Duration.ofSeconds(10);
 
     private static final Pattern HAS_START = Pattern.compile("\\bstart\\W*\\)");
@@ -52,8 +52,8 @@ final class HealthConfigValidator {
                 if (draft.surroundings.networkInterface(there.name()).isEmpty()) {
                     line.place()
                             .warn(
-                                    "track_interface: there is no interface %s now; until it"
-                                            + " appears it counts as bad",
+                                    "track_interface: there is no interface %s now; the check"
+                                            + " fails until it appears",
                                     ConfigText.quoted(there.name()));
                 }
             }
@@ -64,7 +64,7 @@ final class HealthConfigValidator {
     private void patience(Place place, String subject, Duration interval, int fall) {
         if (fall == 1 && interval.compareTo(HASTY) <= 0 && draft.nodes.size() > 1) {
             place.note(
-                    "%s: with fall=1 one slow answer moves the service; fall=2 waits for a second",
+                    "%s: with fall=1 a single slow response counts as a failure; consider fall=2",
                     subject);
         }
     }
@@ -73,33 +73,33 @@ final class HealthConfigValidator {
         boolean waits = draft.health.preemptDelay.filter(Duration::isPositive).isPresent();
         if (waits && draft.failback == Failback.OFF) {
             draft.placeOf("preempt_delay")
-                    .warn("preempt_delay does nothing with auto_failback off: no group goes home");
+                    .warn("preempt_delay has no effect with auto_failback off");
         }
     }
 
-    /** What a monitor asks must be able to answer. */
+    /** Checks that each monitored resource supports the status operation. */
     static void status(ConfigDraft draft, Monitored line, Group group, Monitor monitor) {
         String subject = "monitor " + ConfigText.visible(line.target());
         for (Resource resource : monitor.resource().map(List::of).orElseGet(group::resources)) {
             if (!resource.text().matches("[!-~]+")) {
                 line.place()
                         .error(
-                                "%s: %s cannot be monitored: it has characters beyond ASCII",
+                                "%s: %s cannot be monitored: it contains non-ASCII characters",
                                 subject, ConfigText.quoted(resource.text()));
             }
             Optional<String> text = draft.surroundings.resourceScript(resource.script());
             if (text.filter(script -> lacksStatus(draft.surroundings, script)).isPresent()) {
                 line.place()
                         .warn(
-                                "%s: the script %s has no \"status\"; it must exit with 0 while"
-                                        + " the service runs, and only then",
+                                "%s: the script %s has no \"status\" action; add one that exits"
+                                        + " with 0 only while the service runs",
                                 subject, ConfigText.quoted(resource.script()));
             }
         }
     }
 
     private static boolean lacksStatus(HostFacts host, String script) {
-        // There Debian's functions hand all words over to systemctl.
+        // Under systemd, Debian's init functions pass every action to systemctl.
         boolean handedOver =
                 script.contains("/lsb/init-functions")
                         && host.file("/run/systemd/system") == FileKind.DIRECTORY;

@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /** Parses the health check and notify directives. */
 final class HealthDirectiveParser {
-    /** More often a shell would be started all the time. */
+    /** A shorter interval would start shells continuously. */
     private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
 
     private static final Duration TIMEOUT_MIN = Duration.ofMillis(10);
@@ -29,7 +29,7 @@ final class HealthDirectiveParser {
     private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(60);
 
-    /** One slow answer, or a service that is just being restarted, is no reason to move. */
+    /** One slow response, or a service that is restarting, must not cause a failover. */
     private static final int FALL = 2;
 
     private static final String OFF = "off";
@@ -93,14 +93,14 @@ final class HealthDirectiveParser {
         return settings.number(key, usual, 1, Check.ROW_MAX);
     }
 
-    /** The name that a line is about; absent, with an error, when there is none or several. */
+    /** The line's name argument; reports an error unless there is exactly one. */
     private static Optional<String> onlyWord(DirectiveOptions settings, String what) {
         List<String> words = settings.words();
         if (words.isEmpty() && settings.good()) {
             settings.error("name %s", what);
         } else if (words.size() > 1) {
             settings.error(
-                    "what does %s mean here? One name for each line, and settings like interval=5s",
+                    "unexpected argument %s; expected one name, and options such as interval=5s",
                     ConfigText.quoted(words.get(1)));
         }
         return words.stream().findFirst();
@@ -151,7 +151,8 @@ final class HealthDirectiveParser {
         var weight = settings.weight(Check.WEIGHT_MAX);
         if (!CheckName.isValid(name)) {
             settings.error(
-                    "%s cannot be a name; 1 to 64 letters, digits and signs of ASCII are possible",
+                    "%s is not a valid check name; use 1 to 64 ASCII letters, digits or"
+                            + " punctuation marks",
                     ConfigText.quoted(name));
         }
         if (settings.good()) {
@@ -190,8 +191,8 @@ final class HealthDirectiveParser {
             draft.health.addressInterfaces = false;
         } else {
             place.error(
-                    "track_interface: write \"off\" alone in its line; it ends the watch over the"
-                            + " interfaces of addresses, and other lines stay valid");
+                    "track_interface: \"off\" must be the only argument; it disables tracking of"
+                            + " virtual IP interfaces and does not affect other lines");
         }
     }
 
@@ -202,7 +203,7 @@ final class HealthDirectiveParser {
         String name = word.map(w -> w.substring(w.lastIndexOf('/') + 1)).orElse("");
         if (name.contains(",")) {
             settings.error(
-                    "one program for each line; write %s alone", ConfigText.untilFirst(",", name));
+                    "only one program per line; write %s alone", ConfigText.untilFirst(",", name));
         }
         int quorum = settings.number("quorum", 1, 1, QUORUM_MAX);
         Duration interval = interval(settings, LOOK_INTERVAL);
@@ -214,7 +215,7 @@ final class HealthDirectiveParser {
     private void file(Place place, String rest) {
         List<String> keys = List.of("interval", "weight", "groups");
         DirectiveOptions settings = DirectiveOptions.among(place, "track_file", rest, keys);
-        String path = onlyWord(settings, "a file, as \"track_file /run/unfit\"").orElse("");
+        String path = onlyWord(settings, "a file, as \"track_file /run/unhealthy\"").orElse("");
         Duration interval = interval(settings, LOOK_INTERVAL);
         if (settings.good() && !path.startsWith("/")) {
             settings.error("%s is not a full path", ConfigText.quoted(path));
@@ -235,8 +236,8 @@ final class HealthDirectiveParser {
                 && words.size() == 2
                 && draft.surroundings.userExists(DirectiveOptions.unquoted(words.get(1)))) {
             settings.note(
-                    "%s is an argument of the command; to run it as that user write user=%s in"
-                            + " front",
+                    "%s is an argument of the command; to run as that user, put user=%s before"
+                            + " the command",
                     ConfigText.quoted(words.get(1)), ConfigText.visible(words.get(1)));
         }
         if (settings.good() && command.isPresent()) {

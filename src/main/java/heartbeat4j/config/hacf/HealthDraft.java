@@ -18,10 +18,10 @@ final class HealthDraft {
     final List<Monitored> monitored = new ArrayList<>();
     final List<Told> told = new ArrayList<>();
 
-    /** The interfaces of addresses are watched without a line. */
+    /** Whether the interfaces of virtual IPs are tracked implicitly. */
     boolean addressInterfaces = true;
 
-    /** Of {@code preempt_delay}; that of {@code auto_failback after} goes before it. */
+    /** The value of {@code preempt_delay}; {@code auto_failback after} overrides it. */
     Optional<Duration> preemptDelay = Optional.empty();
 
     Optional<Duration> failbackAfter = Optional.empty();

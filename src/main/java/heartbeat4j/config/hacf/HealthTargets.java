@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 
 /** Resolves the group and resource names that ha.cf directives refer to. */
 public final class HealthTargets {
-    /** Of a long haresources a message does not list all. */
+    /** The most names that a message lists; further ones are elided. */
     private static final int LISTED_MAX = 20;
 
     private static final Pattern SCRIPT = Pattern.compile("^IP(v6)?addr2?::");
@@ -40,10 +40,10 @@ public final class HealthTargets {
 
     private final Map<String, Target> byName = new HashMap<>();
 
-    /** By the text of a resource, and by its script. */
+    /** Indexed by the full text of a resource, and by its script name. */
     private final Map<String, List<Target>> byPart = new HashMap<>();
 
-    /** Filled when the first word is wrong. */
+    /** Candidates for suggestions; filled at the first unknown name. */
     private final Map<String, String> byAddress = new LinkedHashMap<>();
 
     public HealthTargets(ConfigDraft all, List<Group> groups) {
@@ -90,8 +90,8 @@ public final class HealthTargets {
             if (before != null) {
                 line.place()
                         .error(
-                                "the check of line %d is named %s too; choose another name, or"
-                                        + " name all its groups there",
+                                "line %d already defines a check named %s; choose another name,"
+                                        + " or list all groups in that line",
                                 before, ConfigText.quoted(line.name().text()));
                 continue;
             }
@@ -154,14 +154,14 @@ public final class HealthTargets {
         return notifies;
     }
 
-    /** Each once, in the order of the line. */
+    /** Resolves names to groups, without duplicates and in the order given. */
     private List<GroupName> names(Place place, List<String> words) {
         Set<GroupName> names = new LinkedHashSet<>();
         words.forEach(word -> find(place, word).map(Target::name).ifPresent(names::add));
         return List.copyOf(names);
     }
 
-    /** By the first resource of a line, by a resource, or by the script of a resource. */
+    /** Resolves a group name (its first resource), a resource, or a resource's script name. */
     Optional<Target> find(Place place, String word) {
         if (byName.containsKey(word)) {
             return Optional.of(byName.get(word));
@@ -189,7 +189,7 @@ public final class HealthTargets {
             return;
         }
         if (this.all.problems.full()) {
-            place.error("%s is no group or resource of haresources", shown);
+            place.error("%s is not a group or resource in haresources", shown);
             return;
         }
         String meant = byAddress().get(addressOf(word));
@@ -198,19 +198,19 @@ public final class HealthTargets {
                         ? ConfigText.didYouMean(word, byAddress().values())
                         : ", did you mean %s?".formatted(ConfigText.quoted(meant));
         place.error(
-                "%s is no group or resource of haresources%s",
+                "%s is not a group or resource in haresources%s",
                 shown,
                 hint.isEmpty()
                         ? "; groups are named by their first resource: " + listed(names())
                         : hint);
     }
 
-    /** As many as are listed, and one more to show that there are. */
+    /** The group names to list, plus one so that truncation can be detected. */
     private List<String> names() {
         return groups.stream().limit(LISTED_MAX + 1L).map(group -> group.name().text()).toList();
     }
 
-    /** What a slip may have meant, by its address; made for the first one. */
+    /** All known names by their bare address, for suggestions; built on first use. */
     private Map<String, String> byAddress() {
         if (byAddress.isEmpty()) {
             groups.forEach(group -> remember(group.name().text()));
@@ -233,7 +233,7 @@ public final class HealthTargets {
         return ConfigText.visible(some) + (names.size() > LISTED_MAX ? ", ..." : "");
     }
 
-    /** Of {@code IPaddr::192.0.2.9/24/eth0}: people leave out what does not tell them anything. */
+    /** The address in {@code IPaddr::192.0.2.9/24/eth0}; operators often omit the rest. */
     private static String addressOf(String resource) {
         String argument = SCRIPT.matcher(resource).replaceFirst("");
         int network = argument.indexOf('/');

@@ -8,15 +8,14 @@ import java.util.Optional;
 
 /** Validates the interface that a medium directive names. */
 final class InterfaceValidator {
-    /** Of a second name; the main one has 15 at most. */
+    /** The limit of an alternative name; a primary name has at most 15 characters. */
     private static final int LENGTH_MAX = 127;
 
     private InterfaceValidator() {}
 
     /**
-     * False, with an error, when the medium could never work. An interface that is not there is
-     * only warned of, and so is one without an address: at boot, or on a machine with pluggable
-     * cards, it may come later.
+     * Reports an error and returns false if the medium can never work. A missing interface or
+     * address is only a warning, because it may appear later in the boot or by hotplug.
      */
     static boolean fits(ConfigDraft draft, Place place, String medium, String name) {
         if (!canBe(place, medium, name)) {
@@ -34,7 +33,7 @@ final class InterfaceValidator {
         return true;
     }
 
-    /** False, with an error, when no interface can have that name. */
+    /** Reports an error and returns false if the name is not a valid interface name. */
     static boolean canBe(Place place, String directive, String name) {
         String shown = ConfigText.quoted(name);
         if (name.endsWith(",")) {
@@ -44,14 +43,14 @@ final class InterfaceValidator {
                     "%s: %s is an address label, not an interface; write %s",
                     directive, shown, ConfigText.quoted(ConfigText.untilFirst(":", name)));
         } else if (name.isEmpty() || name.length() > LENGTH_MAX || name.contains("/")) {
-            place.error("%s: %s cannot be the name of an interface", directive, shown);
+            place.error("%s: %s is not a valid interface name", directive, shown);
         } else {
             return true;
         }
         return false;
     }
 
-    /** These work as soon as the interface has got its address. */
+    /** Only a warning: the link works as soon as the interface has an address. */
     private static void warnOfMissingAddress(Place place, String medium, NetworkInterface there) {
         boolean v6 = medium.endsWith("6");
         if (v6 ? there.v6().isEmpty() : there.v4().isEmpty()) {

@@ -67,7 +67,7 @@ final class LineDirectives {
             place.error("%s: command %s is not a full path", name, ConfigText.quoted(path));
         } else {
             Client client = new Client(user, command, name.equals("failfast"));
-            // Its work is built in: the path that a tutorial gave need not exist here.
+            // ipfail is built in, so its path need not exist.
             if (client.ipfail() || isProgram(place, name, path)) {
                 if (user.equals("root") && !client.ipfail()) {
                     SafeFiles.warn(draft.surroundings, place, path, true);
@@ -77,7 +77,7 @@ final class LineDirectives {
         }
     }
 
-    /** Names only: Heartbeat takes no numbers here. */
+    /** Accepts only names: Heartbeat does not accept numeric IDs here. */
     private boolean isUser(String user) {
         return user.length() <= USER_MAX
                 && !user.matches("[0-9]+")
@@ -102,7 +102,7 @@ final class LineDirectives {
         } else if (client.length() > CLIENT_NAME_MAX) {
             place.error("apiauth: the client name is longer than %d characters", CLIENT_NAME_MAX);
         } else if (draft.apiauth.containsKey(client)) {
-            place.error("apiauth: client %s has a line above", ConfigText.quoted(client));
+            place.error("apiauth: duplicate line for client %s", ConfigText.quoted(client));
         } else if (words.stream().skip(1).allMatch(word -> idList(place, word, lists))) {
             draft.apiauth.put(
                     client,
@@ -116,7 +116,8 @@ final class LineDirectives {
         String kind = word.startsWith("uid=") ? "uid" : word.startsWith("gid=") ? "gid" : "";
         if (kind.isEmpty()) {
             place.error(
-                    "apiauth: %s is not uid=NAME,NAME or gid=NAME,NAME; a list has no blanks",
+                    "apiauth: %s is not uid=NAME,NAME or gid=NAME,NAME; lists must not contain"
+                            + " spaces",
                     ConfigText.quoted(word));
             return false;
         }

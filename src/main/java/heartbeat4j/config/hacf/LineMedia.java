@@ -16,7 +16,7 @@ import java.util.OptionalInt;
 
 /** Parses the medium directives that take the whole line as their arguments. */
 final class LineMedia {
-    /** Beyond it a packet would leave the site; Heartbeat has the same limit. */
+    /** With more hops a packet would leave the site; Heartbeat has the same limit. */
     private static final int HOPS_MAX = 4;
 
     private final ConfigDraft draft;
@@ -64,7 +64,7 @@ final class LineMedia {
         }
         warnOfShortAddress(place, words.get(1), peer.get());
         if (words.size() > 2) {
-            place.warn("ucast: one peer for each line; what follows it is ignored");
+            place.warn("ucast: only one peer per line; further arguments are ignored");
         }
         if (InterfaceValidator.fits(draft, place, "ucast", device)) {
             draft.addMedium(place, new MediumConfig.Ucast(device, words.get(1), peer.get(), port));
@@ -109,7 +109,7 @@ final class LineMedia {
         }
         if (!text.substring(percent + 1).equals(device)) {
             place.error(
-                    "ucast6: address %s is on another interface than %s",
+                    "ucast6: address %s has a zone other than %s",
                     ConfigText.quoted(text), ConfigText.quoted(device));
         }
         return IpParser.v6(text.substring(0, percent));
@@ -147,12 +147,12 @@ final class LineMedia {
                     "%s needs %s; %s is missing",
                     name, grammar, ConfigText.words(grammar).get(words.size()));
         } else if (words.size() > wanted) {
-            place.warn("%s: what follows the %d words is ignored", name, wanted);
+            place.warn("%s: arguments after the first %d are ignored", name, wanted);
         }
         return words.size() >= wanted;
     }
 
-    /** As C stores a number in so many bits; empty, with an error, when it does not fit then. */
+    /** Truncates a number to {@code bits} as C does; an error if the result is out of range. */
     private static Optional<Integer> wrapped(
             Place place, String what, String text, int bits, int least, int most) {
         Int number = ValueParser.integer(text);
@@ -162,7 +162,7 @@ final class LineMedia {
             return Optional.empty();
         }
         if (!number.clean() || value != number.value()) {
-            place.warn("%s %s is taken for %d", what, ConfigText.quoted(text), value);
+            place.warn("%s %s is read as %d", what, ConfigText.quoted(text), value);
         }
         return Optional.of(value);
     }
@@ -192,7 +192,7 @@ final class LineMedia {
         }
     }
 
-    /** Scope 2, 4, 5 or 8, at most the flag "transient", and a group number. */
+    /** Requires scope 2, 4, 5 or 8, no flag other than "transient", and a non-zero group ID. */
     private static boolean isUsualGroup(Inet6Address address) {
         byte[] bytes = address.getAddress();
         int flags = (bytes[1] & 0xf0) >> 4;
@@ -233,7 +233,7 @@ final class LineMedia {
                         ConfigText.quoted(words.getFirst()),
                         ConfigText.quoted(host),
                         host.contains(",")
-                                ? "will never answer; separate the hosts by blanks"
+                                ? "will never reply; separate the hosts with spaces"
                                 : "is looked up again while heartbeat runs");
             }
         }

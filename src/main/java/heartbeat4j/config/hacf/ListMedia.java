@@ -59,7 +59,8 @@ final class ListMedia {
         } else if (kind != FileKind.TERMINAL) {
             place.error("serial %s is not a serial port", shown);
         } else {
-            place.warn("serial links are not used here; a second ucast or bcast link replaces it");
+            place.warn(
+                    "serial links carry no heartbeats; use a second ucast or bcast link instead");
             int baud = draft.numbers.getOrDefault("baud", 19200);
             draft.addMedium(place, new MediumConfig.Serial(device, baud));
         }
@@ -81,7 +82,7 @@ final class ListMedia {
         Optional<Inet6Address> address = text.contains("%") ? Optional.empty() : IpParser.v6(text);
         if (address.isEmpty()) {
             place.error(
-                    "ping6 %s is not an IPv6 address; names and zones are not possible here",
+                    "ping6 %s is not an IPv6 address; host names and zones are not supported",
                     ConfigText.quoted(text));
         } else if (countPingNode(draft, place, text)) {
             draft.addMedium(place, new MediumConfig.Ping6(text, address.get()));
@@ -90,7 +91,7 @@ final class ListMedia {
 
     static boolean countPingNode(ConfigDraft draft, Place place, String name) {
         if (!NodeName.isValid(name)) {
-            place.error("%s cannot be a ping node's name", ConfigText.quoted(name));
+            place.error("%s is not a valid ping node name", ConfigText.quoted(name));
             return false;
         }
         draft.pingNodes.putIfAbsent(ConfigText.lowerCase(name), draft.nodes.size());

@@ -111,14 +111,15 @@ final class ValueDirectives {
         OptionalLong millis = ValueParser.millis(ValueParser.inHeartbeatUnits(value));
         if (millis.isEmpty()) {
             place.error(
-                    "%s %s is not a time; write 500ms, 2, 10s or 5m, without a blank",
+                    "%s %s is not a time; write 500ms, 2, 10s or 5m, without spaces",
                     name, ConfigText.quoted(value));
         } else if (millis.getAsLong() < least) {
             place.error("%s %s is less than a millisecond", name, ConfigText.quoted(value));
         } else {
             draft.millis.put(name, millis.getAsLong());
             if (ValueParser.millis(value).isEmpty()) {
-                place.note("Heartbeat 3 does not know the unit of %s and would not start", value);
+                place.note(
+                        "Heartbeat 3 does not support the unit of %s and would not start", value);
             }
         }
     }
@@ -146,7 +147,7 @@ final class ValueDirectives {
         }
         if (!number.clean()) {
             place.warn(
-                    "%s %s is taken for %d; write a plain number",
+                    "%s %s is read as %d; write a plain number",
                     name, ConfigText.quoted(value), number.value());
         }
         draft.numbers.put(name, number.value());
@@ -175,7 +176,9 @@ final class ValueDirectives {
             draft.truths.put(name, truth.get());
         }
         if (name.equals("traditional_compression") && truth.orElse(false)) {
-            place.warn("traditional_compression costs time on every message; zlib alone is better");
+            place.warn(
+                    "traditional_compression slows down every message; remove it and use"
+                            + " \"compression zlib\"");
         }
     }
 
@@ -208,7 +211,7 @@ final class ValueDirectives {
             case "none" -> {}
             case "other", "any" ->
                     place.error("autojoin needs a resource manager; list all members with node");
-            default -> place.error("autojoin %s: only none is possible", ConfigText.quoted(value));
+            default -> place.error("autojoin %s: only none is supported", ConfigText.quoted(value));
         }
     }
 
@@ -219,16 +222,20 @@ final class ValueDirectives {
             return;
         }
         if (!port.clean()) {
-            place.warn("udpport %s is taken for %d", ConfigText.quoted(value), port.value());
+            place.warn("udpport %s is read as %d", ConfigText.quoted(value), port.value());
         }
         draft.surroundings
                 .serviceOf(port.value())
                 .filter(service -> !service.equals("ha-cluster"))
-                .ifPresent(s -> place.warn("udpport %d belongs to %s", port.value(), s));
+                .ifPresent(
+                        s ->
+                                place.warn(
+                                        "udpport %d is assigned to the service %s",
+                                        port.value(), s));
         List<String> before = draft.portOfType.keySet().stream().sorted().toList();
         if (!before.isEmpty() && port.value() != draft.udpport()) {
             place.warn(
-                    "udpport must stand above the media; %s keep the port of their first line",
+                    "udpport must precede the media; %s keep the port of their first line",
                     String.join(", ", before));
         }
         draft.numbers.put("udpport", port.value());
@@ -267,7 +274,7 @@ final class ValueDirectives {
         }
     }
 
-    /** Its own value never mattered in Heartbeat 3; the way in which it mattered is kept. */
+    /** As in Heartbeat 3, the value is ignored and the effect depends on auto_failback. */
     private void niceFailback(Place place, String value) {
         if (ValueParser.truth(value).isEmpty()) {
             place.error(
@@ -295,21 +302,21 @@ final class ValueDirectives {
                             + " heartbeat4j manages haresources clusters. Remove the line to use"
                             + " haresources");
         } else if (truth.isEmpty()) {
-            place.error("crm or pacemaker %s: only off is possible", ConfigText.quoted(value));
+            place.error("crm or pacemaker %s: only off is supported", ConfigText.quoted(value));
         }
     }
 
     private void spawnsPengine(Place place, String name, String value) {
         truth(place, name, value);
         if (draft.occurred("pacemaker")) {
-            place.error("%s must stand above crm or pacemaker, or better nowhere", name);
+            place.error("%s must precede crm or pacemaker; it has no effect, so remove it", name);
         }
     }
 
     private void node(Place place, String value) {
         String name = ConfigText.lowerCase(value);
         if (name.equals("=")) {
-            place.warn("\"=\" is no node and is left out; write \"node NAME\"");
+            place.warn("\"=\" is not a node name and is ignored; write \"node NAME\"");
         } else if (!NodeName.isValid(name)) {
             place.error(
                     "node %s: a name has at most %d characters and no equals sign",
@@ -324,8 +331,8 @@ final class ValueDirectives {
             place.warn("node %s is listed twice", ConfigText.quoted(node.text()));
         } else if (!node.text().matches("[a-z0-9_.\\-\\x80-\\xff]+")) {
             place.warn(
-                    "node %s: unusual characters; compare it with \"uname -n\". ha.cf knows neither"
-                            + " quotation marks nor continued lines",
+                    "node %s: unusual characters; compare it with \"uname -n\". ha.cf supports"
+                            + " neither quoting nor line continuation",
                     ConfigText.quoted(node.text()));
         }
     }
@@ -345,12 +352,12 @@ final class ValueDirectives {
         int equals = value.indexOf('=');
         if (equals < 0) {
             place.warn(
-                    "env: a word without an equals sign is left out; write NAME=VALUE without"
-                            + " blanks and commas");
+                    "env: an argument without an equals sign is ignored; write NAME=VALUE"
+                            + " without spaces or commas");
             return;
         }
         if (equals == 0) {
-            place.error("env needs a name in front of the equals sign");
+            place.error("env needs a name before the equals sign");
             return;
         }
         draft.env.put(value.substring(0, equals), value.substring(equals + 1));

@@ -20,17 +20,17 @@ import java.util.OptionalInt;
 
 /** Warns about virtual IPs in haresources that cannot be added or would be unreachable. */
 final class AddressWarnings {
-    /** What the kernel keeps of a label. */
+    /** The kernel's limit for an address label. */
     private static final int LABEL_BYTES_MAX = 15;
 
     private final HostFacts host;
     private final List<FloatingAddress> all = new ArrayList<>();
     private final Map<InetAddress, FloatingAddress> first = new HashMap<>();
 
-    /** Asking for one may take long on a host that has many. */
+    /** Cached, because an interface lookup is slow on a host with many interfaces. */
     private final Map<String, Optional<String>> mainNames = new HashMap<>();
 
-    /** The first address of each interface, which are few. */
+    /** The first address of each interface; a short list. */
     private final List<HostAddress> networks;
 
     AddressWarnings(HostFacts host) {
@@ -38,7 +38,7 @@ final class AddressWarnings {
         this.networks = host.addresses().stream().filter(HostAddress::first).toList();
     }
 
-    /** Those that can be an address, in their order. */
+    /** The syntactically valid virtual IPs, in file order. */
     List<FloatingAddress> all() {
         return all;
     }
@@ -46,7 +46,7 @@ final class AddressWarnings {
     void on(Place place, Resource resource, AddressArgument argument) {
         String shown = ConfigText.quoted(resource.text());
         if (resource.text().contains(",")) {
-            place.warn("%s: resources are separated by blanks, not by commas", shown);
+            place.warn("%s: resources are separated by spaces, not by commas", shown);
             return;
         }
         Optional<FloatingAddress> read =
@@ -64,7 +64,7 @@ final class AddressWarnings {
         repeated(read.get());
     }
 
-    /** All else is compared with what the kernel tells, which goes by main names. */
+    /** Replaces an alternative interface name by the primary one, which the kernel reports. */
     private AddressArgument meant(AddressArgument argument) {
         return mainName(argument.interfaceName()).map(argument::at).orElse(argument);
     }
@@ -88,23 +88,24 @@ final class AddressWarnings {
                         bits
                                 ? "%s: a netmask has 1 to %d bits"
                                 : dotted
-                                        ? "%s: the netmask has a hole; write 1 to %d bits instead"
-                                        : "%s: this is no netmask; write 1 to %d bits",
+                                        ? "%s: the netmask is not contiguous; write 1 to %d bits"
+                                                + " instead"
+                                        : "%s: invalid netmask; write 1 to %d bits",
                         shown,
                         argument.v6() ? 128 : 32);
     }
 
-    /** Whether a host can be reached at such an address. */
+    /** Warns about addresses at which no host can be reached. */
     private void kind(FloatingAddress floating, String shown) {
         InetAddress address = floating.address();
         Place place = floating.place();
         boolean zeros = floating.v4() && floating.argument().address().matches("(.*\\.)?0\\d.*");
         if (address.isLoopbackAddress()) {
-            place.warn("%s: a loopback address is on every host; no other one reaches it", shown);
+            place.warn("%s: a loopback address is unreachable from other hosts", shown);
         } else if (address.isMulticastAddress() || address.isAnyLocalAddress()) {
             place.warn("%s: no host can have the address %s", shown, floating);
         } else if (zeros) {
-            place.warn("%s: write %s, without zeros in front", shown, floating);
+            place.warn("%s: write %s, without leading zeros", shown, floating);
         } else if (floating.v4()) {
             edge(floating, shown);
         }
@@ -132,7 +133,7 @@ final class AddressWarnings {
                                 shown,
                                 prefix.getAsInt(),
                                 floating,
-                                ones ? "broadcast address" : "address of the network itself");
+                                ones ? "broadcast address" : "network address");
             }
         }
     }
@@ -146,7 +147,7 @@ final class AddressWarnings {
         String label = name + ":" + argument.label();
         if (!argument.label().isEmpty() && label.length() > LABEL_BYTES_MAX) {
             place.warn(
-                    "%s: the label %s has %d characters, and the kernel takes %d; shorten it",
+                    "%s: the label %s has %d characters, but the kernel allows %d; shorten it",
                     shown, ConfigText.quoted(label), label.length(), LABEL_BYTES_MAX);
         }
         if (name.isEmpty() || mainName(name).isPresent()) {
@@ -167,13 +168,13 @@ final class AddressWarnings {
         boolean same = before.place().line() == address.place().line();
         address.place()
                 .warn(
-                        "%s stands in %s too, as %s%s",
+                        "%s also appears in %s, as %s%s",
                         address,
                         same ? "this line" : "line " + before.place().line(),
                         ConfigText.quoted(before.text()),
                         same
                                 ? ""
-                                : ": both groups have to run on one node. Name all"
-                                        + " services of an address in one line");
+                                : ": both groups must run on the same node; list all services of a"
+                                        + " virtual IP in one line");
     }
 }

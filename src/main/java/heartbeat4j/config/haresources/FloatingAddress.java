@@ -15,7 +15,7 @@ import java.util.OptionalInt;
  *
  * @param place its line
  * @param text as written there
- * @param prefix where a sound mask is written
+ * @param prefix the prefix length, if a valid netmask is given
  */
 record FloatingAddress(
         Place place,
@@ -26,7 +26,7 @@ record FloatingAddress(
 
     private static final int COLONS_OF_FULL_V6 = 7;
 
-    /** Empty when it is no address at all; a mask that is none is left out. */
+    /** Empty if the address is invalid; an invalid netmask is ignored. */
     static Optional<FloatingAddress> of(Place place, String text, AddressArgument argument) {
         Optional<? extends InetAddress> address =
                 argument.v6()
@@ -38,7 +38,7 @@ record FloatingAddress(
         return address.map(a -> new FloatingAddress(place, text, argument, a, sound));
     }
 
-    /** "2001:db8::" has lost its end when nothing follows it. */
+    /** Restores the trailing "::" of "2001:db8::", which was parsed as an argument separator. */
     private static String whole(String text) {
         long colons = text.chars().filter(c -> c == ':').count();
         return text.contains("::") || colons >= COLONS_OF_FULL_V6 ? text : text + "::";
@@ -48,13 +48,13 @@ record FloatingAddress(
         return address instanceof Inet4Address;
     }
 
-    /** Whether its line names another interface than this one. */
+    /** Whether the resource names a different interface. */
     boolean isElsewhere(String networkInterface) {
         return !argument.interfaceName().isEmpty()
                 && !argument.interfaceName().equals(networkInterface);
     }
 
-    /** Of IPv6 as written: the JDK would show all zeros. */
+    /** Shows an IPv6 address as written, because the JDK does not compress zeros. */
     @Override
     public String toString() {
         return v4() ? address.getHostAddress() : argument.address();

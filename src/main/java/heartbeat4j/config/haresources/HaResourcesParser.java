@@ -16,9 +16,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reads haresources as Heartbeat does, which reads it twice: the daemon checks the node names at
- * start, and the resource script then takes the lines apart by rules that differ in comments and
- * continued lines.
+ * Parses haresources in two passes, as Heartbeat does: its daemon checks the node names at startup,
+ * and its resource script splits the lines by rules that differ for comments and continued lines.
  */
 public final class HaResourcesParser {
     private static final int RESOURCES_MAX = 500;
@@ -44,7 +43,7 @@ public final class HaResourcesParser {
         return List.copyOf(parser.groups);
     }
 
-    /** Else a backslash in front of a DOS line end would not be the last character. */
+    /** Strips DOS line ends, so that a continuation backslash is the last character. */
     private String withoutReturns(String saved) {
         String[] lines = saved.split("\n", -1);
         for (int i = 0; i < lines.length; i++) {
@@ -56,7 +55,7 @@ public final class HaResourcesParser {
                 draft.problems
                         .at(file, i + 1)
                         .note(
-                                "DOS line end: Heartbeat takes it for a part of the last resource's"
+                                "DOS line end: Heartbeat reads it as part of the last resource's"
                                         + " name");
             }
         }
@@ -79,7 +78,7 @@ public final class HaResourcesParser {
         }
     }
 
-    /** The C program looks at the last character but one, whatever the last one is. */
+    /** Heartbeat tests the second-to-last character, whatever the last one is. */
     private static boolean continues(Piece piece) {
         int length = piece.text().length();
         return length > 1 && piece.text().charAt(length - 2) == '\\';
@@ -93,7 +92,8 @@ public final class HaResourcesParser {
             draft.problems
                     .at(file, piece.line())
                     .error(
-                            "%s: an order of nodes is for more than two; name the preferred one",
+                            "%s: a node list requires more than two nodes; name only the"
+                                    + " preferred node",
                             ConfigText.quoted(word));
         }
     }
@@ -103,7 +103,7 @@ public final class HaResourcesParser {
         String name = ConfigText.lowerCase(word);
         boolean node = NodeName.isValid(name) && draft.knows(new NodeName(name));
         if (node || draft.nodes.isEmpty()) {
-            return; // Without any node in ha.cf that is what must be repaired.
+            return; // If ha.cf has no nodes, only that error is reported.
         }
         if (piece.torn()) {
             place.error(
@@ -127,7 +127,7 @@ public final class HaResourcesParser {
         place.error("unknown node %s%s", ConfigText.quoted(word), hint);
     }
 
-    /** The script's view: physical lines, comments only in the first of continued ones. */
+    /** The script's pass: physical lines; only the first of continued lines may have a comment. */
     private void readGroups(String text) {
         String[] lines = text.split("\n", -1);
         for (int i = 0; i < lines.length; i++) {
@@ -150,8 +150,8 @@ public final class HaResourcesParser {
         boolean nothingElse = ConfigText.withoutLeadingWhite(line).isEmpty();
         if (comment && !nothingElse && more && physical.endsWith("\\")) {
             place.error(
-                    "the backslash is part of the comment, so that the next line would be lost;"
-                            + " move the comment to a line of its own");
+                    "the backslash is part of the comment, so the next line would be lost; move"
+                            + " the comment to a line of its own");
         }
         return line;
     }
@@ -160,7 +160,7 @@ public final class HaResourcesParser {
         int hash = physical.indexOf('#');
         if (hash >= 0) {
             place.warn(
-                    "Heartbeat takes a comment on a continued line for resources; move it above"
+                    "Heartbeat reads a comment on a continued line as resources; move it above"
                             + " the group");
             boolean backslash = physical.endsWith("\\");
             return physical.substring(0, hash) + (backslash ? "\\" : "");
@@ -185,7 +185,7 @@ public final class HaResourcesParser {
         }
         if (words.size() == 1) {
             place.warn(
-                    "node %s without resources; the line does nothing",
+                    "node %s has no resources; the line is ignored",
                     ConfigText.quoted(words.getFirst()));
             return;
         }
@@ -199,7 +199,8 @@ public final class HaResourcesParser {
     private boolean mayOwn(Place place, List<NodeName> order) {
         for (NodeName node : order) {
             if (draft.witnesses.contains(node)) {
-                place.error("%s is a witness and owns nothing", ConfigText.quoted(node.text()));
+                place.error(
+                        "%s is a witness and cannot own resources", ConfigText.quoted(node.text()));
                 return false;
             }
             if (order.indexOf(node) != order.lastIndexOf(node)) {

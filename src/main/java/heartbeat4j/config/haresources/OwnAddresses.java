@@ -21,14 +21,14 @@ import java.util.TreeMap;
  * Finds virtual IPs that are also a node's own address: stopping or taking over their group would
  * take that host off the network.
  *
- * <p>That an address is on an interface proves nothing, since a daemon that was killed or exchanged
- * leaves floating ones there. An error needs two signs that do not go together with a floating
- * address; a configuration that merely looks odd is warned of.
+ * <p>An address on an interface proves nothing, because a daemon that was killed or upgraded leaves
+ * its virtual IPs there. An error therefore requires two indications that the address is permanent;
+ * a single one is a warning.
  */
 final class OwnAddresses {
     private static final String OFF_THE_NETWORK =
-            ": a group that takes or gives it cuts a host off the network. Name an address that no"
-                    + " host has of its own";
+            ": moving the group would disconnect that host. Use an unassigned address as the"
+                    + " virtual IP";
 
     private final ConfigDraft draft;
     private final Set<InetAddress> floating = new HashSet<>();
@@ -38,10 +38,10 @@ final class OwnAddresses {
     private final Map<String, String> mainNames = new HashMap<>();
     private final NetworkSettings settings;
 
-    /** By interface, what the unicast lines name there. */
+    /** The destinations of the unicast lines, by interface. */
     private final Map<String, Set<InetAddress>> unicast = new TreeMap<>();
 
-    /** Their answers tell whether the network works. */
+    /** The addresses of ping nodes and tie-breakers. */
     private final Set<InetAddress> asked = new HashSet<>();
 
     private OwnAddresses(ConfigDraft draft, List<FloatingAddress> all) {
@@ -68,7 +68,7 @@ final class OwnAddresses {
         unicast.computeIfAbsent(mainName(networkInterface), _ -> new HashSet<>()).add(address);
     }
 
-    /** An interface may be written by another name of its own. */
+    /** Resolves an alternative interface name to the primary one. */
     private String mainName(String networkInterface) {
         return mainNames.computeIfAbsent(
                 networkInterface,
@@ -90,12 +90,12 @@ final class OwnAddresses {
         if (asked.contains(address.address())) {
             address.place()
                     .warn(
-                            "%s is also the address of a ping or tiebreaker line in ha.cf: the node"
-                                    + " that has it always reaches it. Name a router there",
+                            "%s is also the address of a ping or tiebreaker line in ha.cf: its"
+                                    + " owner always reaches it. Ping a router instead",
                             address);
         }
         if (onLoopback.contains(address.address())) {
-            return; // A real server of a balancer answers for it without having it.
+            return; // A real server has the virtual IP on loopback without owning it.
         }
         Optional<HostAddress> place = Optional.ofNullable(places.get(address.address()));
         Optional<String> link = linkTo(address.address());
@@ -115,29 +115,29 @@ final class OwnAddresses {
                 .findFirst();
     }
 
-    /** Heartbeats are sent to it. */
+    /** Checks a virtual IP that is also the destination of a unicast line. */
     private void named(FloatingAddress address, Optional<HostAddress> place, String link) {
         String line = "the unicast line for %s in ha.cf".formatted(link);
         if (place.filter(p -> p.first() || isAlone(p)).isPresent()) {
             address.place()
                     .error(
-                            "%s is this host's own address, as %s says%s",
+                            "%s is this host's own address, according to %s%s",
                             address, line, OFF_THE_NETWORK);
         } else if (place.isEmpty() && !reachesAllWithout(link)) {
             address.place()
                     .error(
-                            "%s is another node's own address, as %s says%s",
+                            "%s is another node's own address, according to %s%s",
                             address, line, OFF_THE_NETWORK);
         } else {
             address.place()
                     .warn(
-                            "%s stands in %s too: heartbeats go to addresses that stay with their"
-                                    + " node. If it is a node's own address, name another one here",
+                            "%s also appears in %s, but heartbeats need permanent addresses. If"
+                                    + " it is a node's own address, choose another virtual IP",
                             address, line);
         }
     }
 
-    /** Whether the interface has nothing else that could be the host's own. */
+    /** Whether the interface has no other address that could be the host's permanent one. */
     private boolean isAlone(HostAddress place) {
         return here.stream()
                 .filter(a -> a.networkInterface().equals(place.networkInterface()))
@@ -145,7 +145,7 @@ final class OwnAddresses {
                 .allMatch(a -> floating.contains(a.address()) || a.address().isLinkLocalAddress());
     }
 
-    /** Whether that link names each other node by an address that does not float. */
+    /** Whether the link has a destination other than a virtual IP for every peer. */
     private boolean reachesAllWithout(String link) {
         long others =
                 unicast.get(link).stream()
@@ -163,15 +163,15 @@ final class OwnAddresses {
         if (file.isPresent() && place.first() && sameInterface) {
             address.place()
                     .error(
-                            "%s is this host's own address: %s gives it to %s%s",
+                            "%s is this host's own address: %s assigns it to %s%s",
                             address, file.get(), place.networkInterface(), OFF_THE_NETWORK);
         } else if (file.isPresent()) {
             alsoAtBoot(address, file.get());
         } else if (sameInterface && carriesLink(place) && isAlone(place)) {
             address.place()
                     .warn(
-                            "%s is the only address of %s, and heartbeats go out there. If it is"
-                                    + " the host's own one, name another one here",
+                            "%s is the only address of %s, which carries heartbeats. If it is"
+                                    + " the host's own address, choose another virtual IP",
                             address, place.networkInterface());
         } else {
             absent(address);
@@ -187,8 +187,8 @@ final class OwnAddresses {
     private static void alsoAtBoot(FloatingAddress address, String file) {
         address.place()
                 .warn(
-                        "%s is given to this host at boot too, by %s: then two hosts have it. Take"
-                                + " it out there",
+                        "%s is also assigned to this host at boot by %s, which causes an address"
+                                + " conflict; remove it from that file",
                         address, file);
     }
 
@@ -203,8 +203,8 @@ final class OwnAddresses {
         } else if (node.isPresent()) {
             address.place()
                     .warn(
-                            "%s is the address of node %s in /etc/hosts. If that host has it of its"
-                                    + " own, name another one here",
+                            "%s is the address of node %s in /etc/hosts. If it is that node's"
+                                    + " own address, choose another virtual IP",
                             address, ConfigText.quoted(node.get().text()));
         }
     }

@@ -30,7 +30,7 @@ final class ResourceWarnings {
 
     private final ConfigDraft draft;
 
-    /** What a script heeds that takes part; "IPaddr" leaves it to "IPaddr2". */
+    /** The prefix of the variables that a lease-aware script uses; IPaddr delegates to IPaddr2. */
     private static final String LEASE = "HA_ADDRESS_";
 
     private final HostFacts host;
@@ -122,30 +122,30 @@ final class ResourceWarnings {
         }
     }
 
-    /** Of scripts that came with this program, all know of leases. */
+    /** Warns about an address script without lease support; all bundled scripts have it. */
     private void lease(Place place, String script, String path) {
         boolean wanted = !(draft.lease instanceof AddressLease.Off);
         if (wanted && host.resourceScript(script).filter(t -> !t.contains(LEASE)).isPresent()) {
             place.warn(
-                    "%s gives its addresses no lease: they stay here when this daemon hangs or is"
-                            + " killed, and the other node takes them all the same",
+                    "%s does not support address leases: if this daemon hangs or is killed, its"
+                            + " virtual IPs stay here while the peer takes them over",
                     ConfigText.visible(path));
         }
     }
 
     private static void startsAtBoot(Place place, String service, String where) {
         place.warn(
-                "%s starts at boot too (%s), on every node; say \"systemctl disable %s\"",
+                "%s is also started at boot (%s); on every node, run \"systemctl disable %s\"",
                 ConfigText.quoted(service), where, ConfigText.visible(service));
     }
 
-    /** What only the whole file shows. */
+    /** Runs the checks that need the whole file. */
     void finish(List<Group> groups) {
         crossings(groups);
         OwnAddresses.judge(draft, addresses.all());
     }
 
-    /** In Heartbeat a key that occurs in another line makes both lines one group. */
+    /** Heartbeat merges two lines if the first resource of one also occurs in the other. */
     private void crossings(List<Group> groups) {
         for (Group group : groups) {
             for (Resource resource : group.resources()) {

@@ -19,13 +19,13 @@ public final class AgentChecks {
     private static final String PROVIDERS = "/usr/lib/ocf/resource.d";
     private static final String DEFAULT_PROVIDER = PROVIDERS + "/heartbeat";
 
-    /** As the script OCF finds the names in a parameter file. */
+    /** Matches parameter names in a parameter file as the script OCF does. */
     private static final Pattern ASSIGNMENT =
             Pattern.compile(
                     "^[ \\t]*(?:export[ \\t]+)?(?:OCF_RESKEY_)?([A-Za-z_]\\w*)=",
                     Pattern.MULTILINE);
 
-    /** Environment variables, and what the shell library of all agents reads. */
+    /** Environment variables, and the parameters that the OCF shell library reads. */
     private static final Pattern UNDECLARED =
             Pattern.compile("[A-Z0-9_]+|CRM_meta_.*|trace_(ra|file|dir)");
 
@@ -35,7 +35,7 @@ public final class AgentChecks {
         this.host = host;
     }
 
-    /** For a script name of Heartbeat. */
+    /** What is missing for a Heartbeat script name that maps to an OCF agent. */
     List<String> missing(Resource resource, AgentAdapter adapter) {
         List<String> findings = new ArrayList<>();
         if (adapter.translate(resource.arguments()).isEmpty()) {
@@ -52,7 +52,7 @@ public final class AgentChecks {
         return findings;
     }
 
-    /** For {@code OCF::[provider::]type::instance}. */
+    /** What is missing for {@code OCF::[provider::]type::instance}. */
     Optional<String> missing(Resource resource) {
         String shown = ConfigText.quoted(resource.text());
         Optional<String> file = parameterFile(resource);
@@ -82,7 +82,7 @@ public final class AgentChecks {
         return Optional.of("%s/conf/OCF/%s/%s".formatted(host.folder(), type, arguments.getLast()));
     }
 
-    /** For an OCF resource of which nothing is missing. */
+    /** Checks the parameter file of an OCF resource whose agent and file both exist. */
     public void parameters(Place place, Resource resource) {
         String file = parameterFile(resource).orElseThrow();
         find(resource.arguments())

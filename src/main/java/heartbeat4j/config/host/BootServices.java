@@ -15,7 +15,7 @@ public final class BootServices {
     private final HostFacts host;
     private final SystemdUnits units;
 
-    /** By name, the folder that has it started. */
+    /** For each enabled unit, the directory that enables it. */
     private final Map<String, String> wanted = new HashMap<>();
 
     private final Map<String, String> linked = new HashMap<>();
@@ -44,13 +44,13 @@ public final class BootServices {
                 .toList();
     }
 
-    /** Where it is said that the service or unit starts at boot; absent when it does not. */
+    /** The directory that enables the service or unit at boot; empty if none does. */
     public Optional<String> starting(String service) {
         String unit = SystemdUnits.withType(service);
         if (units.masked(unit)) {
             return Optional.empty();
         }
-        // systemd heeds the links only where it has no unit of that name.
+        // systemd uses runlevel links only if it has no unit of that name.
         boolean links = !units.systemdRuns() || !units.installed(unit);
         return Optional.ofNullable(wanted.get(unit))
                 .or(() -> Optional.ofNullable(wanted.get(units.resolve(unit))))

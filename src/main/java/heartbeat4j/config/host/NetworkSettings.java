@@ -30,13 +30,13 @@ public final class NetworkSettings {
                     "/etc/sysconfig/network");
     private static final String HOSTS = "/etc/hosts";
 
-    /** What follows is an address of the host, and no gateway or name server. */
+    /** Matches a setting for a host address, but not for a gateway or name server. */
     private static final Pattern ADDRESS =
             Pattern.compile(
                     "(?i)\\s*(?:address\\s+|address\\d*\\s*=|ipaddr\\d*\\s*=|ipv6addr\\s*="
                             + "|static\\s+ip6?_address\\s*=)\\s*[\"']?([0-9a-f.:]+).*");
 
-    /** Of netplan; only addresses of the host have a prefix there. */
+    /** Matches netplan's address lists, in which only host addresses have a prefix length. */
     private static final Pattern LISTED =
             Pattern.compile("(?i)\\s*(?:addresses:\\s*\\[|-\\s+[\"']?[0-9a-f.:]+/\\d).*");
 
@@ -92,7 +92,7 @@ public final class NetworkSettings {
         }
     }
 
-    /** The file that gives it to this host; absent when none does. */
+    /** The file that assigns the address to this host; empty if none does. */
     public Optional<String> fileOf(InetAddress address) {
         return Optional.ofNullable(addresses.get(address));
     }

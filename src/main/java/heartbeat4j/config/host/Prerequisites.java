@@ -84,7 +84,7 @@ public final class Prerequisites {
         return scripts.computeIfAbsent(resource.script(), host::resourceScriptPath);
     }
 
-    /** The daemon itself is the load balancer. */
+    /** Whether the resource is the daemon's built-in load balancer. */
     public boolean builtIn(Resource resource) {
         return resource.script().equals("director")
                 || (resource.script().equals("ldirectord") && script(resource).isEmpty());
@@ -121,7 +121,7 @@ public final class Prerequisites {
         }
         if (units.masked(unit)) {
             return Optional.of(
-                    "%s is masked and cannot start; say \"systemctl unmask %s\""
+                    "%s is masked and cannot start; run \"systemctl unmask %s\""
                             .formatted(shown, ConfigText.visible(unit)));
         }
         return units.systemdRuns()

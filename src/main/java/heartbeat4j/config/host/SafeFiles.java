@@ -8,9 +8,9 @@ public final class SafeFiles {
     private SafeFiles() {}
 
     /**
-     * Judges one file and the way to it.
+     * Checks a file and every directory in its path.
      *
-     * @param executed otherwise it is only read
+     * @param executed whether the file is executed rather than only read
      */
     public static void warn(HostFacts host, Place place, String path, boolean executed) {
         if (host.user(host.runsAs()).isPresent()) {

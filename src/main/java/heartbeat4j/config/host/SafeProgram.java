@@ -18,7 +18,7 @@ import java.util.Optional;
  * user could change what runs.
  */
 public final class SafeProgram {
-    /** As many as the kernel follows. */
+    /** The kernel's limit on symbolic links in one path. */
     private static final int LINKS_MAX = 40;
 
     private static final int GROUP_WRITES = 0020;
@@ -42,14 +42,14 @@ public final class SafeProgram {
         this.path = path;
     }
 
-    /** What is wrong with it, a sentence each. */
+    /** The problems found, one message each. */
     public record Verdict(List<String> errors, List<String> warnings) {}
 
     /**
-     * Judges a full path.
+     * Checks an absolute path.
      *
-     * @param user as whom it runs; he must exist
-     * @param executed otherwise it is only read, by an interpreter
+     * @param user the user who runs the program; must exist
+     * @param executed whether the file is executed rather than read by an interpreter
      */
     public static Verdict judge(HostFacts host, String user, String path, boolean executed) {
         SafeProgram walk = new SafeProgram(host, user, host.user(user).orElseThrow(), path);
@@ -66,12 +66,13 @@ public final class SafeProgram {
         Entry folder = entry.orElse(Entry.FOLDER_OF_ROOT);
         while (!ahead.isEmpty()) {
             if (!folder.isFolder()) {
-                errors.add("%s is not a folder".formatted(shown(at)));
+                errors.add("%s is not a directory".formatted(shown(at)));
                 return;
             }
             if (!user.mayExecute(folder)) {
                 errors.add(
-                        "user %s may not enter %s; move the command to a folder like /usr/local/bin"
+                        ("user %s cannot access %s; move the command to a directory such as"
+                                        + " /usr/local/bin")
                                 .formatted(userName, shown(orRoot(at))));
                 return;
             }
@@ -88,7 +89,7 @@ public final class SafeProgram {
             }
             folder = step(folder, name, next.get());
             if (links > LINKS_MAX) {
-                errors.add("%s is a link that leads in a circle".formatted(shown(path)));
+                errors.add("%s has too many levels of symbolic links".formatted(shown(path)));
                 return;
             }
         }
@@ -111,16 +112,16 @@ public final class SafeProgram {
                 : "%s does not exist: there is no %s".formatted(shown(path), shown(where));
     }
 
-    /** Returns where the walk stands then: in the same folder when it was a link. */
+    /** Follows one path component and returns the new position; a link does not advance it. */
     private Entry step(Entry folder, String name, Entry next) {
         String here = at + "/" + name;
-        // A folder that is not sticky and open to others is an error by itself.
+        // A directory that others can write and that is not sticky is already an error.
         boolean shared =
                 (folder.mode() & STICKY) != 0
                         && (folder.mode() & (GROUP_WRITES | OTHERS_WRITE)) != 0;
         if (next.isLink()) {
             links++;
-            // A link itself has no permissions; in a sticky folder its owner can exchange it.
+            // A link has no permissions, but in a sticky directory its owner can replace it.
             if (shared && !trusted(next)) {
                 errors.add(owned(here, next));
             }
@@ -138,11 +139,11 @@ public final class SafeProgram {
         changeable(here, next);
         if (shared) {
             warnings.add(
-                    "others may make files in %s: if %s is ever cleared away, any user can"
+                    "other users can create files in %s: if %s is ever deleted, they can"
                                     .formatted(
                                             shown(orRoot(here.substring(0, here.lastIndexOf('/')))),
                                             shown(here))
-                            + " put another in its place; /usr/local/sbin is safer");
+                            + " replace it; move the command to /usr/local/sbin");
         }
         return next;
     }
@@ -151,22 +152,22 @@ public final class SafeProgram {
         return entry.userId() == 0 || entry.userId() == user.id();
     }
 
-    /** In a sticky folder nobody can exchange what belongs to others. */
+    /** Reports who else can modify an entry; a sticky directory protects its contents. */
     private void changeable(String where, Entry entry) {
         if (!trusted(entry)) {
             errors.add(owned(where, entry));
         }
         boolean sticky = entry.isFolder() && (entry.mode() & STICKY) != 0;
-        // A group of the user's own name has no other member, as most systems make users.
+        // A group named after the user is assumed to be a private group, as on most systems.
         boolean ownGroup = entry.groupId() == 0 || entry.group().equals(userName);
         boolean group = !sticky && !ownGroup && (entry.mode() & GROUP_WRITES) != 0;
         boolean others = !sticky && (entry.mode() & OTHERS_WRITE) != 0;
         if (group || others) {
             errors.add(
-                    "%s may write %s and so run anything as %s; say \"chmod %s-w %s\""
+                    "%s can write to %s and thereby run commands as %s; run \"chmod %s-w %s\""
                             .formatted(
                                     others
-                                            ? "everybody"
+                                            ? "every user"
                                             : "group " + ConfigText.visible(entry.group()),
                                     shown(where),
                                     userName,
@@ -176,8 +177,8 @@ public final class SafeProgram {
     }
 
     private String owned(String where, Entry entry) {
-        return ("%s belongs to user %s, who could run anything as %s by it; say"
-                        + " \"chown %sroot %s\", or move the command to /usr/local/sbin")
+        return ("%s is owned by user %s, who could use it to run commands as %s; run \"chown"
+                        + " %sroot %s\", or move the command to /usr/local/sbin")
                 .formatted(
                         shown(where),
                         ConfigText.visible(entry.owner()),
@@ -197,9 +198,9 @@ public final class SafeProgram {
             boolean nobody = (file.mode() & 0111) == 0;
             errors.add(
                     nobody
-                            ? "%s is not executable; say \"chmod a+x %s\""
+                            ? "%s is not executable; run \"chmod a+x %s\""
                                     .formatted(shown(path), quoted(path))
-                            : "user %s may not run %s; say \"chmod a+rx %s\""
+                            : "user %s cannot execute %s; run \"chmod a+rx %s\""
                                     .formatted(userName, shown(path), quoted(path)));
         }
     }

@@ -8,10 +8,9 @@ import java.util.Optional;
 /**
  * The ha.cf settings for virtual IPs, such as conflict probes and announcements.
  *
- * @param probe so long the neighbours are asked for an address before it is taken; absent: they are
- *     not asked
- * @param announceRefresh time between two announcements of an address that all know; absent: only
- *     the first ones are made
+ * @param probe how long an address is probed for conflicts before it is added; empty for no probe
+ * @param announceRefresh the interval of repeated announcements; empty for the initial
+ *     announcements only
  */
 public record AddressRules(
         Optional<Duration> probe,
@@ -20,12 +19,12 @@ public record AddressRules(
         Optional<Duration> announceRefresh) {
     private static final Duration PROBE_DEFAULT = Duration.ofMillis(200);
 
-    /** The start of a resource would take longer than people wait. */
+    /** A longer probe would delay the start of a resource too much. */
     public static final Duration PROBE_MAX = Duration.ofSeconds(5);
 
     public static final Duration REFRESH_DEFAULT = Duration.ofSeconds(60);
 
-    /** More often would be a load for every host of the network. */
+    /** More frequent announcements would load every host on the network. */
     public static final Duration REFRESH_MIN = Duration.ofSeconds(1);
 
     public AddressRules {
@@ -34,31 +33,32 @@ public record AddressRules(
                 time -> check(time.compareTo(REFRESH_MIN) >= 0, "refresh %s", time));
     }
 
-    /** It has room in the second half of the silence that proves a node dead. */
+    /** The default probe duration, which fits into the second half of deadtime. */
     public static Duration usualProbe(Duration deadtime) {
         Duration part = deadtime.multipliedBy(2).dividedBy(5);
         return part.compareTo(PROBE_DEFAULT) < 0 ? part : PROBE_DEFAULT;
     }
 
-    /** In words. */
+    /** The description for {@code ha check}. */
     @Override
     public String toString() {
         String asked =
                 probe.map(
                                 time ->
-                                        "the neighbours are asked for %s, a stranger's is %s"
+                                        ("probed for conflicts for %s; one that a non-cluster"
+                                                        + " host uses is %s")
                                                 .formatted(
                                                         ConfigText.duration(time.toMillis()),
                                                         conflict == Conflict.TAKE
-                                                                ? "taken all the same"
+                                                                ? "taken anyway"
                                                                 : "not taken"))
-                        .orElse("taken without asking the neighbours");
+                        .orElse("added without a conflict probe");
         String told =
                 announceRefresh
                         .map(time -> "announced every " + ConfigText.duration(time.toMillis()))
-                        .orElse("announced at the beginning only");
+                        .orElse("announced only when added");
         String missing =
-                families == Families.ANY ? "; a group runs without those of one family too" : "";
+                families == Families.ANY ? "; a group also runs with only one address family" : "";
         return asked + "; " + told + missing;
     }
 
@@ -66,17 +66,17 @@ public record AddressRules(
         return time.compareTo(PROBE_MAX) > 0;
     }
 
-    /** What a group needs that has addresses of IPv4 and of IPv6. */
+    /** Which address families a dual-stack group requires. */
     public enum Families {
-        /** One address that cannot be had, and it does not start. */
+        /** The group does not start if any address is unavailable. */
         ALL,
-        /** It runs without those of one family, while they cannot be had. */
+        /** The group runs without the addresses of one family while they are unavailable. */
         ANY
     }
 
-    /** What happens to an address that a host outside of the cluster uses. */
+    /** The response to a non-cluster host that uses a virtual IP. */
     public enum Conflict {
-        /** It is not taken, so its group does not start. */
+        /** The address is not added, so its group does not start. */
         REFUSE,
         TAKE
     }

@@ -70,7 +70,7 @@ public record AgentAdapter(String type, String instance, int required, List<Stri
         return name;
     }
 
-    /** As it is written in haresources. */
+    /** The resource's syntax in haresources. */
     public String usage() {
         StringBuilder usage = new StringBuilder(type);
         for (int i = 0; i < parameters.size(); i++) {

@@ -8,8 +8,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The keys of authkeys: all of them are accepted on incoming packets, one signs. Its texts never
- * show a secret.
+ * The keys of authkeys. All are accepted on incoming packets, and one signs outgoing packets.
+ * {@code toString} never shows a secret.
  *
  * @param signing number of the key that signs
  * @param keys by ascending number
@@ -28,9 +28,9 @@ public record AuthKeys(int signing, List<Key> keys) {
         CRC,
         MD5,
         SHA1,
-        /** Ours; Heartbeat does not know it. */
+        /** A heartbeat4j extension. */
         SHA256,
-        /** Ours; Heartbeat does not know it. */
+        /** A heartbeat4j extension. */
         SHA512;
 
         public String word() {

@@ -24,7 +24,7 @@ public enum Capability {
         return (set >>> bit & 1) != 0;
     }
 
-    /** Empty where the resource's name does not tell. */
+    /** Empty if the resource's name does not imply a capability. */
     public static List<Capability> neededBy(Resource resource) {
         if (AddressArgument.of(resource).isPresent()) {
             return List.of(NET_ADMIN, NET_RAW);
@@ -39,7 +39,7 @@ public enum Capability {
         };
     }
 
-    /** Cause and fix. */
+    /** The message for a missing capability, with cause and fix. */
     public String whenMissing() {
         return ("without the capability CAP_%s this node cannot %s;"
                         + " grant it to the container or service")

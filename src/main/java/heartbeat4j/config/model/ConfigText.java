@@ -20,11 +20,11 @@ public final class ConfigText {
     private ConfigText() {}
 
     /**
-     * What Heartbeat takes for a line.
+     * One line as Heartbeat reads it.
      *
      * @param line number of the physical line it belongs to, from 1
      * @param text up to and including the newline, but not beyond a NUL
-     * @param torn it is the rest of a physical line that is too long
+     * @param torn whether this is the remainder of a physical line that is too long
      */
     public record Piece(int line, String text, boolean torn) {}
 
@@ -110,7 +110,7 @@ public final class ConfigText {
         return lower.toString();
     }
 
-    /** In quotation marks, with bytes decoded and what a terminal must not get made visible. */
+    /** Quotes a token for a message: truncated, decoded, and with control characters escaped. */
     public static String quoted(String word) {
         String cut = word.length() > SHOWN_MAX ? word.substring(0, SHOWN_MAX) + "..." : word;
         return '"' + visible(cut) + '"';
@@ -165,7 +165,7 @@ public final class ConfigText {
         return Optional.ofNullable(best);
     }
 
-    /** Insertions, deletions, changes and swaps of neighbours; above the limit any larger value. */
+    /** The edit distance, with transpositions; any value above the limit if it exceeds that. */
     private static int distance(String one, String other, int limit) {
         if (Math.abs(one.length() - other.length()) > limit) {
             return limit + 1;
@@ -179,7 +179,7 @@ public final class ConfigText {
                 least = Math.min(least, d[i][j]);
             }
             if (least > limit && before > limit) {
-                // Each way to the end leads through one of these two rows, and never gets shorter.
+                // Every edit path crosses one of these two rows, and its cost never decreases.
                 return limit + 1;
             }
             before = least;

@@ -30,19 +30,19 @@ import java.util.TreeSet;
  *
  * @param nodes all members in ha.cf order, this one included
  * @param media in ha.cf order, without repetitions
- * @param pings hosts that are watched, and whether their answers move groups
- * @param udpport as recorded; each medium has its own
+ * @param pings the ping nodes, and whether their reachability moves groups
+ * @param udpport the recorded value; each medium has its own port
  * @param clients respawn and failfast lines in their order
  * @param apiauth by client, Heartbeat's built-in permissions included
  * @param env what env lines set, without the prefix {@code HA_}; values may be secret
  * @param groupMoves whether the groups of a node stay together
  * @param guarantee when a resource may be active on two nodes
- * @param quorum counts among more than two nodes
- * @param flaps how often a group may move before moves that nobody needs are held
- * @param tiebreaker decides between two nodes that miss each other
- * @param health what is watched on this node, and who is told of changes
+ * @param quorum applies only with more than two nodes
+ * @param flaps how often a group may move before optional moves are deferred
+ * @param tiebreaker decides between two nodes that have lost contact
+ * @param health this node's health checks and notify commands
  * @param parameters every recorded directive with its value as written, defaults included
- * @param given the directives that stand in ha.cf
+ * @param given the directives that are set in ha.cf
  */
 public record Configuration(
         NodeName self,
@@ -87,10 +87,10 @@ public record Configuration(
     }
 
     /**
-     * Where messages go.
+     * The log destinations.
      *
-     * @param facility of syslog; absent when none
-     * @param useLogd as written; there is no logging daemon any more
+     * @param facility the syslog facility; empty for none
+     * @param useLogd as written; heartbeat4j has no logging daemon
      */
     public record Logging(
             Optional<String> facility,
@@ -100,7 +100,7 @@ public record Configuration(
             int debug,
             boolean badPackets) {}
 
-    /** How messages are written. */
+    /** The encoding of outgoing messages. */
     public record Wire(
             MessageFormat format,
             Compression compression,
@@ -113,13 +113,13 @@ public record Configuration(
         NETSTRING
     }
 
-    /** Of large messages. */
+    /** The compression algorithm for large messages. */
     public enum Compression {
         ZLIB,
         BZ2
     }
 
-    /** How the daemon itself runs and who it is. */
+    /** The daemon's identity sources, scheduling priority and watchdog. */
     public record Daemon(
             Source uuidFrom,
             Source generationFrom,
@@ -135,32 +135,32 @@ public record Configuration(
     }
 
     /**
-     * A program that runs beside the daemon.
+     * A program that the daemon starts and keeps running.
      *
      * @param command path and arguments, for {@code sh -c "exec ..."}
-     * @param failfast its death reboots the host
+     * @param failfast whether its failure reboots the host
      */
     public record Client(String user, String command, boolean failfast) {
         public String path() {
             return ConfigText.firstWord(command);
         }
 
-        /** Its work is to move everything to the node that reaches more ping nodes. */
+        /** Whether this is ipfail, which moves groups to the node that reaches more ping nodes. */
         public boolean ipfail() {
             return path().endsWith("/ipfail");
         }
     }
 
-    /** What becomes of the program ipfail. */
+    /** How a respawn line for ipfail is handled. */
     public enum Ipfail {
         NOT_ASKED_FOR,
-        /** The daemon does its work itself. */
+        /** The daemon implements ipfail itself. */
         BUILT_IN,
-        /** It ends at once in legacy mode, and so does ours. */
+        /** Disabled, because Heartbeat's ipfail exits with auto_failback legacy. */
         OFF_IN_LEGACY
     }
 
-    /** Who may use the API under a client's name; names or numbers. */
+    /** The users and groups, by name or ID, that may use the API under a client name. */
     public record ApiPermission(List<String> users, List<String> groups) {
         public ApiPermission {
             users = List.copyOf(users);
@@ -182,12 +182,12 @@ public record Configuration(
                 : Ipfail.NOT_ASKED_FOR;
     }
 
-    /** The clients that are started as programs; the work of ipfail is built in. */
+    /** The clients that run as processes; ipfail is built in. */
     public List<Client> programs() {
         return clients.stream().filter(client -> !client.ipfail()).toList();
     }
 
-    /** The part of it that the protocol core needs. */
+    /** The part of the configuration that the protocol core needs. */
     public Policy policy() {
         List<LinkName> links = media.stream().flatMap(m -> m.link().stream()).distinct().toList();
         return new Policy(
@@ -210,7 +210,7 @@ public record Configuration(
                 groupMoves());
     }
 
-    /** Names no secret: environment and keys are left out. */
+    /** Omits the environment and the keys, which may be secret. */
     @Override
     public String toString() {
         return "Configuration[" + self + " of " + nodes + ", " + groups.size() + " groups]";

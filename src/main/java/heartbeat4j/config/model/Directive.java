@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param initial the value recorded when it does not occur
  * @param recorded its last value is shown by {@code cl_status hbparameter} and to scripts
  * @param effect what it does in heartbeat4j
- * @param help one line for people
+ * @param help a one-line description
  */
 public record Directive(
         String name,
@@ -34,9 +34,9 @@ public record Directive(
         WORKS,
         /** Read, checked and recorded, so that old files keep working. */
         NONE,
-        /** Read, checked and recorded; not carried out in this version, which is said. */
+        /** Parsed and recorded, but not implemented in this version; a warning says so. */
         LATER,
-        /** Ours; Heartbeat refuses a file that contains it. */
+        /** A heartbeat4j extension; Heartbeat rejects a file that contains it. */
         OWN
     }
 
@@ -142,7 +142,7 @@ public record Directive(
         check(!name.isEmpty() && !grammar.isEmpty() && !help.isEmpty(), "directive %s", name);
     }
 
-    /** In the order in which Heartbeat prints them; own directives before the media. */
+    /** In the order in which Heartbeat prints them; extensions precede the media. */
     public static List<Directive> all() {
         return List.copyOf(ALL.values());
     }

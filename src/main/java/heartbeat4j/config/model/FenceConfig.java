@@ -13,10 +13,10 @@ import java.util.Optional;
  * @param delay as in {@link FenceDevice}
  */
 public record FenceConfig(Optional<FenceMethod> means, Duration delay, StopFailure stopFailure) {
-    /** Longer ones leave clients alone for too long. */
+    /** A longer delay would prolong the outage too much. */
     public static final Duration DELAY_MAX = Duration.ofMinutes(10);
 
-    /** Heartbeat's devices are asked at once, as Heartbeat does; the others have no such past. */
+    /** The default for fence_command and fence_agent; stonith has no delay, as in Heartbeat. */
     private static final Duration DELAY_OF_COMMAND = Duration.ofSeconds(5);
 
     public static Duration usualDelay(Optional<FenceMethod> means) {

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 
 /** The kind of fence device that ha.cf configures. */
 public sealed interface FenceMethod {
-    /** For people; names no secret. */
+    /** The name for messages; it contains no secret. */
     String name();
 
     /** The type of the device, or the path of the command. */
@@ -25,14 +25,14 @@ public sealed interface FenceMethod {
     /**
      * A device of cluster-glue.
      *
-     * @param file its parameters are in this file; absent for stonith_host
+     * @param file the parameter file; empty for stonith_host
      * @param parameters may hold a password
      */
     record Stonith(String type, Optional<String> file, String parameters) implements FenceMethod {
-        /** Devices that have to be reached over a network and wait for a machine to be off. */
+        /** Allows for a network device that waits until the host is off. */
         private static final Duration DEVICE_LIMIT = Duration.ofMinutes(3);
 
-        /** Of the type whose device is a person. */
+        /** The timeout for meatware, which waits for an operator's confirmation. */
         private static final Duration PERSON_LIMIT = Duration.ofHours(1);
 
         @Override
@@ -99,7 +99,7 @@ public sealed interface FenceMethod {
         }
     }
 
-    /** A script of the operator's own. */
+    /** A custom fencing script. */
     record Command(String path, Duration limit) implements FenceMethod {
         public static final Duration LIMIT_DEFAULT = Duration.ofSeconds(60);
         public static final Duration LIMIT_MAX = Duration.ofHours(1);

@@ -14,8 +14,8 @@ import java.util.Optional;
 /**
  * The ha.cf settings for health checks, failback and notify commands.
  *
- * @param addressInterfaces each interface to which an address of haresources belongs is watched too
- * @param failbackWindow only in these hours of the day groups go home by themselves
+ * @param addressInterfaces whether the interface of each virtual IP is tracked too
+ * @param failbackWindow the hours of the day to which automatic failback is restricted
  */
 public record HealthConfig(
         List<Watch> watches,
@@ -24,7 +24,7 @@ public record HealthConfig(
         Duration preemptDelay,
         Optional<Window> failbackWindow,
         List<Notify> notifies) {
-    /** No line says anything. */
+    /** The settings of an ha.cf without health directives. */
     public static final HealthConfig NONE =
             new HealthConfig(
                     List.of(), true, List.of(), Duration.ZERO, Optional.empty(), List.of());
@@ -35,17 +35,17 @@ public record HealthConfig(
         notifies = List.copyOf(notifies);
     }
 
-    /** How it is looked at, and what follows from the answers. */
+    /** A health check: its probe, and how the results are evaluated. */
     public record Watch(Probe probe, Check check) {}
 
-    /** Hours of this host's day; they may go over midnight, and are never all of it. */
+    /** A daily period in local time; it may span midnight, but never the whole day. */
     public record Window(LocalTime from, LocalTime to) {
-        /** As in: between 02:00 and 04:00. */
+        /** The text that follows "between", such as "02:00 and 04:00". */
         public String words() {
             return from + " and " + to;
         }
 
-        /** The first moment belongs to it, the last one does not. */
+        /** The start is inclusive and the end is exclusive. */
         public boolean contains(LocalTime time) {
             boolean started = !time.isBefore(from);
             boolean goesOn = time.isBefore(to);
@@ -54,12 +54,12 @@ public record HealthConfig(
     }
 
     /**
-     * A command that is run when this node becomes something else for a group.
+     * A command that runs when this node's role for a group changes.
      *
-     * @param role only when it becomes that; absent: whenever it changes
-     * @param group only for that one; absent: for all
+     * @param role the new role that triggers it; empty for every change
+     * @param group the group that triggers it; empty for all groups
      * @param command path and arguments, for {@code sh -c "exec ..."}
-     * @param user as whom it runs
+     * @param user the user who runs it
      */
     public record Notify(
             Optional<Role> role,

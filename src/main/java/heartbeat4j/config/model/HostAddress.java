@@ -5,7 +5,8 @@ import java.net.InetAddress;
 /**
  * An address that an interface of this host has now.
  *
- * @param first no other address of its family was there before it: the host's own one, mostly
+ * @param first whether it is the interface's oldest address of its family, usually the permanent
+ *     one
  */
 public record HostAddress(
         String networkInterface, boolean loopback, InetAddress address, int prefix, boolean first) {

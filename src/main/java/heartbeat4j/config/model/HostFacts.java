@@ -14,10 +14,10 @@ public interface HostFacts {
     /** As {@code uname -n} prints it, unless a nodeinfo file says otherwise. */
     String nodeName();
 
-    /** By any name that the kernel knows it by; it tells the main one. */
+    /** Finds an interface by its primary or an alternative name; the result has the primary. */
     Optional<NetworkInterface> networkInterface(String name);
 
-    /** Addresses of a host name, by hosts file and DNS; empty when unknown. Bounded in time. */
+    /** Resolves a name through the hosts file and DNS, with a timeout; empty if unknown. */
     Optional<Inet4Address> resolve(String host);
 
     boolean userExists(String name);
@@ -26,20 +26,20 @@ public interface HostFacts {
 
     FileKind file(String path);
 
-    /** False for a host that is only meant: whatever is named there is taken for good. */
+    /** False for a hypothetical host, on which every named file is assumed to be valid. */
     default boolean filesAreKnown() {
         return true;
     }
 
-    /** What stands at a path itself: a symbolic link is not followed. */
+    /** The directory entry at a path, without following a symbolic link. */
     Optional<Entry> entry(String path);
 
     Optional<User> user(String name);
 
-    /** Where the executable resource script of this name is; empty when none is installed. */
+    /** The path of the executable resource script of this name; empty if none is installed. */
     Optional<String> resourceScriptPath(String name);
 
-    /** Its text; empty when there is none. */
+    /** The contents of that script; empty if there is none. */
     Optional<String> resourceScript(String name);
 
     /**
@@ -59,27 +59,27 @@ public interface HostFacts {
     /** The file authkeys (the target, for a link); empty when there is none. */
     Optional<Entry> authkeys();
 
-    /** The folder of the configuration. */
+    /** The configuration directory. */
     default String folder() {
         return "/etc/ha.d";
     }
 
-    /** As whom the daemon would run when it is started in the same way. */
+    /** The user that the daemon would run as if it were started like this process. */
     default String runsAs() {
         return "root";
     }
 
-    /** The daemon would run without it; false when that is unknown. */
+    /** Whether the daemon would lack the capability; false if that is unknown. */
     default boolean lacks(Capability capability) {
         return false;
     }
 
-    /** All addresses of this host; of one interface in the order in which they came. */
+    /** All addresses of this host; those of one interface are in the order of their addition. */
     default List<HostAddress> addresses() {
         return List.of();
     }
 
-    /** The full paths of what is in a folder; none where there is no such folder. */
+    /** The absolute paths of a directory's entries; empty if there is no such directory. */
     default List<String> filesIn(String folder) {
         return List.of();
     }
@@ -89,7 +89,7 @@ public interface HostFacts {
         return Optional.empty();
     }
 
-    /** What is found at a path, links followed. */
+    /** The type of a file, after following symbolic links. */
     enum FileKind {
         MISSING,
         PLAIN,
@@ -100,12 +100,12 @@ public interface HostFacts {
     }
 
     /**
-     * One entry of a folder.
+     * A directory entry.
      *
-     * @param mode type and permissions, as the kernel tells them
-     * @param owner name of the user, or his number when he has none
-     * @param group the same
-     * @param target of a symbolic link; otherwise empty
+     * @param mode type and permissions, as in {@code st_mode}
+     * @param owner the owner's name, or the user ID if it has no name
+     * @param group the group's name, or the group ID if it has no name
+     * @param target the target of a symbolic link; otherwise empty
      */
     record Entry(int mode, int userId, String owner, int groupId, String group, String target) {
         public static final Entry FOLDER_OF_ROOT = new Entry(040755, 0, "root", 0, "root", "");
@@ -125,13 +125,13 @@ public interface HostFacts {
         }
     }
 
-    /** A user and all groups he is in, by their numbers. */
+    /** A user ID with the IDs of all its groups. */
     record User(int id, Set<Integer> groups) {
         public User {
             groups = Set.copyOf(groups);
         }
 
-        /** May run a file, or enter a folder. */
+        /** Whether the user may execute a file or search a directory. */
         public boolean mayExecute(Entry entry) {
             if (id == 0) {
                 return entry.isFolder() || (entry.mode() & 0111) != 0;
@@ -141,7 +141,7 @@ public interface HostFacts {
         }
     }
 
-    /** A network interface that is there now, with its addresses. */
+    /** An existing network interface with its addresses. */
     record NetworkInterface(String name, boolean loopback, List<V4> v4, List<Inet6Address> v6) {
         public NetworkInterface {
             check(!name.isEmpty(), "interface without a name");

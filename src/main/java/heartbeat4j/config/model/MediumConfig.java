@@ -14,7 +14,7 @@ import java.util.Optional;
  * come and go while the daemon runs.
  */
 public sealed interface MediumConfig {
-    /** Where the host knows no service ha-cluster. */
+    /** Used if /etc/services has no entry for ha-cluster. */
     int UDPPORT_DEFAULT = 694;
 
     /** UDP broadcast to the interface's broadcast address, whatever it is at the time. */
@@ -28,7 +28,7 @@ public sealed interface MediumConfig {
      * UDP to one host.
      *
      * @param host as written
-     * @param address what it meant when the file was read
+     * @param address the host's address when the file was read
      */
     record Ucast(String networkInterface, String host, Inet4Address address, int port)
             implements MediumConfig {
@@ -65,10 +65,10 @@ public sealed interface MediumConfig {
     /** A serial cable; recorded, not used. */
     record Serial(String device, int baud) implements MediumConfig {}
 
-    /** A host whose answers show whether the network works; a pseudo node of that name. */
+    /** A ping node: a host that is pinged to test connectivity. */
     record Ping(String host, Inet4Address address) implements MediumConfig {}
 
-    /** Hosts, as written, of which one must answer; a pseudo node. */
+    /** A ping node that is reachable if any of its hosts replies. */
     record PingGroup(String name, List<String> hosts) implements MediumConfig {
         public PingGroup {
             hosts = List.copyOf(hosts);
@@ -82,7 +82,7 @@ public sealed interface MediumConfig {
         check(port > 0 && port <= 65535, "port %d", port);
     }
 
-    /** The heartbeat link this medium is part of; absent for those that only watch hosts. */
+    /** The heartbeat link of this medium; empty for ping nodes and serial lines. */
     default Optional<LinkName> link() {
         return switch (this) {
             case Bcast bcast -> Optional.of(new LinkName(bcast.networkInterface()));
@@ -94,7 +94,7 @@ public sealed interface MediumConfig {
         };
     }
 
-    /** The pseudo node that it stands for. */
+    /** The name of the ping node that this medium defines. */
     default Optional<String> pingNode() {
         return switch (this) {
             case Ping ping -> Optional.of(ping.host());

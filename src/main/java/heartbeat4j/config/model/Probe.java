@@ -7,13 +7,13 @@ import java.time.Duration;
 /** What a local health check tests. */
 public sealed interface Probe {
     /**
-     * A command of the operator's own; exit code 0 is good. Checks with the very same one, times
-     * included, are answered by one run.
+     * A command that passes with exit code 0. Checks with the same command, user and times share
+     * one run.
      *
      * @param command path and arguments, for {@code sh -c "exec ..."}
-     * @param user as whom it runs
-     * @param interval from the beginning of one run to that of the next, which waits for the end
-     * @param timeout one that takes longer is killed with all its children, and is bad
+     * @param user the user who runs it
+     * @param interval the time between the starts of two runs; runs never overlap
+     * @param timeout a run that takes longer is killed with its children and fails
      */
     record Script(String command, String user, Duration interval, Duration timeout)
             implements Probe {
@@ -23,13 +23,13 @@ public sealed interface Probe {
         }
     }
 
-    /** Good while the network interface is there, is up and has a carrier; told by the kernel. */
+    /** Passes while the kernel reports that the interface exists, is up and has a carrier. */
     record Interface(String name) implements Probe {}
 
     /**
-     * Good while so many processes of that name run.
+     * Passes while at least {@code quorum} processes of that name run.
      *
-     * @param name of the program file, without its folder
+     * @param name the program's file name, without its directory
      */
     record Program(String name, int quorum, Duration interval) implements Probe {
         public Program {
@@ -38,7 +38,7 @@ public sealed interface Probe {
         }
     }
 
-    /** Good while the file is missing, is empty or says 0; any other text is bad. */
+    /** Passes while the file is missing, is empty or contains 0. */
     record File(String path, Duration interval) implements Probe {
         public File {
             check(interval.isPositive(), "interval %s of %s", interval, path);

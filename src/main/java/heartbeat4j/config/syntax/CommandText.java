@@ -7,24 +7,24 @@ import java.util.Optional;
 /**
  * One program with its arguments, as {@code sh -c "exec ..."} takes it.
  *
- * @param text without quotation marks around all of it
+ * @param text the whole command, without enclosing quotation marks
  * @param program its first word
  * @param tail what follows the program, as written
- * @param arguments the words of that, up to a redirection
+ * @param arguments the words of the tail, up to a redirection
  */
 public record CommandText(String text, String program, String tail, List<String> arguments) {
     private static final String MORE_THAN_ONE =
-            "\"%s\" would begin a second command, which never runs; write sh -c '...' around all"
-                    + " of it, or put it into a script";
+            "\"%s\" starts a second command, which would never run; wrap the whole command in sh"
+                    + " -c '...', or use a script";
 
-    /** Text or error. */
+    /** The result of parsing a command. */
     public sealed interface Reading {
         record Good(CommandText command) implements Reading {}
 
         record Bad(String error) implements Reading {}
     }
 
-    /** With quotation marks around all of it, as keepalived wants them, or without. */
+    /** Parses a command, which may be enclosed in quotation marks as in keepalived.conf. */
     public static Reading read(String written) {
         String text = unwrapped(written.strip());
         Words words = new Words(text);
@@ -58,12 +58,12 @@ public record CommandText(String text, String program, String tail, List<String>
         return new CommandText(quotedForShell(path) + tail, path, tail, arguments);
     }
 
-    /** A path as one word of a command line. */
+    /** Quotes a path as one shell word. */
     public static String quotedForShell(String path) {
         return path.matches("[A-Za-z0-9_./+:@%-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
     }
 
-    /** Splits as a shell does, and stops at what it would take for a second command. */
+    /** Splits words as a shell does, and rejects operators that start a second command. */
     private static final class Words {
         private final String text;
         private final List<String> list = new ArrayList<>();
@@ -84,9 +84,9 @@ public record CommandText(String text, String program, String tail, List<String>
                 if (c == '\'' || c == '"' || c == '`') {
                     if (!quotation(c)) {
                         return Optional.of(
-                                "the quotation mark %s is never closed; ha.cf takes # for the"
+                                "the quotation mark %s is not closed; in ha.cf, # starts a"
                                                 .formatted(c)
-                                        + " beginning of a comment even there");
+                                        + " comment even inside quotes");
                     }
                 } else if (Character.isWhitespace(c)) {
                     end();
@@ -104,7 +104,7 @@ public record CommandText(String text, String program, String tail, List<String>
             return list.isEmpty() ? Optional.of("the command is empty") : Optional.empty();
         }
 
-        /** {@code 2>&1} is one; {@code &>} is none for sh, but a command in the background. */
+        /** True for {@code 2>&1}; not for {@code &>}, which sh reads as a background command. */
         private boolean partOfRedirection(char c) {
             return c == '&' && at > 0 && "<>".indexOf(text.charAt(at - 1)) >= 0;
         }

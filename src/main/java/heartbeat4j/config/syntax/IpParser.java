@@ -24,7 +24,7 @@ public final class IpParser {
         return text.matches("\\d{1,3}(\\.\\d{1,3}){3}") ? classic(text) : Optional.empty();
     }
 
-    /** Four decimal numbers as scripts read them: a zero in front does not make one octal. */
+    /** Four decimal numbers as scripts read them: a leading zero does not mean octal. */
     public static Optional<Inet4Address> decimal(String text) {
         if (!text.matches("\\d{1,3}(\\.\\d{1,3}){3}")) {
             return Optional.empty();

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 public final class Netmasks {
     private Netmasks() {}
 
-    /** Of a number of bits or of four numbers without a hole; empty for anything else. */
+    /** Parses a prefix length or a contiguous dotted netmask; empty for anything else. */
     public static OptionalInt prefix(String mask) {
         if (mask.matches("\\d{1,3}")) {
             return OptionalInt.of(Integer.parseInt(mask));
@@ -33,7 +33,7 @@ public final class Netmasks {
         return (bytes[bit / Byte.SIZE] >> (Byte.SIZE - 1 - bit % Byte.SIZE) & 1) != 0;
     }
 
-    /** Whether all bits behind the prefix are 0, or all are 1. */
+    /** Whether the host bits are all 1 (if {@code ones}) or all 0. */
     public static boolean isEdge(InetAddress address, int prefix, boolean ones) {
         byte[] bytes = address.getAddress();
         return bits(prefix, bytes.length * Byte.SIZE).allMatch(i -> isSet(bytes, i) == ones);

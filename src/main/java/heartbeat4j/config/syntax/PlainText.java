@@ -14,7 +14,7 @@ public final class PlainText {
 
     private PlainText() {}
 
-    /** The same text for one that is plain already. */
+    /** Returns text that is already plain unchanged. */
     public static String of(String bytes) {
         String text = decoded(bytes);
         return text.indexOf('\n') < 0 ? text.replace('\r', '\n') : text;
@@ -35,7 +35,7 @@ public final class PlainText {
         return bytes;
     }
 
-    /** UTF-16 without a mark: of the first two characters every other byte is 0. */
+    /** Detects UTF-16 without a byte order mark: every other one of the first four bytes is 0. */
     private static boolean alternates(String bytes, int at) {
         return bytes.length() >= 4
                 && bytes.charAt(at) != 0

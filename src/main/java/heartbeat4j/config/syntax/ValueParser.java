@@ -10,12 +10,12 @@ import java.util.regex.Pattern;
 
 /** Parses times, booleans and numbers by the rules of Heartbeat's C functions. */
 public final class ValueParser {
-    /** Longer times are refused: nobody means them, and sums of them must not overflow. */
+    /** Longer times are rejected, so that sums of times cannot overflow. */
     static final long MILLIS_MAX = 3650L * 24 * 3600 * 1000;
 
     private static final String NUMBER = "0123456789.";
 
-    /** Of our own directives. */
+    /** The time units of heartbeat4j's own directives. */
     public static final String UNITS = "ms|s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?";
 
     private static final Pattern DURATION =
@@ -23,7 +23,7 @@ public final class ValueParser {
 
     private ValueParser() {}
 
-    /** A time in milliseconds, rounded; empty when it is none or beyond the limit. */
+    /** Parses a time by Heartbeat's rules, in milliseconds; empty if invalid or too long. */
     public static OptionalLong millis(String text) {
         String number = numberOf(text);
         String unit = ConfigText.lowerCase(text.substring(number.length()));
@@ -46,9 +46,7 @@ public final class ValueParser {
                 : OptionalLong.empty();
     }
 
-    /**
-     * A time of our own directives: {@code 500ms}, {@code 5}, {@code 5s}, {@code 1.5m}, {@code 1h}.
-     */
+    /** Parses a time with units: {@code 500ms}, {@code 5}, {@code 5s}, {@code 1.5m}, {@code 1h}. */
     public static Optional<Duration> duration(String text) {
         Matcher matcher = DURATION.matcher(text);
         if (!matcher.matches()) {
@@ -73,7 +71,7 @@ public final class ValueParser {
                 : duration(ConfigText.lowerCase(text)).map(it -> it.toMillis() + "ms").orElse(text);
     }
 
-    /** As one would type it: {@code 500ms}, {@code 90s}, {@code 2m}, {@code 24h}. */
+    /** Formats a time in ha.cf syntax: {@code 500ms}, {@code 90s}, {@code 2m}, {@code 24h}. */
     public static String written(Duration time) {
         long millis = time.toMillis();
         return millis % 1000 != 0
@@ -104,7 +102,7 @@ public final class ValueParser {
         };
     }
 
-    /** A leading decimal integer as C's {@code int}: it wraps, and its tail counts for nothing. */
+    /** A leading decimal integer as C's {@code int}: it wraps, and trailing text is ignored. */
     public record Int(int value, String tail, boolean present) {
         public boolean clean() {
             return present && tail.isEmpty();

@@ -10,7 +10,7 @@ import heartbeat4j.log.Journal;
 public final class ConfigProblemLog {
     private ConfigProblemLog() {}
 
-    /** What is worth knowing of files that are good enough; legacy has Heartbeat's own line. */
+    /** Logs the warnings and notes of a valid configuration, and Heartbeat's legacy warning. */
     public static void say(Journal journal, ConfigResult.Accepted files) {
         if (files.configuration().policy().failback() == Failback.LEGACY) {
             String line = "Deprecated 'legacy' auto_failback option selected.";

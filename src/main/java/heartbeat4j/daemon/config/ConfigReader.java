@@ -16,9 +16,9 @@ public final class ConfigReader {
     private ConfigReader() {}
 
     /**
-     * Reads and judges.
+     * Reads and validates the files.
      *
-     * @param node judge as if on the node of this name; this machine's own name when absent
+     * @param node the node name to validate as; empty for this host's name
      */
     public static ConfigResult read(Path folder, Optional<String> node) {
         return check(folder, new LocalHostFacts(folder, node));
@@ -38,7 +38,7 @@ public final class ConfigReader {
         return files.check(host);
     }
 
-    /** One byte more than allowed at most, so that a file that is too large is noticed. */
+    /** Reads at most one byte beyond the limit, so that an oversized file is detected. */
     private static Optional<String> text(Path path) {
         try (InputStream in = Files.newInputStream(path)) {
             return Optional.of(ConfigFiles.text(in.readNBytes(ConfigFiles.BYTES_MAX + 1)));

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 public final class DirectorFiles {
     static final String USUAL = "ldirectord.cf";
 
-    /** Thousands of servers have a line each; a larger file is none of a load balancer. */
+    /** Enough for thousands of real servers; a larger file is rejected. */
     private static final int BYTES_MAX = 4_000_000;
 
     private static final List<Path> NFT =
@@ -40,10 +40,10 @@ public final class DirectorFiles {
     private DirectorFiles() {}
 
     /**
-     * The verdict on one file.
+     * The result of validating one file.
      *
-     * @param used a group needs it
-     * @param words what it means, in sentences; empty when it is invalid
+     * @param used whether a group in haresources uses the file
+     * @param words the description of its settings; empty if the file is invalid
      */
     public record Verdict(
             Path file, boolean used, boolean valid, List<Problem> problems, List<String> words) {
@@ -56,7 +56,7 @@ public final class DirectorFiles {
     /**
      * Validates all files that exist or are named in haresources.
      *
-     * @param live they are this host's own files, so its firewall matters
+     * @param live whether these are this host's active files, so that its firewall is checked too
      */
     public static List<Verdict> read(Path folder, ConfigResult checked, boolean live) {
         boolean installed =
@@ -87,7 +87,7 @@ public final class DirectorFiles {
         return resource.script().equals("director") || resource.script().equals("ldirectord");
     }
 
-    /** Where ldirectord looks for it. */
+    /** Locates the resource's file as ldirectord does. */
     public static Path file(Path folder, Resource resource) {
         String name = resource.arguments().isEmpty() ? USUAL : resource.arguments().getFirst();
         Path below = folder.resolve("conf").resolve(name);
@@ -96,7 +96,7 @@ public final class DirectorFiles {
                 : folder.resolve(name);
     }
 
-    /** Asks name servers where the file has names. */
+    /** Parses the file; blocks on DNS if it contains host names. */
     public static DirectorFile.Read read(Path file, ServiceCache before) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
@@ -109,7 +109,7 @@ public final class DirectorFiles {
     }
 
     /**
-     * @param ours no ldirectord reads it, but the daemon
+     * @param ours whether the built-in load balancer reads the file, rather than ldirectord
      */
     private static Verdict judged(Path file, boolean used, boolean ours, boolean live) {
         String name = file.getFileName().toString();
@@ -142,8 +142,8 @@ public final class DirectorFiles {
                         new Finding(
                                 1,
                                 Finding.Weight.WARNING,
-                                "there is no nft here, without which nothing is shared: install"
-                                        + " nftables"));
+                                "nft is not installed, so the load balancer cannot forward"
+                                        + " connections; install nftables"));
             }
             words = valid ? visible(DirectorExplanation.of(all)) : words;
         }

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 public final class HostName {
     private HostName() {}
 
-    /** Asked anew each time: a name may be given late in the boot. */
+    /** Not cached, because the name may be set late in the boot. */
     public static String read() {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();

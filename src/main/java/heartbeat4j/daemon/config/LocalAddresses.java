@@ -16,7 +16,7 @@ import java.util.Map;
 final class LocalAddresses {
     private LocalAddresses() {}
 
-    /** None where the kernel does not tell. */
+    /** Empty if the netlink query fails. */
     static List<HostAddress> read() {
         try (Netlink netlink = Netlink.open()) {
             return of(told(netlink.interfaces()), told(netlink.addresses()));
@@ -40,7 +40,7 @@ final class LocalAddresses {
             if (address.ipv4()) {
                 firsts.putIfAbsent(family(address), address);
             } else if (address.scope() == 0) {
-                // The kernel lists the youngest of them first.
+                // The kernel lists the newest IPv6 address first.
                 firsts.put(family(address), address);
             }
         }

@@ -39,10 +39,10 @@ public final class LocalHostFacts implements HostFacts {
     private final Map<String, Optional<AgentInterface>> metadata = new HashMap<>();
 
     /**
-     * Looks at a configuration folder on this machine.
+     * Creates the facts for a configuration directory on this host.
      *
-     * @param folder of ha.cf, usually /etc/ha.d
-     * @param nodeName instead of this machine's own name
+     * @param folder the directory of ha.cf, usually /etc/ha.d
+     * @param nodeName overrides this host's name
      */
     public LocalHostFacts(Path folder, Optional<String> nodeName) {
         this(folder, nodeName, false);
@@ -171,12 +171,12 @@ public final class LocalHostFacts implements HostFacts {
         return UnixUser.named(name).map(account -> new User(account.userId(), account.groupIds()));
     }
 
-    /** Any of the three bits: who asks may be another user than the daemon. */
+    /** Tests all three execute bits, because the daemon may run as a different user. */
     private static boolean anyMayExecute(Path path) {
         return (unixAttribute(path, "unix:mode").orElse(0) & 0111) != 0;
     }
 
-    /** By its device number: opening a serial port could block or drop a line. */
+    /** Decides by the device number, because opening a serial port may block or hang it up. */
     private static boolean isTerminal(Path path) {
         int mode = unixAttribute(path, "unix:mode").orElse(0);
         if ((mode & 0170000) != 0020000) {
@@ -266,7 +266,7 @@ public final class LocalHostFacts implements HostFacts {
         return System.getProperty("user.name");
     }
 
-    /** The capabilities of this process say nothing about a node that was named. */
+    /** With an explicit node name, the capabilities of this process are irrelevant. */
     @Override
     public boolean lacks(Capability capability) {
         return nodeName.isEmpty() && ProcessCapabilities.ofThisProcess().lacksAsRoot(capability);

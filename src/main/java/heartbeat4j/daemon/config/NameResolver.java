@@ -12,12 +12,12 @@ import java.util.function.Predicate;
 
 /** Resolves host names with a short timeout. */
 final class NameResolver {
-    /** One that does not answer must not keep a node from starting. */
+    /** An unresponsive name server must not keep a node from starting. */
     private static final int ANSWER_SECONDS_MAX = 5;
 
     private NameResolver() {}
 
-    /** The first address of that kind. */
+    /** The host's first address that matches {@code kind}; empty on failure or timeout. */
     static Optional<InetAddress> find(String host, Predicate<InetAddress> kind) {
         CompletableFuture<Optional<InetAddress>> answer = new CompletableFuture<>();
         Thread.ofPlatform().daemon().start(() -> answer.complete(ask(host, kind)));
