@@ -68,7 +68,20 @@ class ValueParserTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "1.2.3.4.5", "256.1.1.1", "1.2.3.", "a.b", "08.1.1.1", "-1"})
+    @ValueSource(
+            strings = {
+                "",
+                "1.2.3.4.5",
+                "256.1.1.1",
+                "1.2.3.",
+                "a.b",
+                "08.1.1.1",
+                "-1",
+                "0x",
+                "4294967296",
+                "0x000000001",
+                "0000000000001"
+            })
     void otherTextIsNoAddress(String text) {
         assertEquals(Optional.empty(), IpParser.classic(text));
     }

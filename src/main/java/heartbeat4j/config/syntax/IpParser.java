@@ -5,11 +5,16 @@ import heartbeat4j.config.model.HostFacts;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Parses IP addresses without a DNS lookup. */
 public final class IpParser {
+    private static final String DOTTED_QUAD = "\\d{1,3}(\\.\\d{1,3}){3}";
+
+    /** More digits than 32 bits need; the JDK would accept any number of leading zeros. */
+    private static final Pattern OVERLONG_PART = Pattern.compile("[xX]\\w{9}|\\d{13}");
+
     private IpParser() {}
 
     /** A name or an address, the classic short and octal forms included. */
@@ -21,63 +26,25 @@ public final class IpParser {
 
     /** Four decimal parts and nothing else. */
     public static Optional<Inet4Address> strict(String text) {
-        return text.matches("\\d{1,3}(\\.\\d{1,3}){3}") ? classic(text) : Optional.empty();
+        return text.matches(DOTTED_QUAD) ? classic(text) : Optional.empty();
     }
 
     /** Four decimal numbers as scripts read them: a leading zero does not mean octal. */
     public static Optional<Inet4Address> decimal(String text) {
-        if (!text.matches("\\d{1,3}(\\.\\d{1,3}){3}")) {
-            return Optional.empty();
-        }
-        long address = 0;
-        for (String part : text.split("\\.")) {
-            int number = Integer.parseInt(part);
-            if (number > 255) {
-                return Optional.empty();
-            }
-            address = address << Byte.SIZE | number;
-        }
-        return Optional.of(of(address));
+        return strict(text.matches(DOTTED_QUAD) ? text.replaceAll("\\b0+(?=\\d)", "") : text);
     }
 
-    /** C's inet_aton: one to four parts, the last one fills what remains. */
+    /**
+     * The syntax of inet_aton(3): one to four parts, of which the last fills the remaining bytes.
+     */
     public static Optional<Inet4Address> classic(String text) {
-        String[] parts = text.split("\\.", -1);
-        if (parts.length > 4) {
+        if (OVERLONG_PART.matcher(text).find()) {
             return Optional.empty();
         }
-        long address = 0;
-        for (int i = 0; i < parts.length; i++) {
-            boolean last = i == parts.length - 1;
-            int bits = last ? 8 * (5 - parts.length) : 8;
-            long part = part(parts[i]);
-            if (part < 0 || part >= 1L << bits) {
-                return Optional.empty();
-            }
-            address = address << bits | part;
-        }
-        return Optional.of(of(address));
-    }
-
-    /** Decimal, octal with a leading zero or hexadecimal; -1 when it is none of these. */
-    private static long part(String text) {
-        if (text.matches("0[xX][0-9a-fA-F]{1,8}")) {
-            return Long.parseLong(text.substring(2), 16);
-        }
-        if (text.matches("0[0-7]{1,11}")) {
-            return Long.parseLong(text, 8);
-        }
-        return text.matches("0|[1-9]\\d{0,9}") ? Long.parseLong(text) : -1;
-    }
-
-    private static Inet4Address of(long address) {
-        byte[] bytes = {
-            (byte) (address >> 24), (byte) (address >> 16), (byte) (address >> 8), (byte) address
-        };
         try {
-            return (Inet4Address) InetAddress.getByAddress(bytes);
-        } catch (UnknownHostException e) {
-            throw new IllegalStateException("4 bytes are an address", e);
+            return Optional.of(Inet4Address.ofPosixLiteral(text));
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
         }
     }
 
