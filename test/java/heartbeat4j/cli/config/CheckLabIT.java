@@ -94,6 +94,9 @@ class CheckLabIT {
                 "hostname " + name + " && exec \"$@\"",
                 "sh",
                 ProcessHandle.current().info().command().orElseThrow(),
+                // The optimising compiler costs this short run more CPU time than it saves.
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "--enable-native-access=ALL-UNNAMED",
                 "-cp",
                 System.getProperty("java.class.path"),

@@ -102,12 +102,13 @@ public final class ConfigText {
     public static String lowerCase(String text) {
         StringBuilder lower = new StringBuilder(text);
         for (int i = 0; i < lower.length(); i++) {
-            char c = lower.charAt(i);
-            if (c >= 'A' && c <= 'Z') {
-                lower.setCharAt(i, (char) (c + 'a' - 'A'));
-            }
+            lower.setCharAt(i, lowerCase(lower.charAt(i)));
         }
         return lower.toString();
+    }
+
+    private static char lowerCase(char c) {
+        return c >= 'A' && c <= 'Z' ? (char) (c + 'a' - 'A') : c;
     }
 
     /** Quotes a token for a message: truncated, decoded, and with control characters escaped. */
@@ -156,7 +157,7 @@ public final class ConfigText {
         String best = null;
         int least = limit + 1;
         for (String candidate : known) {
-            int distance = distance(lower, lowerCase(candidate), limit);
+            int distance = distance(lower, 0, candidate, 0, least - 1);
             if (distance < least) {
                 least = distance;
                 best = candidate;
@@ -165,40 +166,36 @@ public final class ConfigText {
         return Optional.ofNullable(best);
     }
 
-    /** The edit distance, with transpositions; any value above the limit if it exceeds that. */
-    private static int distance(String one, String other, int limit) {
-        if (Math.abs(one.length() - other.length()) > limit) {
+    /**
+     * The edit distance, with transpositions, between the suffixes at {@code i} and {@code j}; any
+     * value above the limit if it exceeds that. The limit bounds the depth of the recursion.
+     *
+     * @param one in lower case; the case of {@code other} is ignored
+     */
+    private static int distance(String one, int i, String other, int j, int limit) {
+        while (i < one.length() && j < other.length() && same(one, i, other, j)) {
+            i++;
+            j++;
+        }
+        int shorter = Math.min(one.length() - i, other.length() - j);
+        int surplus = Math.abs((one.length() - i) - (other.length() - j));
+        if (shorter == 0) {
+            return surplus;
+        }
+        if (limit <= 0 || surplus > limit) {
             return limit + 1;
         }
-        int[][] d = new int[one.length() + 1][other.length() + 1];
-        int before = 0;
-        for (int i = 0; i <= one.length(); i++) {
-            int least = limit + 1;
-            for (int j = 0; j <= other.length(); j++) {
-                d[i][j] = step(one, other, d, i, j);
-                least = Math.min(least, d[i][j]);
-            }
-            if (least > limit && before > limit) {
-                // Every edit path crosses one of these two rows, and its cost never decreases.
-                return limit + 1;
-            }
-            before = least;
+        int least = distance(one, i + 1, other, j + 1, limit - 1);
+        least = Math.min(least, distance(one, i + 1, other, j, limit - 1));
+        least = Math.min(least, distance(one, i, other, j + 1, limit - 1));
+        if (shorter > 1 && same(one, i, other, j + 1) && same(one, i + 1, other, j)) {
+            least = Math.min(least, distance(one, i + 2, other, j + 2, limit - 1));
         }
-        return d[one.length()][other.length()];
+        return least + 1;
     }
 
-    private static int step(String one, String other, int[][] d, int i, int j) {
-        if (i == 0 || j == 0) {
-            return i + j;
-        }
-        int change = one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1;
-        int least = Math.min(d[i - 1][j - 1] + change, Math.min(d[i - 1][j], d[i][j - 1]) + 1);
-        boolean swapped =
-                i > 1
-                        && j > 1
-                        && one.charAt(i - 1) == other.charAt(j - 2)
-                        && one.charAt(i - 2) == other.charAt(j - 1);
-        return swapped ? Math.min(least, d[i - 2][j - 2] + 1) : least;
+    private static boolean same(String lower, int i, String other, int j) {
+        return lower.charAt(i) == lowerCase(other.charAt(j));
     }
 
     /** A duration in seconds or, below one second, in milliseconds. */
