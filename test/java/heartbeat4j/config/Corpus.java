@@ -1,46 +1,49 @@
 package heartbeat4j.config;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
-
 import heartbeat4j.config.model.HostFacts;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Configurations on which Heartbeat 3.0.6 was tried, with its verdicts; one folder for each. */
+/**
+ * Configurations with the verdict of Heartbeat 3.0.6, one file for each case.
+ *
+ * <p>A case starts with {@code key: value} lines: {@code what} it tests, Heartbeat's {@code
+ * verdict}, the {@code stage} that Heartbeat reached, and an optional {@code note}. Each line
+ * {@code ==> NAME} then starts a section with the contents of that file; a missing section is a
+ * missing file. In a section, {@code %XX} is the byte XX, and {@code %} at the end of a line
+ * removes the newline.
+ */
 public final class Corpus {
     private static final Path FOLDER = Path.of("test/config/corpus").toAbsolutePath();
     private static final Path DIFFERENCES = Path.of("test/config/differences.txt");
+    private static final Pattern VERDICT = Pattern.compile("(?m)^verdict: (accept|reject)$");
+    private static final Pattern ESCAPE = Pattern.compile("%(?:(\\p{XDigit}{2})|\n)");
 
     private Corpus() {}
 
-    /** One case. */
-    public record Case(String name, Path folder) {
-        public boolean accepted() {
-            JsonObject expected =
-                    JsonParser.parseString(text("expect.json").orElseThrow()).getAsJsonObject();
-            return expected.get("c_verdict").getAsString().equals("accept");
-        }
-
+    /**
+     * One case.
+     *
+     * @param accepted whether Heartbeat accepted it
+     * @param sections the decoded contents by name, with one character for each byte
+     */
+    public record Case(String name, boolean accepted, Map<String, String> sections) {
         public Optional<String> text(String file) {
-            Path path = folder.resolve(file);
-            try {
-                return Files.exists(path)
-                        ? Optional.of(Files.readString(path, StandardCharsets.ISO_8859_1))
-                        : Optional.empty();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            return Optional.ofNullable(sections.get(file));
         }
 
         public ConfigFiles files() {
@@ -53,7 +56,7 @@ public final class Corpus {
                     .orElse(OptionalInt.empty());
         }
 
-        /** The host, changed as the shell commands of the case's setup file change it. */
+        /** The host, changed as the shell commands of the case's setup section change it. */
         FakeSurroundings host() {
             FakeSurroundings host = new FakeSurroundings();
             host.nodeinfo = text("nodeinfo");
@@ -84,14 +87,38 @@ public final class Corpus {
     }
 
     public static List<Case> cases() {
-        try (Stream<Path> folders = Files.list(FOLDER)) {
-            return folders.filter(Files::isDirectory)
-                    .sorted()
-                    .map(folder -> new Case(folder.getFileName().toString(), folder))
-                    .toList();
+        try (Stream<Path> files = Files.list(FOLDER)) {
+            List<Case> cases = new ArrayList<>();
+            for (Path file : files.toList()) {
+                String name = file.getFileName().toString().replaceFirst("\\.txt$", "");
+                cases.add(parse(name, Files.readString(file)));
+            }
+            cases.sort(Comparator.comparing(Case::name));
+            return cases;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static Case parse(String name, String text) {
+        String[] parts = text.split("(?m)^==> ");
+        Matcher verdict = VERDICT.matcher(parts[0]);
+        if (!verdict.find()) {
+            throw new IllegalArgumentException(name + " has no verdict: accept or reject");
+        }
+        Map<String, String> sections = new TreeMap<>();
+        for (int i = 1; i < parts.length; i++) {
+            String[] section = parts[i].split("\n", 2);
+            sections.put(section[0], ESCAPE.matcher(section[1]).replaceAll(Corpus::unescape));
+        }
+        return new Case(name, verdict.group(1).equals("accept"), sections);
+    }
+
+    private static String unescape(MatchResult escape) {
+        return escape.group(1) == null
+                ? ""
+                : Matcher.quoteReplacement(
+                        Character.toString(Integer.parseInt(escape.group(1), 16)));
     }
 
     /** Case to our verdict, where it is deliberately not Heartbeat's. */
