@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
+import heartbeat4j.config.model.Guarantee;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,24 +52,51 @@ class CheckCommandTest {
     }
 
     @Test
+    void verdictAndProblemsPrecedeAnAlignedSummary() throws IOException {
+        write(HA_CF + "auto_failback after 60s\nwitness carol\nmonitor web\ntrack_file /run/x\n");
+
+        assertEquals(0, check("--node", "alice"), out.toString());
+
+        String[] parts = out.toString().split("\n\n", -1);
+        List<String> head = parts[0].lines().toList();
+        assertEquals(folder + ": valid: 0 errors, 0 warnings, 4 notes", head.getFirst());
+        assertEquals(4, head.stream().filter(line -> line.startsWith("ha.cf:")).count());
+        assertEquals(2, parts.length);
+        assertEquals(
+                """
+                Nodes          alice (this node), bob, carol (witness)
+                Links          lo: broadcast, port 694
+                Timing         keepalive 1 s, warntime 15 s, deadtime 30 s, initdead 30 s
+                Failback       on, after 60 s
+                Fence device   none
+                Guarantee      %s
+                Groups         alice: web
+                Health checks  monitor web
+                               track /run/x
+                """
+                        .formatted(Guarantee.QUORUM.description()),
+                parts[1]);
+    }
+
+    @Test
     void validFilesAreExplainedAndExitWithZero() throws IOException {
         write(HA_CF);
 
-        int exit = check("--node", "alice", "--strict");
+        int exit = check("--node", "alice", "--strict", "--verbose");
 
         assertEquals(0, exit, out.toString());
         String text = out.toString();
-        assertTrue(text.startsWith("nodes: alice, bob; this node is alice"), text);
+        assertTrue(text.contains("\nnodes: alice, bob; this node is alice"), text);
         assertTrue(text.contains("deadtime 30 s (default): silence after which a node is"), text);
         assertTrue(text.contains("initdead 30 s (from deadtime)"), text);
         assertTrue(text.contains("auto_failback: off: a group stays"), text);
         assertTrue(text.contains("group web prefers alice: web"), text);
-        assertTrue(text.endsWith("valid: 0 errors, 0 warnings, 0 notes\n"), text);
+        assertTrue(text.startsWith(folder + ": valid: 0 errors, 0 warnings, 0 notes\n"), text);
         assertFalse(text.contains(SECRET));
     }
 
     @Test
-    void errorsExitWithFiveAndEndInASummary() throws IOException {
+    void errorsExitWithFiveAndFollowTheVerdict() throws IOException {
         write(HA_CF + "deadtme 3\n");
 
         int exit = check("--node", "alice");
@@ -75,10 +104,10 @@ class CheckCommandTest {
         assertEquals(5, exit);
         assertEquals(
                 List.of(
-                        "ha.cf:5: unknown directive \"deadtme\", did you mean \"deadtime\"?",
                         folder
                                 + ": INVALID, heartbeat would not start: 1 error, 0 warnings, 0"
-                                + " notes"),
+                                + " notes",
+                        "ha.cf:5: unknown directive \"deadtme\", did you mean \"deadtime\"?"),
                 out.toString().lines().toList());
     }
 
@@ -119,7 +148,7 @@ class CheckCommandTest {
         Files.writeString(folder.resolve("nodeinfo"), "bob\n");
 
         assertEquals(0, check(), out.toString());
-        assertTrue(out.toString().contains("this node is bob"));
+        assertTrue(out.toString().contains("bob (this node)"));
     }
 
     @Test
@@ -159,7 +188,7 @@ class CheckCommandTest {
                 folder.resolve("ldirectord.cf"),
                 "virtual = 192.0.2.100:80\n\treal = 198.51.100.11:80 masq\n");
 
-        check("--node", "alice");
+        check("--node", "alice", "--verbose");
         String text = out.toString();
         check("--node", "alice", "--json");
 

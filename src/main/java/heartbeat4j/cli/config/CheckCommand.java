@@ -5,6 +5,7 @@ import com.google.gson.GsonBuilder;
 
 import heartbeat4j.cli.common.CompletionPlaceholders;
 import heartbeat4j.config.ConfigResult;
+import heartbeat4j.config.explain.ConfigSummary;
 import heartbeat4j.config.explain.Explanation;
 import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.ControlRequest;
@@ -65,6 +66,9 @@ public final class CheckCommand implements Callable<Integer> {
             description = "Validate as if running on this node.")
     private Optional<String> node = Optional.empty();
 
+    @Option(names = "--verbose", description = "Also explain each setting and its effect.")
+    private boolean verbose;
+
     @Option(names = "--json", description = "Print one JSON object.")
     private boolean json;
 
@@ -80,11 +84,14 @@ public final class CheckCommand implements Callable<Integer> {
         if (json) {
             printJson(out, checked, balancers);
         } else {
-            print(out, from, checked);
-            balancers.forEach(verdict -> print(out, verdict));
+            out.println(from + ": " + verdict(checked));
+            balancers.forEach(balancer -> out.println(verdict(balancer)));
+            checked.problems().forEach(out::println);
+            balancers.forEach(balancer -> balancer.problems().forEach(out::println));
             if (live) {
                 running().forEach(out::println);
             }
+            describe(out, checked, balancers);
         }
         out.flush();
         return exitCode(checked, balancers);
@@ -117,26 +124,36 @@ public final class CheckCommand implements Callable<Integer> {
         return Path.of(set == null || set.isEmpty() ? "/etc/ha.d" : set);
     }
 
-    private static void print(PrintWriter out, Path from, ConfigResult checked) {
-        checked.problems().forEach(out::println);
-        switch (checked) {
-            case ConfigResult.Accepted accepted -> {
-                Explanation.of(accepted.configuration()).forEach(out::println);
-                out.println(from + ": " + summary(checked));
+    private void describe(PrintWriter out, ConfigResult checked, List<Verdict> balancers) {
+        if (checked instanceof ConfigResult.Accepted accepted) {
+            paragraph(out, ConfigSummary.of(accepted.configuration()));
+            if (verbose) {
+                paragraph(out, Explanation.of(accepted.configuration()));
             }
-            case ConfigResult.Rejected _ -> out.println(from + ": " + summary(checked));
+        }
+        if (verbose) {
+            balancers.stream()
+                    .filter(balancer -> !balancer.words().isEmpty())
+                    .forEach(
+                            balancer -> {
+                                paragraph(out, List.of(balancer.file() + ":"));
+                                balancer.words().forEach(out::println);
+                            });
         }
     }
 
-    private static void print(PrintWriter out, Verdict balancer) {
-        balancer.problems().forEach(out::println);
-        balancer.words().forEach(out::println);
-        String verdict = balancer.valid() ? "valid" : "INVALID, the load balancer would not start";
-        String use = balancer.used() ? "" : " (haresources does not name it)";
-        out.println(balancer.file() + ": " + verdict + ": " + counts(balancer.problems()) + use);
+    private static void paragraph(PrintWriter out, List<String> lines) {
+        out.println();
+        lines.forEach(out::println);
     }
 
-    private static String summary(ConfigResult checked) {
+    private static String verdict(Verdict balancer) {
+        String verdict = balancer.valid() ? "valid" : "INVALID, the load balancer would not start";
+        String use = balancer.used() ? "" : " (haresources does not name it)";
+        return balancer.file() + ": " + verdict + ": " + counts(balancer.problems()) + use;
+    }
+
+    private static String verdict(ConfigResult checked) {
         String verdict =
                 switch (checked) {
                     case ConfigResult.Accepted _ -> "valid";

@@ -20,7 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Describes the meaning of a configuration for {@code ha check}; derived defaults are marked. */
+/** Describes a configuration for {@code ha check --verbose}; derived defaults are marked. */
 public final class Explanation {
     private final Configuration configuration;
 
@@ -73,7 +73,7 @@ public final class Explanation {
         return configuration.media().stream().map(Explanation::medium).toList();
     }
 
-    private static String medium(MediumConfig medium) {
+    static String medium(MediumConfig medium) {
         return switch (medium) {
             case MediumConfig.Bcast m ->
                     "link " + m.networkInterface() + ": broadcast, port " + m.port();

@@ -29,6 +29,10 @@ public enum Guarantee {
     }
 
     public String explanation() {
-        return "guarantee: %s: %s".formatted(row, promise);
+        return "guarantee: " + description();
+    }
+
+    public String description() {
+        return row + ": " + promise;
     }
 }
