@@ -25,8 +25,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Gives each file to the data plane that it chose. The nftables data plane exists only while a file
- * uses it, so that a host that uses IPVS needs no nft.
+ * Routes each configuration file to the data plane that it selects. The nftables data plane exists
+ * only while a file uses it, so that a host that uses IPVS needs no nft.
  */
 final class DataPlanes implements DataPlane {
     private final DirectorContext host;

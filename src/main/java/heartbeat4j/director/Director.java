@@ -43,18 +43,18 @@ import java.util.stream.Stream;
 
 /**
  * Runs the load balancer on its own thread: schedules health checks and applies their results to
- * the data plane. It does so on every node; only the owner of the virtual address gets packets.
+ * the data plane. It runs on every node; only the owner of the virtual IP receives traffic.
  */
 public final class Director implements AutoCloseable {
-    /** So often a failed change of the kernel's tables is tried again, and files are looked at. */
+    /** The interval of periodic work: override expiry, file polling and email alerts. */
     private static final Duration ROUND = Duration.ofSeconds(1);
 
     /**
-     * All services in few words.
+     * A summary of all virtual services.
      *
-     * @param idle those that no server of theirs serves
-     * @param error why this node cannot balance
-     * @param problems what else needs an operator
+     * @param idle the services that no real server serves
+     * @param error why this node cannot balance traffic
+     * @param problems other conditions that need an operator's attention
      * @param notes facts that are not problems
      */
     public record Summary(
@@ -71,17 +71,17 @@ public final class Director implements AutoCloseable {
     }
 
     /**
-     * So long the tables of a former daemon stay as they are while nobody has looked at all
-     * servers: it knew them.
+     * Until every real server has a health check result, the previous daemon's kernel tables are
+     * left unchanged for up to this long, because they reflect the last known server states.
      */
     private static final Duration FIRST_LOOKS_MAX = Duration.ofSeconds(10);
 
-    /** So many services that are served at the same moment are named, more of them are counted. */
+    /** If more services come up at once, the log gives their count instead of their names. */
     private static final int NAMED_MAX = 20;
 
     private final DirectorContext host;
 
-    /** By their names. */
+    /** The configuration files, by name. */
     private Map<String, DirectorFile> files;
 
     private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
@@ -108,23 +108,23 @@ public final class Director implements AutoCloseable {
     /** Names the servers whose results are overdue; read on other threads. */
     private volatile Optional<String> stale = Optional.empty();
 
-    /** What operators say of servers, as the verdicts know it. */
+    /** The weight overrides last passed to the health tracker, by server. */
     private Map<String, WeightOverride> obeyed = Map.of();
 
     private Moment nextRound;
 
-    /** Until then no tables are made without need. */
+    /** Until this time the data plane is not programmed from incomplete health check results. */
     private Moment patience;
 
-    /** Somebody has looked at the maintenance folders. */
+    /** Whether the maintenance directories have been scanned at least once. */
     private boolean folders;
 
     private boolean ends;
 
     /**
-     * Begins at once to look at the servers.
+     * Starts health checks immediately.
      *
-     * @param files by their names; they have no service in common
+     * @param files by name; no service may appear in two files
      * @param adopted the files whose virtual IPs were on this node before the daemon started
      */
     public Director(Map<String, DirectorFile> files, List<String> adopted, DirectorContext host) {
@@ -170,7 +170,7 @@ public final class Director implements AutoCloseable {
         return host.clock().get();
     }
 
-    // --- its thread ----------------------------------------------------------------------------
+    // --- director thread -----------------------------------------------------------------------
 
     private void run() {
         try {
@@ -191,7 +191,7 @@ public final class Director implements AutoCloseable {
         }
     }
 
-    /** A mistake ends nothing else, and does not stay unnoticed. */
+    /** Reports an exception to the uncaught exception handler and keeps the loop running. */
     private void carefully(Runnable work) {
         try {
             work.run();
@@ -247,7 +247,7 @@ public final class Director implements AutoCloseable {
                 + " the last state stays in force. Check the log and the load of this node";
     }
 
-    /** What operators have said before a restart. */
+    /** Restores the weight overrides that were saved before a restart. */
     private void remember() {
         try {
             orders.read(now());
@@ -257,7 +257,7 @@ public final class Director implements AutoCloseable {
         obey();
     }
 
-    /** Orders may have come, or ended. */
+    /** Applies weight overrides that were added, changed or have expired. */
     private void obey() {
         Map<String, WeightOverride> wanted = orders.now(now());
         if (!wanted.equals(obeyed)) {
@@ -285,7 +285,10 @@ public final class Director implements AutoCloseable {
         say(verdicts.answered(now(), check, answer));
     }
 
-    /** The last server of a service stays until its own check fails: clients may be mistaken. */
+    /**
+     * Handles a passive health check failure. The last server of a service stays until its active
+     * check fails, because the fault may be the clients'.
+     */
     private void dead(NftTable.Place place, String why) {
         ServerCheck check = place.server().look();
         Endpoint endpoint = place.server().endpoint();
@@ -351,7 +354,7 @@ public final class Director implements AutoCloseable {
                 });
     }
 
-    // --- what others ask for, on any thread ----------------------------------------------------
+    // --- requests from other threads -----------------------------------------------------------
 
     private <T> CompletableFuture<T> ask(Supplier<T> work) {
         CompletableFuture<T> answer = new CompletableFuture<>();
@@ -366,7 +369,7 @@ public final class Director implements AutoCloseable {
         return answer;
     }
 
-    /** Its answer comes later, and this thread does not wait for it. */
+    /** Starts data plane work without blocking the director thread. */
     private <T> CompletableFuture<T> askKernel(Supplier<CompletableFuture<T>> work) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         events.add(
@@ -383,29 +386,29 @@ public final class Director implements AutoCloseable {
         return answer;
     }
 
-    /** Uses these files from now on. */
+    /** Switches to this configuration. */
     public void change(Map<String, DirectorFile> changed) {
         events.add(() -> reloaded(changed));
     }
 
     /**
-     * The virtual addresses may come soon. What is forgotten only when they are here may be a
-     * connection that has just begun: its next packet would go to another server.
+     * Prepares for virtual IPs that may move here soon. Stale connections are flushed now: a flush
+     * after the move could delete a new connection, whose next packet would go to another server.
      */
     public void expect() {
         kernel.prepare();
     }
 
     /**
-     * The virtual addresses of that file are here now.
+     * Activates a file whose virtual IPs are now on this node.
      *
-     * @return what keeps it from working; empty when all is well
+     * @return the error, or empty on success
      */
     public CompletableFuture<Optional<String>> begin(String name) {
         return askKernel(() -> kernel.activate(name, files, verdicts.shares()));
     }
 
-    /** They go elsewhere; connections that begin here later are not ours. */
+    /** Deactivates a file whose virtual IPs are leaving this node. */
     public CompletableFuture<Optional<String>> finish(String name) {
         return askKernel(
                 () -> {
@@ -425,11 +428,11 @@ public final class Director implements AutoCloseable {
     }
 
     /**
-     * An operator's word on a server.
+     * Sets or clears an operator's weight override.
      *
      * @param server ADDRESS, or ADDRESS:PORT
-     * @param order absent: what the file says
-     * @return the servers that are meant
+     * @param order empty to restore the configured weight
+     * @return the matching real servers
      */
     public CompletableFuture<List<String>> order(String server, Optional<WeightOverride> order) {
         return ask(
@@ -453,7 +456,7 @@ public final class Director implements AutoCloseable {
     }
 
     /**
-     * @param where an operator has said it
+     * @param where a log suffix that names the node where the override was set; empty for this node
      */
     private void ordered(List<String> servers, String where) {
         for (String server : servers) {
@@ -464,7 +467,7 @@ public final class Director implements AutoCloseable {
         disk.keep(orders, orders.kept(now()));
     }
 
-    /** Another node may not know what operators have said. */
+    /** Sends all weight overrides to the peers, which may not have them. */
     public void tellOrders() {
         events.add(this::repeatOrders);
     }
@@ -476,7 +479,7 @@ public final class Director implements AutoCloseable {
         }
     }
 
-    /** What operators have said at another node. */
+    /** Merges the weight overrides received from a peer. */
     public void hearOrders(String node, List<String> words) {
         events.add(
                 () -> {
@@ -487,7 +490,7 @@ public final class Director implements AutoCloseable {
                 });
     }
 
-    /** At once, on any thread. */
+    /** Does not block; may be called on any thread. */
     public Summary summary() {
         List<TrafficDistribution> shares = published;
         DataPlane.Status status = kernel.snapshot().status();
@@ -502,7 +505,7 @@ public final class Director implements AutoCloseable {
                 status.notes());
     }
 
-    /** On any thread. */
+    /** May be called on any thread. */
     private List<String> problems() {
         List<String> problems = new ArrayList<>(kernel.snapshot().status().warnings());
         checks.problem().ifPresent(problems::add);
@@ -571,12 +574,12 @@ public final class Director implements AutoCloseable {
                 .contains(new DataPlane.Server(service.virtual(), server.endpoint()));
     }
 
-    // --- the end -------------------------------------------------------------------------------
+    // --- shutdown ------------------------------------------------------------------------------
 
     /**
-     * Ends the looks.
+     * Stops the health checks and the worker threads.
      *
-     * @param leave what runs goes on, for the next daemon
+     * @param leave keep forwarding, for the next daemon to adopt
      */
     public void end(boolean leave) {
         CompletableFuture<Void> ended = new CompletableFuture<>();

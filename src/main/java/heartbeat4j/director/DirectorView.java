@@ -3,12 +3,12 @@ package heartbeat4j.director;
 import java.util.List;
 
 /**
- * What operators see of a load balancer.
+ * The status of the load balancer, as shown to operators.
  *
- * @param file its name; several are separated by commas
- * @param owner its group runs here, or one of several
- * @param trouble why the kernel does not do what it should; usually empty
- * @param problems what else needs an operator
+ * @param file the configuration file names, separated by commas
+ * @param owner whether the group of at least one file runs on this node
+ * @param trouble the data plane error; usually empty
+ * @param problems other conditions that need an operator's attention
  * @param notes facts that are not problems
  */
 public record DirectorView(
@@ -26,13 +26,13 @@ public record DirectorView(
         services = List.copyOf(services);
     }
 
-    /** Each of them has a group of its own. */
+    /** A configuration file, and whether its resource group runs on this node. */
     public record File(String name, boolean owner) {}
 
     /**
      * A virtual service.
      *
-     * @param fallback who gets its connections now because no server is left; usually empty
+     * @param fallback the fallback server, while it receives the connections; usually empty
      */
     public record Service(
             String address, String scheduler, boolean up, String fallback, List<Server> servers) {
@@ -42,12 +42,12 @@ public record DirectorView(
     }
 
     /**
-     * A server in it.
+     * A real server of a virtual service.
      *
-     * @param weight that it has now
-     * @param state in, out, drained, maintenance or unknown
-     * @param check the last look, as "HTTP 500 after 12 ms, 2 of 2 failures"
-     * @param checkedMillis since then; -1 when there was none
+     * @param weight the effective weight
+     * @param state in, out, drained, maintenance, full or unknown
+     * @param check the last health check result, such as "HTTP 500 after 12 ms, 2 of 2 failures"
+     * @param checkedMillis the age of that result; -1 if there is none
      */
     public record Server(
             String address,

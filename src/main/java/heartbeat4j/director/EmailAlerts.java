@@ -26,14 +26,14 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Sends email when real servers fail or recover, and repeats it while they are down. What happens
- * at the same time stands in one mail.
+ * Sends email when real servers fail or recover, and repeats it while they are down. Simultaneous
+ * events are combined into one message.
  */
 final class EmailAlerts implements AutoCloseable {
-    /** At the same time; what comes while so many are on their way is left to the log. */
+    /** Concurrent deliveries; further alerts are dropped with a warning in the log. */
     private static final int SENDERS_MAX = 10;
 
-    /** So long the end waits for those that are on their way. */
+    /** How long shutdown waits for deliveries in progress. */
     private static final Duration LEFT_MAX = Duration.ofSeconds(5);
 
     private record Seat(ServiceAddress virtual, Endpoint server) {}
@@ -43,15 +43,15 @@ final class EmailAlerts implements AutoCloseable {
     private final DirectorLog log;
     private final Map<AlertSettings, List<String>> waiting = new LinkedHashMap<>();
 
-    /** Servers that are out, and when that was told last. */
+    /** The servers that are down, with the time of their last alert. */
     private final Map<Seat, Moment> told = new HashMap<>();
 
     private final List<Thread> senders = new ArrayList<>();
 
     /**
-     * Of one node.
+     * Creates the alerts of one node.
      *
-     * @param ours services of which it tells: the other one watches all of them too
+     * @param ours selects the services that this node reports on; its peer checks the same servers
      */
     EmailAlerts(Mailer mailer, Predicate<ServiceAddress> ours, DirectorLog log) {
         this.mailer = mailer;
@@ -70,7 +70,7 @@ final class EmailAlerts implements AutoCloseable {
         }
     }
 
-    /** The virtual addresses of these services leave this node, with its director. */
+    /** Queues an alert that this node has stopped balancing these services. */
     void stopped(String node, List<VirtualService> services) {
         for (VirtualService service : services) {
             if (service.alerts().wantedIn(State.STOPPING)) {
@@ -80,7 +80,7 @@ final class EmailAlerts implements AutoCloseable {
         }
     }
 
-    /** Called again and again; then the mails go out. */
+    /** Called periodically: queues the reminders that are due and sends all queued alerts. */
     void round(Moment now, ServerHealthTracker verdicts) {
         Set<Seat> out = new HashSet<>();
         for (VirtualService service : verdicts.file().services()) {
@@ -141,7 +141,7 @@ final class EmailAlerts implements AutoCloseable {
                                 }));
     }
 
-    /** The director's thread has ended. */
+    /** Call this after the director thread has ended. */
     @Override
     public void close() {
         send();

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * Polls and writes files on its own thread, because a disk may be slow or on an unreachable host.
  */
 final class FileWorker implements AutoCloseable {
-    /** So long the end waits for orders that are being written. */
+    /** How long shutdown waits for weight overrides to be written. */
     private static final Duration END_MAX = Duration.ofSeconds(3);
 
     private final DirectorContext host;
@@ -37,9 +37,9 @@ final class FileWorker implements AutoCloseable {
     }
 
     /**
-     * Does nothing while the last look is not over.
+     * Polls for changed configuration and maintenance files, unless the last poll is still running.
      *
-     * @param maintained gets the servers that are named in a maintenance folder, on another thread
+     * @param maintained receives the servers named in a maintenance directory, on another thread
      */
     void look(Map<String, DirectorFile> files, Consumer<Set<Endpoint>> maintained) {
         if (!looks.getAndSet(true)) {
@@ -73,7 +73,7 @@ final class FileWorker implements AutoCloseable {
             try (Stream<Path> all = Files.list(folder)) {
                 names = all.map(f -> f.getFileName().toString()).collect(Collectors.toSet());
             } catch (IOException | java.io.UncheckedIOException _) {
-                // It has just gone, or is not for us.
+                // The directory was just removed, or is not readable.
             }
         }
         Set<Endpoint> maintained = new LinkedHashSet<>();
@@ -88,7 +88,7 @@ final class FileWorker implements AutoCloseable {
         return maintained;
     }
 
-    /** What operators have said, for the next daemon. */
+    /** Saves the weight overrides for the next daemon. */
     void keep(WeightOverrides orders, List<String> lines) {
         worker.order(
                 () -> {

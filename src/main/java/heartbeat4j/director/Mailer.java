@@ -19,17 +19,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Gives a mail to a mail server, or to the program that every mail server of a host brings. */
+/** Sends email over SMTP or through the local sendmail program. */
 final class Mailer {
     private static final int PORT = 25;
 
-    /** For each answer of a server, and for the program. */
+    /** The timeout for each SMTP reply, and for sendmail. */
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 
-    /** The middle of a longer one is left out: a header line has at most 998 bytes. */
+    /** A longer subject loses its middle: a header line has at most 998 bytes. */
     private static final int SUBJECT_CHARS_MAX = 300;
 
-    /** Of all replies of a mail server; the library would keep an endless one in memory. */
+    /** The total size of a server's replies; the library would buffer an endless reply. */
     private static final int REPLY_BYTES_MAX = 32 << 10;
 
     private final int port;
@@ -44,7 +44,7 @@ final class Mailer {
         this.program = program;
     }
 
-    /** Returns when somebody has taken it. */
+    /** Blocks until the SMTP server or sendmail has accepted the message. */
     void send(AlertSettings alerts, String subject, String text) throws IOException {
         SimpleSMTPHeader header =
                 new SimpleSMTPHeader(
@@ -58,7 +58,9 @@ final class Mailer {
         }
     }
 
-    /** A subject quotes a server. An encoded word in it could decode to control characters. */
+    /**
+     * The subject quotes server output, where a MIME encoded-word could hide control characters.
+     */
     private static String header(String subject) {
         String line = CheckResult.printable(subject).replace("=?", "= ?");
         int room = SUBJECT_CHARS_MAX / 2;
@@ -129,7 +131,7 @@ final class Mailer {
         }
     }
 
-    /** Of {@code "Name" <address>}. */
+    /** Extracts the address from {@code "Name" <address>}. */
     private static String bare(String address) {
         return address.replaceFirst(".*<([^>]*)>.*", "$1").strip();
     }

@@ -14,21 +14,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Runs operators' commands when a service has lost its servers, or has them back. */
+/** Runs the configured fallback, quorum and callback commands of virtual services. */
 final class ServiceCommands implements AutoCloseable {
-    /** Then it is ended. */
+    /** A command that runs longer is killed. */
     private static final Duration COMMAND_MAX = Duration.ofMinutes(1);
 
-    /** So long the end waits for one that still runs. */
+    /** How long shutdown waits for each running command. */
     private static final Duration LEFT_MAX = Duration.ofSeconds(5);
 
-    /** A fallback command waits so long for the previous one, which may run in the foreground. */
+    /** How long a fallback command waits for the previous one, which may stay in the foreground. */
     private static final Duration ORDER_MAX = Duration.ofSeconds(2);
 
     private final ProgramRunner programs;
     private final DirectorLog log;
 
-    /** Services whose command has heard "start", and no "stop" since. */
+    /** Services whose last fallback notification was "start". */
     private final Map<ServiceAddress, VirtualService> told = new HashMap<>();
 
     /** The last fallback command of each service: "stop" must not overtake "start". */
@@ -41,7 +41,7 @@ final class ServiceCommands implements AutoCloseable {
         this.log = log;
     }
 
-    /** The command that is to know of the fallback. */
+    /** Runs the fallback and quorum commands of a service that went down or came up. */
     void tell(ServiceEvent news) {
         VirtualService service = news.service();
         if (news.worse()) {
@@ -83,7 +83,7 @@ final class ServiceCommands implements AutoCloseable {
         latest.put(service.virtual(), runAfter(previous, command, arguments));
     }
 
-    /** Does not wait for it. */
+    /** Runs a command in the background. */
     void run(String command, List<String> arguments) {
         runAfter(Optional.empty(), command, arguments);
     }
@@ -109,9 +109,9 @@ final class ServiceCommands implements AutoCloseable {
     }
 
     /**
-     * The daemon ends, and with it what it does for its services.
+     * Runs the commands for daemon shutdown: fallback "stop" and, where set, {@code quorum_down}.
      *
-     * @param up those with a quorum
+     * @param up the services that have quorum
      */
     void end(List<VirtualService> up) {
         for (VirtualService service : told.values()) {
@@ -124,7 +124,7 @@ final class ServiceCommands implements AutoCloseable {
                 .forEach(command -> run(command, List.of()));
     }
 
-    /** They are run by this program, and would end with it. */
+    /** Waits for running commands, which would otherwise end with the daemon. */
     @Override
     public void close() {
         try {

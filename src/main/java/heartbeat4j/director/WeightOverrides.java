@@ -19,29 +19,29 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The server weights that operators have set, on this node or another. The newest word on a server
- * counts, "ready" is one too, and all are kept over a restart.
+ * The server weights that operators have set, on this node or a peer. The newest entry for a server
+ * wins, including one that restores the configured weight. Entries survive a restart.
  *
- * <p>A word in text is {@code SERVER WEIGHT END NUMBER}: the weight "-" stands for that in the
- * file, the end 0 for none. In the file the end is a second of this host's clock, between nodes it
- * is what is left.
+ * <p>The text form of an entry is {@code SERVER WEIGHT END NUMBER}. Weight "-" means the configured
+ * weight, and end 0 means no expiry. In the state file the end is in epoch seconds of this host's
+ * clock; between nodes it is the remaining seconds.
  */
 final class WeightOverrides {
-    /** Further servers are refused: nobody has said so much by hand. */
+    /** Received or loaded entries for further servers are ignored. */
     private static final int SERVERS_MAX = 10_000;
 
-    /** So long a word that has ended is remembered, or an old one of another node would return. */
+    /** An inactive entry is kept to this age; otherwise a peer's older entry would win again. */
     private static final Duration ENDED_MAX = Duration.ofDays(30);
 
     private static final Pattern WORD =
             Pattern.compile("(\\S{1,60}) (-|\\d{1,5}) (\\d{1,12})(?: (\\d{1,18}))?");
 
     /**
-     * On one server.
+     * The latest entry for one server.
      *
-     * @param order absent: the file counts
-     * @param number higher than that of the word before, whoever said that: a time of the day in
-     *     milliseconds, or the next one
+     * @param order empty if the configured weight applies
+     * @param number orders the entries of all nodes: the wall-clock time in milliseconds, or the
+     *     highest known number plus one if that is greater
      */
     private record Word(Optional<WeightOverride> order, long number) {}
 
@@ -50,22 +50,22 @@ final class WeightOverrides {
     private final Map<String, Word> words = new LinkedHashMap<>();
 
     /**
-     * Of the machine's disk.
+     * Creates an empty set that is saved in the given file.
      *
-     * @param wallMillis the clock that goes on while the machine is off
+     * @param wallMillis the wall clock, which also advances while the host is off
      */
     WeightOverrides(Path file, LongSupplier wallMillis) {
         this.file = file;
         this.wallMillis = wallMillis;
     }
 
-    /** An operator says something here. */
+    /** Records an override set on this node. */
     void say(String server, Optional<WeightOverride> order) {
         long last = words.values().stream().mapToLong(Word::number).max().orElse(0);
         words.put(server, new Word(order, Math.max(wallMillis.getAsLong(), last + 1)));
     }
 
-    /** Those that count now, by server. */
+    /** The overrides in effect, by server. */
     Map<String, WeightOverride> now(Moment now) {
         Map<String, WeightOverride> orders = new LinkedHashMap<>();
         words.forEach(
@@ -76,9 +76,9 @@ final class WeightOverrides {
         return orders;
     }
 
-    // --- in text -------------------------------------------------------------------------------
+    // --- text form -----------------------------------------------------------------------------
 
-    /** For other nodes. */
+    /** The entries in the form sent to peers. */
     List<String> text(Moment now) {
         return text(now, 0);
     }
@@ -99,15 +99,15 @@ final class WeightOverrides {
         return lines;
     }
 
-    /** In seconds, and not 0. */
+    /** The remaining seconds, rounded up so that they are not 0. */
     private static long left(Moment until, Moment now) {
         return (until.since(now).toMillis() + 999) / 1000;
     }
 
     /**
-     * Another node says what it knows.
+     * Merges entries received from a peer; malformed lines are ignored.
      *
-     * @return the servers of which that was news; what is no word is left out
+     * @return the servers whose entry changed
      */
     List<String> hear(Moment now, List<String> lines) {
         return lines.stream()
@@ -116,7 +116,7 @@ final class WeightOverrides {
                 .toList();
     }
 
-    /** What counts for a server, for people. */
+    /** Describes a server's current override for the log. */
     String inWords(Moment now, String server) {
         WeightOverride order = now(now).get(server);
         return order == null
@@ -152,7 +152,7 @@ final class WeightOverrides {
 
     // --- on disk -------------------------------------------------------------------------------
 
-    /** What a file keeps of them. */
+    /** Drops old inactive entries and returns the lines of the state file. */
     List<String> kept(Moment now) {
         long old = wallMillis.getAsLong() - ENDED_MAX.toMillis();
         Map<String, WeightOverride> left = now(now);
@@ -161,7 +161,7 @@ final class WeightOverrides {
         return text(now, wallMillis.getAsLong() / 1000);
     }
 
-    /** On any thread. */
+    /** May be called on any thread. */
     void write(List<String> kept) throws IOException {
         Path whole = file.resolveSibling(file.getFileName() + ".new");
         Files.write(whole, kept);

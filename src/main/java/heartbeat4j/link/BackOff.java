@@ -2,7 +2,7 @@ package heartbeat4j.link;
 
 import java.time.Duration;
 
-/** Spaces out retries: doubling from a quarter of a second up to a bound, for ever. */
+/** Exponential backoff for unlimited retries: doubles from 250 ms up to a maximum. */
 final class BackOff {
     static final Duration FIRST = Duration.ofMillis(250);
 

@@ -4,17 +4,17 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Keeps whether a link works and says so once per change. Two sources speak: the keeper (sockets,
- * interface, names) and the sender; the keeper's word goes first.
+ * Tracks whether a link works, and reports each change once. Failures come from the link's monitor
+ * (sockets, interface, name resolution) and from its sender; the monitor takes precedence.
  *
  * <pre>
- *   unknown --fine--> open --keeper or sender complains--> failed(kind)
- *      |               ^------------all is fine-------------|  other kind: told again
- *      +--keeper complains------------------------------->--+
+ *   unknown ---ok---> open ---monitor or sender failure---> failed(kind)
+ *      |               ^--------------no failure------------|  new kind: reported again
+ *      +--monitor failure-------------------------------->--+
  * </pre>
  */
 final class Condition {
-    /** So many sends in a row must fail: one full buffer is not worth a log line. */
+    /** Consecutive send failures before the link counts as failed; one full buffer is harmless. */
     static final int SENDS_FAILED_MIN = 3;
 
     private final Runnable opened;
@@ -25,16 +25,16 @@ final class Condition {
     private boolean told;
     private Optional<LinkFailure> lastTold = Optional.empty();
 
-    /** What to call on each change. */
+    /** Takes the callbacks for state changes. */
     Condition(Runnable opened, Consumer<LinkFailure> failed) {
         this.opened = opened;
         this.failed = failed;
     }
 
-    /** The keeper found the link working, or not. */
+    /** Records the monitor's result. */
     synchronized void kept(Optional<LinkFailure> failure) {
         if (failure.isPresent() || keeping.isPresent()) {
-            // What the sender saw belongs to the time before.
+            // Earlier send failures no longer apply.
             sending = Optional.empty();
             sendsFailed = 0;
         }
@@ -42,14 +42,14 @@ final class Condition {
         tell();
     }
 
-    /** One packet went out to all targets, or failed for one of them. */
+    /** Records that a packet was sent to all targets, or failed for one of them. */
     synchronized void sent(Optional<LinkFailure> failure) {
         if (keeping.isPresent()) {
             return;
         }
         sendsFailed = failure.isPresent() ? sendsFailed + 1 : 0;
         sending = sendsFailed >= SENDS_FAILED_MIN ? failure : Optional.empty();
-        // Before the keeper's first word there is nothing to change.
+        // Report nothing before the monitor's first result.
         if (told) {
             tell();
         }

@@ -4,17 +4,17 @@ import java.net.InetAddress;
 import java.util.Arrays;
 
 /**
- * One unverified datagram as it came from the network. The bytes are an array, since packets are
- * parsed as bytes at once, thousands of them a second.
+ * A received datagram whose signature has not been verified. It holds a plain array because
+ * thousands of packets per second are parsed directly as bytes.
  *
  * @param bytes the whole datagram; the array belongs to the receiver
- * @param link the interface it came in on, as in Heartbeat's log lines
- * @param sender address that it claims to come from; nothing is decided by it
+ * @param link the receiving interface, as in Heartbeat's log lines
+ * @param sender the claimed source address; no decision depends on it
  * @param arrivedNanos the time of arrival, by the clock that the {@link LinkSet} was given
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record Datagram(byte[] bytes, String link, InetAddress sender, long arrivedNanos) {
-    /** The most that fits into one UDP datagram over IPv4; nothing longer is sent or received. */
+    /** The largest UDP payload over IPv4; nothing longer is sent or received. */
     public static final int BYTES_MAX = 65_507;
 
     @Override

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A network device as it is now.
+ * A snapshot of a network interface.
  *
- * @param index changes when a device is removed and made again
- * @param name the main one, whatever ha.cf calls it
- * @param carrier whether it is up and its cable leads somewhere
- * @param addresses that it can speak from, in the kernel's order
+ * @param index changes when the interface is deleted and recreated
+ * @param name the primary name, even if ha.cf uses an alternative name
+ * @param carrier whether it is up and has carrier
+ * @param addresses the usable source addresses, in the kernel's order
  */
 public record Device(int index, String name, boolean carrier, List<Address> addresses) {
     public Device {
@@ -18,10 +18,10 @@ public record Device(int index, String name, boolean carrier, List<Address> addr
     }
 
     /**
-     * One address of it.
+     * An address of the interface.
      *
-     * @param prefix how many bits its network has
-     * @param broadcast of its network, where it has one
+     * @param prefix the prefix length
+     * @param broadcast the broadcast address, if any
      */
     public record Address(InetAddress address, int prefix, Optional<InetAddress> broadcast) {
         boolean covers(InetAddress other) {

@@ -6,26 +6,26 @@ import java.nio.channels.DatagramChannel;
 import java.util.Optional;
 
 /**
- * The network devices of this machine and how sockets are tied to them, which the JDK does not know
- * well enough; the caller supplies the system calls.
+ * Looks up network interfaces and binds sockets to them. The JDK lacks the necessary system calls,
+ * so the caller supplies them.
  */
 public interface Devices {
-    /** By any name that the kernel knows it by; empty while there is none. */
+    /** Finds an interface by any of its kernel names; empty if it does not exist. */
     Optional<Device> find(String name) throws IOException;
 
     /**
-     * Whether an address moves between the nodes. A peer that has it too would not listen to
-     * packets from it, so that links use it only where a device has no other.
+     * Whether an address is a virtual IP. A peer that also has it would drop packets from it, so
+     * links use it as a source only if the interface has no other address.
      */
     boolean floats(InetAddress address);
 
     /**
-     * Lets the socket send and receive on that device only.
+     * Restricts the socket to sending and receiving on that interface.
      *
-     * @throws IOException with the system's own words in its message, such as "No such device"
+     * @throws IOException with the system's error text as its message, such as "No such device"
      */
     void bind(DatagramChannel socket, Device device) throws IOException;
 
-    /** Lets the socket hear a group on that device, whatever addresses it has and will have. */
+    /** Joins a multicast group on that interface, independently of its addresses. */
     void join(DatagramChannel socket, InetAddress group, Device device) throws IOException;
 }

@@ -7,11 +7,11 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * ICMP echo messages of one process: makes requests, and recognises the answers to the last ones.
- * An answer must bring back the very bytes that were sent under its number.
+ * Builds ICMP echo requests and matches the replies to recent ones. A reply must contain exactly
+ * the payload that was sent with its sequence number.
  */
 final class Echo {
-    /** Requests whose answers are still welcome; older ones say nothing about now. */
+    /** Only replies to this many recent requests are accepted; older ones are stale. */
     static final int REQUESTS_MAX = 16;
 
     private static final int HEADER_BYTES = 8;
@@ -34,13 +34,13 @@ final class Echo {
         message.put((byte) (v6 ? 128 : 8)).put((byte) 0).putShort((short) 0);
         message.putShort(identifier).putShort((short) number).put(payload);
         if (!v6) {
-            // Over IPv6 the kernel does it, which knows the addresses that count too.
+            // For IPv6 the kernel computes the checksum, which also covers the addresses.
             message.putShort(CHECKSUM_AT, checksum(message.array()));
         }
         return message.array();
     }
 
-    /** What was asked, if this answers one of the last requests. */
+    /** The request's payload, if the message is a reply to a recent request. */
     synchronized Optional<byte[]> answered(byte[] message) {
         if (message.length < HEADER_BYTES) {
             return Optional.empty();

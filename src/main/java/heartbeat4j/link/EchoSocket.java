@@ -13,27 +13,27 @@ public interface EchoSocket {
     @FunctionalInterface
     interface Opener {
         /**
-         * Opens a socket that hears answers to echo requests only.
+         * Opens a socket that receives only echo replies.
          *
-         * @throws IOException with the system's own words, such as "Operation not permitted"
+         * @throws IOException with the system's error text, such as "Operation not permitted"
          */
         EchoSocket open(ProtocolFamily family) throws IOException;
     }
 
     /**
-     * An ICMP message, from its type on.
+     * An ICMP message, starting at its type field.
      *
-     * @param from which host sent it
+     * @param from the source address
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Received(InetAddress from, byte[] message) {}
 
-    /** Never waits. */
+    /** Does not block. */
     void send(InetAddress to, byte[] message) throws IOException;
 
-    /** The next message; empty when none came for a while, a second at most. */
+    /** The next message; empty after a timeout of at most one second. */
     Optional<Received> receive() throws IOException;
 
-    /** Called once, when no other call is going on and none will follow. */
+    /** Called once, after all other calls have returned. */
     void close();
 }

@@ -6,8 +6,9 @@ import java.net.StandardProtocolFamily;
 import java.util.Locale;
 
 /**
- * Reads the system's error words. The JDK hands over no error number, only the words of the C
- * library, so the daemon has to run with LC_MESSAGES=C; in other languages everything is OTHER.
+ * Turns socket exceptions into link failures with a remedy. The JDK exposes only the C library's
+ * error text, not errno, so the daemon must run with LC_MESSAGES=C; in other languages every error
+ * is classified as OTHER.
  */
 final class Failures {
     private Failures() {}

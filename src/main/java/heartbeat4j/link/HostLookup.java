@@ -10,11 +10,11 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Finds the address of one peer without ever making the caller wait: names are asked for on a
- * thread of their own, at most one at a time, because an unreachable name server takes its time.
+ * Resolves one host name without blocking the caller. Lookups run on their own thread, one at a
+ * time, because an unreachable name server causes long delays.
  */
 final class HostLookup {
-    /** What is known now. */
+    /** The current result of the lookup. */
     sealed interface Answer {
         record Pending() implements Answer {}
 
@@ -37,7 +37,7 @@ final class HostLookup {
         return answer;
     }
 
-    /** Asks anew; the last answer stays until the new one is there. */
+    /** Starts a new lookup; the previous result stays until it finishes. */
     synchronized void refresh() {
         Optional<InetAddress> literal = literal();
         if (literal.isPresent()) {
@@ -62,7 +62,7 @@ final class HostLookup {
     private void ask() {
         Answer result = resolve();
         synchronized (this) {
-            // A name server that fails later does not take away an address that worked.
+            // A failed lookup does not discard an address that was resolved earlier.
             if (!(result instanceof Answer.Unknown && answer instanceof Answer.Found)) {
                 answer = result;
             }

@@ -15,14 +15,14 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Carries packets over one medium on one interface, and keeps trying while that does not work.
- * Three threads: one receives, one sends, one keeps watch over interface and sockets.
+ * Sends and receives packets over one medium on one interface, and reopens its sockets after a
+ * failure. It has three threads: a receiver, a sender, and a monitor of interface and sockets.
  */
 public final class Link {
     /** Room for a burst of retransmissions; beyond it the oldest packet is dropped and counted. */
     static final int QUEUE_PACKETS_MAX = 128;
 
-    /** A link that cannot send its last packets in this time at close loses them. */
+    /** How long close waits for queued packets to be sent; the rest are lost. */
     private static final long CLOSE_MILLIS_MAX = 1_000;
 
     private static final long WATCH_MILLIS = 1_000;
@@ -48,7 +48,9 @@ public final class Link {
     private volatile LinkSockets sockets;
     private volatile boolean closed;
 
-    /** Media of one interface, port and kind; several only for ucast, which share the sockets. */
+    /**
+     * The media share interface, port and kind. Only ucast has several, which share the sockets.
+     */
     Link(List<? extends Medium> media, Devices devices, LinkListener listener, LongSupplier clock) {
         this.media = List.copyOf(media);
         this.medium = media.getFirst();
@@ -57,7 +59,7 @@ public final class Link {
         this.listener = listener;
         this.clock = clock;
         this.condition = new Condition(() -> listener.opened(this), f -> listener.failed(this, f));
-        // A platform thread: looking at interfaces are system calls that would hold a carrier.
+        // A platform thread: the system calls that read interfaces would pin a carrier thread.
         this.keeper = Thread.ofPlatform().daemon().name("watch " + this).unstarted(this::keep);
         this.sender = Thread.ofPlatform().daemon().name("send " + this).unstarted(this::sendQueued);
     }
@@ -82,7 +84,7 @@ public final class Link {
         return media.stream().map(Medium::toString).collect(Collectors.joining(", "));
     }
 
-    /** Tries to open once, then leaves it to the threads; returns why it is not open, if so. */
+    /** Tries to open the link once and starts its threads; returns the failure, if any. */
     Optional<LinkFailure> start() {
         routing.refreshNames();
         Optional<LinkFailure> failure = attend();
@@ -91,7 +93,7 @@ public final class Link {
         return failure;
     }
 
-    /** Never waits. The array is shared by all links: nobody changes it. */
+    /** Does not block. All links share the array, so it must not be modified. */
     void send(byte[] packet) {
         while (!queue.offer(packet)) {
             if (queue.poll() != null) {
@@ -100,7 +102,7 @@ public final class Link {
         }
     }
 
-    /** Asks the sender to end after what is queued. */
+    /** Asks the sender to exit after sending the queued packets. */
     void finish() {
         closed = true;
         send(END);
@@ -145,7 +147,7 @@ public final class Link {
             backOff.reset();
             failure = view.complaint();
         } catch (IOException | RuntimeException e) {
-            // Whatever went wrong: a watch that ended would never bring the link back.
+            // Catch everything: if the monitor thread died, the link would never recover.
             closeSockets();
             failure = Optional.of(Failures.ofOpening(e, medium));
         }
@@ -171,7 +173,7 @@ public final class Link {
             try {
                 old.close();
             } catch (IOException _) {
-                // Nothing was to come from these sockets any more.
+                // The sockets are no longer needed.
             }
         }
     }
@@ -193,14 +195,14 @@ public final class Link {
                 }
             }
         } catch (ClosedChannelException _) {
-            // The keeper closed it.
+            // The monitor closed the socket.
         } catch (IOException | RuntimeException _) {
-            // Whatever it was: with nobody to receive, this node would be deaf here for good.
+            // Catch everything: without a receiver the link would never receive again.
             closeAfterError(from);
         }
     }
 
-    /** Makes the keeper open new sockets. */
+    /** Makes the monitor open new sockets. */
     private void closeAfterError(LinkSockets broken) {
         try {
             broken.close();
@@ -242,7 +244,7 @@ public final class Link {
             }
         }
         if (failure.isPresent()) {
-            // The interface may be gone: look now, not at the next round.
+            // The interface may be gone: check it now instead of at the next interval.
             wake.release();
         }
         condition.sent(failure);

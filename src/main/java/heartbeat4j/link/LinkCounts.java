@@ -1,10 +1,10 @@
 package heartbeat4j.link;
 
 /**
- * What one link has counted since it was made.
+ * The packet counters of one link since its creation.
  *
- * @param sent datagrams given to the network, one for each peer
- * @param received datagrams taken from the network, our own broadcasts included
+ * @param sent datagrams sent, one for each peer
+ * @param received datagrams received, including this node's own broadcasts
  * @param sendErrors datagrams that the system refused to send
  * @param dropped packets not sent because the link was closed or could not keep up
  */

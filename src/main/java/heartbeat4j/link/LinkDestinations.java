@@ -8,14 +8,14 @@ import java.util.Optional;
 /**
  * The current destinations of a link's packets; a change requires new sockets.
  *
- * @param interfaceIndex changes when an interface is removed and made again
- * @param ways may be empty, when the only peer is this machine itself
+ * @param interfaceIndex changes when the interface is deleted and recreated
+ * @param ways empty if the only configured peer is this host
  */
 record LinkDestinations(int interfaceIndex, List<Way> ways) {
     /**
-     * To one target.
+     * The source and destination for one target.
      *
-     * @param from the address of this machine to speak from; where absent the kernel chooses
+     * @param from the source address; if empty, the kernel chooses
      */
     record Way(Optional<InetAddress> from, InetSocketAddress to) {}
 }

@@ -2,7 +2,7 @@ package heartbeat4j.link;
 
 import java.io.IOException;
 
-/** Carries a failure that was understood from where it happened to the link's keeper. */
+/** Carries a diagnosed {@link LinkFailure} to the link's monitor thread. */
 final class LinkException extends IOException {
     private static final long serialVersionUID = 1L;
 

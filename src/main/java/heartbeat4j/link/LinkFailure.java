@@ -7,7 +7,7 @@ package heartbeat4j.link;
  * @param fix what the operator can do about it
  */
 public record LinkFailure(Kind kind, String cause, String fix) {
-    /** What sort of failure it is; the daemon refuses to start on some of them. */
+    /** The category of a failure; some prevent the daemon from starting. */
     public enum Kind {
         PORT_IN_USE(true),
         NO_PERMISSION(true),

@@ -1,18 +1,20 @@
 package heartbeat4j.link;
 
 /**
- * Hears what happens on the links. It is called on the links' own threads, for one link in order,
- * and must return at once, usually by handing over to a queue.
+ * Receives packets and state changes from the links. Methods are called on the links' own threads,
+ * in order for each link, and must not block; they usually add to a queue.
  */
 public interface LinkListener {
-    /** Called first on each thread on which packets come or go, so that it can be made urgent. */
+    /**
+     * Called at the start of each sender and receiver thread, so that its priority can be raised.
+     */
     default void carries() {}
 
     void packet(Datagram packet);
 
-    /** The link works, for the first time or again; told once per change. */
+    /** The link has opened or recovered; called once per change. */
     void opened(Link link);
 
-    /** The link does not work, or only in part; told once per change, while retries go on. */
+    /** The link has failed, fully or in part; called once per change, while retries continue. */
     void failed(Link link, LinkFailure failure);
 }

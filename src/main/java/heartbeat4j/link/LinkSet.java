@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * All links of this node: every packet goes out on each of them, and one that does not work never
- * holds up the others.
+ * All heartbeat links of this node. Every packet is sent on each link, and a failed link never
+ * delays the others.
  */
 public final class LinkSet implements AutoCloseable {
     /** A link that was not open after the first attempt. */
@@ -19,7 +19,7 @@ public final class LinkSet implements AutoCloseable {
     private final List<Link> links;
 
     /**
-     * Makes the links; nothing is opened yet.
+     * Creates the links without opening them.
      *
      * @param media in the order of ha.cf; a line given twice counts once
      * @param clock the time for {@link Datagram#arrivedNanos}
@@ -32,7 +32,7 @@ public final class LinkSet implements AutoCloseable {
         links = grouped.values().stream().map(m -> new Link(m, devices, listener, clock)).toList();
     }
 
-    /** Media that are equal in this share their sockets: two would each miss packets. */
+    /** Media with the same key share sockets; separate sockets would each miss packets. */
     private static List<Object> sharing(Medium medium) {
         return switch (medium) {
             case Medium.Ucast ucast -> List.of(ucast.interfaceName(), ucast.port(), ucast.family());
@@ -42,10 +42,10 @@ public final class LinkSet implements AutoCloseable {
     }
 
     /**
-     * Tries to open every link once, tells the listener, and from then on keeps trying in the
-     * background. The daemon refuses to start where {@link LinkFailure.Kind#fatalAtStart} holds.
+     * Tries to open every link once, notifies the listener, and keeps retrying in the background.
+     * The daemon refuses to start on a failure that is {@link LinkFailure.Kind#fatalAtStart}.
      *
-     * @return what is not open, or open only in part
+     * @return the links that failed to open, fully or in part
      */
     public List<Unopened> start() {
         List<Unopened> unopened = new ArrayList<>();
@@ -63,7 +63,7 @@ public final class LinkSet implements AutoCloseable {
     /**
      * Hands the packet to every link and returns at once. A link that is not open drops it.
      *
-     * @param packet not changed afterwards by anybody
+     * @param packet must not be modified afterwards
      * @return false when it is longer than {@link Datagram#BYTES_MAX}, and was not sent
      */
     public boolean send(byte[] packet) {

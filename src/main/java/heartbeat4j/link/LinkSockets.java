@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The sockets of one link: one receives on the port, one for each address that the link speaks from
- * sends from a port of its own. All are tied to the device, so that two interfaces are two
+ * The sockets of one link: one that receives on the heartbeat port, and one per source address that
+ * sends from an ephemeral port. All are bound to the interface, so that two interfaces are two
  * independent links.
  */
 final class LinkSockets implements Closeable {
@@ -59,7 +59,7 @@ final class LinkSockets implements Closeable {
     }
 
     private void openForReceiving() throws IOException {
-        // Before the port: whether it is in use is a matter of the device then.
+        // Bind to the interface first, so that port conflicts are checked per interface.
         devices.bind(in, device);
         in.setOption(StandardSocketOptions.SO_REUSEADDR, true);
         in.setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES);
@@ -93,7 +93,8 @@ final class LinkSockets implements Closeable {
                 }
             }
             case Medium.Bcast _ -> channel.setOption(StandardSocketOptions.SO_BROADCAST, true);
-            // Not IP_MULTICAST_IF: Java gives the kernel an address for it, which may go.
+            // Not IP_MULTICAST_IF: Java identifies the interface by an address, which may be
+            // removed.
             case Medium.Mcast mcast -> {
                 set(channel, StandardSocketOptions.IP_MULTICAST_TTL, mcast.ttl());
                 set(channel, StandardSocketOptions.IP_MULTICAST_LOOP, mcast.loop());

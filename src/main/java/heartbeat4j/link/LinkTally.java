@@ -2,7 +2,7 @@ package heartbeat4j.link;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts for one link, from several threads. */
+/** The thread-safe packet counters of one link. */
 final class LinkTally {
     final LongAdder sent = new LongAdder();
     final LongAdder received = new LongAdder();

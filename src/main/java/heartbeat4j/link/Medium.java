@@ -5,7 +5,7 @@ import java.net.InetAddress;
 import java.net.ProtocolFamily;
 import java.net.StandardProtocolFamily;
 
-/** One medium as a line of ha.cf names it; prints as that line. */
+/** A heartbeat medium: a ucast, bcast or mcast directive of ha.cf, which is also its text form. */
 public sealed interface Medium {
     String interfaceName();
 
@@ -90,7 +90,7 @@ public sealed interface Medium {
         require(port > 0 && port <= 65_535, "port " + port + " is not 1 to 65535");
     }
 
-    // Configuration mistakes were told with file and line before; here it is our own mistake.
+    // The parser has already reported configuration errors, so a violation here is a bug.
     private static void require(boolean holds, String text) {
         if (!holds) {
             throw new IllegalArgumentException(text);

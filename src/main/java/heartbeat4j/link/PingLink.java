@@ -9,17 +9,17 @@ import java.util.concurrent.BlockingQueue;
 import java.util.function.LongSupplier;
 
 /**
- * Asks one ping node by ICMP echo whether it is there, as often as it is told to, and keeps trying
- * while that does not work. Two threads: one sends, one waits for answers.
+ * Sends ICMP echo requests to one ping node on demand, and reopens its socket after a failure. It
+ * has two threads: a sender and a receiver.
  */
 public final class PingLink {
-    /** A ping is of use at once or not at all; beyond it the oldest is dropped and counted. */
+    /** A delayed ping is useless; beyond this limit the oldest is dropped and counted. */
     static final int QUEUE_PACKETS_MAX = 4;
 
-    /** A name may come to mean another address. */
+    /** Names are resolved again at this interval, because their addresses may change. */
     private static final long LOOKUP_NANOS = 30_000_000_000L;
 
-    /** While a name means nothing it is asked for more often. */
+    /** The shorter interval while a name cannot be resolved. */
     private static final long RETRY_NANOS = BackOff.MAX.toNanos();
 
     private static final long CLOSE_MILLIS_MAX = 1_000;
@@ -43,9 +43,10 @@ public final class PingLink {
     private volatile boolean closed;
 
     /**
-     * Makes the link; nothing is opened yet.
+     * Creates the link without opening it.
      *
-     * @param identifier tells this process's pings from those of others; its low 16 bits count
+     * @param identifier distinguishes this process's pings from others; only the low 16 bits are
+     *     used
      */
     public PingLink(
             PingTarget target,
@@ -79,7 +80,7 @@ public final class PingLink {
         return target.toString();
     }
 
-    /** Tries to open once, then leaves it to the threads; returns why it is not open, if so. */
+    /** Tries to open the socket once and starts the threads; returns the failure, if any. */
     public Optional<LinkFailure> start() {
         lookUp();
         Optional<LinkFailure> failure = attend();
@@ -87,7 +88,7 @@ public final class PingLink {
         return failure;
     }
 
-    /** Never waits. Nobody changes the array afterwards. */
+    /** Does not block. The array must not be modified afterwards. */
     public void send(byte[] packet) {
         while (!queue.offer(packet)) {
             if (queue.poll() != null) {
@@ -123,7 +124,7 @@ public final class PingLink {
                 try {
                     EchoSocket opened = opener.open(target.family());
                     socket = Optional.of(opened);
-                    // A platform thread: waiting in a system call would hold a carrier.
+                    // A platform thread: a blocking system call would pin a carrier thread.
                     Thread thread =
                             Thread.ofPlatform()
                                     .daemon()
@@ -203,7 +204,7 @@ public final class PingLink {
                 from.receive().ifPresent(this::received);
             }
         } catch (IOException | RuntimeException _) {
-            // The next ping opens another one, and says so if that fails.
+            // The next ping opens a new socket, and reports it if that fails.
         } finally {
             synchronized (sending) {
                 socket = Optional.empty();
@@ -214,7 +215,7 @@ public final class PingLink {
 
     private void received(EchoSocket.Received answer) {
         if (hosts.stream().noneMatch(host -> isAt(host, answer.from()))) {
-            return; // The socket hears the answers to all pings of this machine.
+            return; // The socket receives the replies to all pings from this host.
         }
         echo.answered(answer.message())
                 .ifPresent(

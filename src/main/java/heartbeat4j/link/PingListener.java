@@ -3,16 +3,16 @@ package heartbeat4j.link;
 import java.net.InetAddress;
 
 /**
- * Hears what happens to pings. It is called on their own threads, for one ping node in order, and
- * must return at once.
+ * Receives replies and state changes from ping links. Methods are called on the links' own threads,
+ * in order for each ping node, and must not block.
  */
 public interface PingListener {
-    /** What was sent came back, unchanged and from where it was sent to. */
+    /** A pinged host has returned the payload unchanged. */
     void answered(PingLink link, InetAddress from, byte[] packet);
 
-    /** Pings leave, for the first time or again; told once per change. */
+    /** Pings can be sent, for the first time or again; called once per change. */
     void opened(PingLink link);
 
-    /** Pings do not leave, or not all; told once per change, while retries go on. */
+    /** Some or all pings cannot be sent; called once per change, while retries continue. */
     void failed(PingLink link, LinkFailure failure);
 }

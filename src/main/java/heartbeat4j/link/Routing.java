@@ -15,15 +15,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads this machine's interfaces and works out where a link's packets go now. Interfaces come and
- * go, and get other addresses, while the daemon runs.
+ * Determines a link's current source and destination addresses from this host's interfaces, which
+ * may appear, disappear or change addresses while the daemon runs.
  */
 final class Routing {
     /**
-     * What a look found.
+     * The result of one inspection.
      *
      * @param complaint why the link works only in part
-     * @param pending true while names are being looked up: look again soon
+     * @param pending true while names are being resolved
      */
     record View(
             Device device,
@@ -51,9 +51,7 @@ final class Routing {
         }
     }
 
-    /**
-     * Has the names of all peers looked up anew; {@link #look} shows the result when it is there.
-     */
+    /** Resolves all peer names again; {@link #look} returns the results once they are available. */
     void refreshNames() {
         peers.forEach(peer -> peer.lookup().refresh());
     }
@@ -153,8 +151,8 @@ final class Routing {
         return new View(device, new LinkDestinations(device.index(), ways), complaint, pending);
     }
 
-    // All nodes share one ha.cf that names every node, so our own address is among the peers.
-    // Debian's /etc/hosts gives the own name 127.0.1.1, which no interface shows.
+    // All nodes share one ha.cf that names every node, so this node's address is among the peers.
+    // Debian's /etc/hosts maps the host name to 127.0.1.1, which no interface lists.
     private static boolean isOwn(InetAddress address, Device device) throws SocketException {
         return NetworkInterface.getByInetAddress(address) != null
                 || (address.isLoopbackAddress()

@@ -14,9 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses the local source address of a link. The kernel may choose one that moves between the
- * nodes: a peer that has it as well drops such packets, and sockets lose their source when it moves
- * away.
+ * Chooses the source address of a link. The kernel might choose a virtual IP: a peer that also has
+ * that address drops such packets, and sockets lose their source address when it moves away.
  */
 final class SourceAddressSelector {
     private final Devices devices;
@@ -27,7 +26,7 @@ final class SourceAddressSelector {
         this.family = family;
     }
 
-    /** Those that stay here; all, where a device has no other. */
+    /** The addresses that are not virtual IPs; all addresses if the interface has no others. */
     List<Address> own(Device device) {
         List<Address> own =
                 device.addresses().stream().filter(a -> !devices.floats(a.address())).toList();
@@ -35,9 +34,10 @@ final class SourceAddressSelector {
     }
 
     /**
-     * Empty where the kernel is to choose.
+     * The source address for a target; empty to let the kernel choose.
      *
-     * @param named addresses by which ha.cf knows this machine: peers and firewalls expect them
+     * @param named this host's addresses in ha.cf; preferred because peers and firewalls expect
+     *     them
      */
     Optional<InetAddress> toward(
             InetSocketAddress target, Device device, Collection<InetAddress> named) {
@@ -59,7 +59,7 @@ final class SourceAddressSelector {
                 && own.address().isLinkLocalAddress() == target.isLinkLocalAddress();
     }
 
-    /** What the kernel would choose, by the operator's routes; nothing is sent. */
+    /** The source address that the kernel's routing table selects; no packet is sent. */
     private Optional<InetAddress> usual(InetSocketAddress target, Device device) {
         try (DatagramChannel probe = DatagramChannel.open(family)) {
             devices.bind(probe, device);

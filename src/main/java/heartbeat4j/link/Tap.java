@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Listens to the packets of some media without taking part: whatever this machine receives or sends
- * on their interface and port. A thread of its own opens it, and again when the interface returns.
+ * Passively captures the packets that this host receives or sends on one interface and port. Its
+ * thread reopens the capture when the interface returns.
  */
 final class Tap {
     private static final byte[] NOTHING = {};
@@ -26,7 +26,7 @@ final class Tap {
     private boolean tried;
     private volatile boolean closed;
 
-    /** All of one interface and port. */
+    /** The media must share one interface and port. */
     Tap(
             List<Medium> media,
             Devices devices,
@@ -39,11 +39,11 @@ final class Tap {
         this.opener = opener;
         this.listener = listener;
         this.clock = clock;
-        // A platform thread: it waits in system calls that would hold a carrier.
+        // A platform thread: its blocking system calls would pin a carrier thread.
         this.thread = Thread.ofPlatform().daemon().name("tap " + this).unstarted(this::listen);
     }
 
-    /** Tries to open once; returns why it cannot be, and leaves the rest to its thread. */
+    /** Tries to open the capture once and starts the thread; returns the failure, if any. */
     Optional<String> start() {
         Optional<String> failure = Optional.empty();
         try {
@@ -79,7 +79,7 @@ final class Tap {
         try {
             Thread.sleep(backOff.next());
         } catch (InterruptedException _) {
-            // Only close interrupts, and it has said so.
+            // Only close interrupts, after setting the closed flag.
             Thread.currentThread().interrupt();
         }
     }
@@ -93,7 +93,9 @@ final class Tap {
                 .orElseThrow(() -> new LinkException(Failures.noInterface(medium.interfaceName())));
     }
 
-    /** Makes card and switch deliver the groups; a port of its own, which nobody sends to. */
+    /**
+     * Joins the multicast groups on an unused port, so that NIC and switch deliver their traffic.
+     */
     private DatagramChannel join() throws IOException {
         DatagramChannel channel = DatagramChannel.open(medium.family());
         try {
@@ -110,7 +112,7 @@ final class Tap {
         }
     }
 
-    /** Ends with an exception, or when the interface is another one than it was. */
+    /** Reads packets until the tap is closed, an error occurs or the interface is recreated. */
     private void listen(TapSocket socket, int index) throws IOException {
         while (!closed) {
             byte[] packet = socket.read();

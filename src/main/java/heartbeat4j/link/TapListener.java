@@ -1,12 +1,12 @@
 package heartbeat4j.link;
 
-/** Hears what taps hear, on their threads; must return at once. */
+/** Receives captured packets and state changes on the taps' threads; methods must not block. */
 public interface TapListener {
     void packet(Datagram packet);
 
     /** The tap works, for the first time or again. */
     void opened(String tap);
 
-    /** The tap does not work; told once per change, while it is tried again. */
+    /** The tap has failed; called once per change, while retries continue. */
     void failed(String tap, String reason);
 }

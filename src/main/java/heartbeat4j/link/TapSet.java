@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/** Listens to all media of ha.cf without sending, beside whoever owns their ports. */
+/** Passively captures all media of ha.cf, alongside the process that has bound their ports. */
 public final class TapSet implements AutoCloseable {
     private final List<Tap> taps;
 
-    /** Makes the taps; nothing is opened yet. */
+    /** Creates the taps without opening them. */
     public TapSet(
             List<Medium> media,
             Devices devices,
@@ -29,7 +29,7 @@ public final class TapSet implements AutoCloseable {
                         .toList();
     }
 
-    /** Tries each once and keeps trying; returns why those that failed did. */
+    /** Opens each tap and keeps retrying; returns the failures of the first attempt. */
     public List<String> start() {
         return taps.stream().flatMap(tap -> tap.start().stream()).toList();
     }

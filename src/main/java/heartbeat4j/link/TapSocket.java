@@ -2,24 +2,24 @@ package heartbeat4j.link;
 
 import java.io.IOException;
 
-/** Copies of the IP packets to one UDP port that an interface carries; the system call's side. */
+/** A capture socket for the IP packets to one UDP port on one interface. */
 public interface TapSocket extends AutoCloseable {
     /**
      * Waits for the next packet, for a second at most.
      *
-     * @return the packet from its IP header on; empty when none came
-     * @throws IOException when the interface went down or away
+     * @return the packet, starting at its IP header; empty on timeout
+     * @throws IOException if the interface went down or was deleted
      */
     byte[] read() throws IOException;
 
     @Override
     void close();
 
-    /** Opens one. */
+    /** Opens capture sockets. */
     @FunctionalInterface
     interface Opener {
         /**
-         * Opens it.
+         * Opens a capture socket.
          *
          * @throws IOException with cause and fix
          */

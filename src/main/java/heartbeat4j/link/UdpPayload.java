@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 
-/** Cuts the content out of a UDP packet that still has its IP header. */
+/** Extracts the payload from a UDP packet that includes its IP header. */
 final class UdpPayload {
     private static final int UDP = 17;
     private static final int UDP_HEADER_BYTES = 8;
@@ -13,7 +13,7 @@ final class UdpPayload {
 
     private UdpPayload() {}
 
-    /** Empty when it is no whole UDP packet. */
+    /** Empty unless the input is a complete, unfragmented UDP packet. */
     static byte[] of(byte[] packet) {
         if (packet.length == 0) {
             return packet;
@@ -28,7 +28,7 @@ final class UdpPayload {
         };
     }
 
-    /** Of a packet with content: the address that it says it comes from. */
+    /** The source address of a packet that has a payload. */
     static InetAddress sender(byte[] packet) throws UnknownHostException {
         return (packet[0] & 0xf0) >> 4 == 6
                 ? InetAddress.getByAddress(Arrays.copyOfRange(packet, 8, 24))
@@ -45,7 +45,7 @@ final class UdpPayload {
         return whole ? content(packet, header) : new byte[0];
     }
 
-    /** By the length in the UDP header: short frames are padded. */
+    /** Uses the length in the UDP header, because short frames are padded. */
     private static byte[] content(byte[] packet, int udp) {
         if (packet.length < udp + UDP_HEADER_BYTES) {
             return new byte[0];

@@ -61,7 +61,7 @@ final class AdminFields {
         List<String> words = words(map, "h4j_settings", ROW_WORDS);
         List<AdminSetting> settings = new ArrayList<>();
         for (int i = 0; i < words.size(); i += ROW_WORDS) {
-            // A later release may know more kinds; its heartbeat must count all the same.
+            // Skip kinds that a later release may add; its heartbeat must still be accepted.
             AdminSetting.parse(String.join(" ", words.subList(i, i + ROW_WORDS)))
                     .ifPresent(settings::add);
         }

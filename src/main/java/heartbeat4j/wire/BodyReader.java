@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Reads the own fields of each message type; a type it does not know is kept as it is. */
+/** Reads the type-specific fields of a message; an unknown type becomes a custom message. */
 final class BodyReader {
     private static final List<String> STEPS =
             Arrays.stream(Body.AskResources.Step.values()).map(BodyWriter::word).toList();
@@ -58,7 +58,7 @@ final class BodyReader {
     private static Body status(FieldMap map) {
         String state = map.required("st");
         var deadtime = map.hex("dt");
-        // Its presence counts, as for C nodes; another number would still mean flow control.
+        // Only its presence matters, as in Heartbeat 3; any value means flow control.
         boolean protocol = map.text("protocol").isPresent();
         return new Body.Status(
                 state,

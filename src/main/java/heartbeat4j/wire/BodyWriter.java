@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Writes type, destination and own fields of a message in the order that Heartbeat uses. */
+/** Writes a message's type, destination and type-specific fields in Heartbeat's order. */
 final class BodyWriter {
     private final List<Field> fields;
     private final Optional<NodeName> destination;
@@ -76,7 +76,7 @@ final class BodyWriter {
         }
     }
 
-    /** The fields of a type behind {@code t} and {@code dest}. */
+    /** Writes the type-specific fields that follow {@code t} and {@code dest}. */
     private void own(Body body) {
         switch (body) {
             case Body.Status status -> status(status);

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/** Reads the fields of the classic form. */
+/** Parses the fields of a message in the classic, line-based format. */
 final class ClassicReader extends FieldReader {
     private static final int PREFIX_BYTES = 3;
 
@@ -33,7 +33,7 @@ final class ClassicReader extends FieldReader {
             }
             at = end + 1;
         }
-        // The packet itself may be followed by a NUL, which is not looked at; a struct may not.
+        // A NUL may follow the packet and is ignored; nothing may follow a struct.
         boolean closed = depth == 0 || at + Encoding.MARK_BYTES == to;
         return failed() || closed ? fields : fail("bytes after the closing <<< of a struct");
     }
@@ -89,7 +89,7 @@ final class ClassicReader extends FieldReader {
 
     private Octets base64(String name, int from, int to) {
         byte[] text = Octets.of(bytes, from, to).bytes();
-        // Without padding the C program refuses it too.
+        // Heartbeat 3 also rejects base64 without padding.
         if (text.length % 4 == 0) {
             try {
                 return Octets.of(Base64.getDecoder().decode(text));

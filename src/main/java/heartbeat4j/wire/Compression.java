@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
-/** Shrinks and grows messages; {@code compression} of ha.cf names the method. */
+/** The compression algorithms for messages, selected by {@code compression} in ha.cf. */
 public enum Compression {
     /** RFC 1950. */
     ZLIB,
@@ -48,7 +48,7 @@ public enum Compression {
         return compressed.toByteArray();
     }
 
-    /** At most {@link Limits#INFLATED_BYTES_MAX} bytes; what would grow beyond is rejected. */
+    /** Decompresses; output beyond {@link Limits#INFLATED_BYTES_MAX} bytes is rejected. */
     Decoded<byte[]> inflate(byte[] bytes) {
         if (bytes.length > Limits.COMPRESSED_BYTES_MAX) {
             return new Decoded.Rejected<>(
@@ -65,7 +65,7 @@ public enum Compression {
                                     + Limits.INFLATED_BYTES_MAX
                                     + " bytes");
         } catch (IOException | RuntimeException e) {
-            // The bzip2 reader answers some damage with runtime exceptions of several types.
+            // The bzip2 reader throws various runtime exceptions on corrupt input.
             return new Decoded.Rejected<>("damaged " + word() + " data: " + e.getMessage());
         }
     }

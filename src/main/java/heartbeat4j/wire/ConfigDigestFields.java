@@ -16,14 +16,14 @@ import java.util.stream.Collectors;
  * The heartbeat fields that carry a {@link ConfigDigest}.
  *
  * <pre>
- * h4j_files  NAME=SUM ...   of what must agree, such as haresources=Zk3x0P times=...
+ * h4j_files  NAME=SUM ...   settings that must match, such as haresources=Zk3x0P times=...
  * h4j_runs   SUM ...        while haresources differs: resources that may run there,
- * h4j_wants  SUM ...        those that it would start,
- * h4j_lines  SUM ...        and its lines; * stands for more than can be said
+ * h4j_wants  SUM ...        resources that the node wants to start,
+ * h4j_lines  SUM ...        and its haresources lines; * means too many to list
  * </pre>
  */
 final class ConfigDigestFields {
-    /** More kinds than there are; what follows is a mistake. */
+    /** Well above the number of digest kinds; a longer list is malformed. */
     private static final int KINDS_MAX = 50;
 
     private static final Pattern KIND = Pattern.compile("[a-z_]{1,30}=[A-Za-z0-9_-]{1,20}");

@@ -2,19 +2,19 @@ package heartbeat4j.wire;
 
 import java.util.function.Function;
 
-/** What became of bytes or fields that a peer sent. */
+/** The result of decoding received bytes or fields. */
 public sealed interface Decoded<T> {
-    /** They are well formed. */
+    /** The input is well formed. */
     record Accepted<T>(T value) implements Decoded<T> {}
 
     /**
-     * They must be dropped.
+     * The input must be dropped.
      *
      * @param reason what is wrong, naming field and value where there is one
      */
     record Rejected<T>(String reason) implements Decoded<T> {}
 
-    /** The next step on what is accepted. */
+    /** Applies the next decoding step to an accepted value. */
     default <R> Decoded<R> then(Function<T, Decoded<R>> next) {
         return switch (this) {
             case Accepted<T>(T value) -> next.apply(value);

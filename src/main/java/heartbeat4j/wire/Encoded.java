@@ -1,13 +1,13 @@
 package heartbeat4j.wire;
 
-/** What became of fields that we want to send. */
+/** The result of encoding fields for sending. */
 public sealed interface Encoded {
     /** Ready for {@link Envelope#seal}. */
     @SuppressWarnings("ArrayRecordComponent") // handed on to the socket, never compared
     record Body(byte[] bytes) implements Encoded {}
 
     /**
-     * Sending this would crash a C node or reach nobody.
+     * The message would crash a Heartbeat 3 node or could not be delivered.
      *
      * @param reason what is wrong, naming the field
      */

@@ -2,16 +2,16 @@ package heartbeat4j.wire;
 
 import java.util.Optional;
 
-/** Heartbeat's two ways to write a packet, told apart by the first four bytes. */
+/** Heartbeat's two packet formats, distinguished by the first four bytes. */
 public enum Encoding {
-    /** {@code ###}: lengths before values; what C nodes send on networks. */
+    /** {@code ###}: length-prefixed values; Heartbeat 3 sends this on networks. */
     NETSTRING("###\n", "%%%\n"),
     /** {@code >>>}: one line for each field; on serial lines and in the local FIFO. */
     CLASSIC(">>>\n", "<<<\n");
 
     static final int MARK_BYTES = 4;
 
-    /** How the line of the classic form begins that holds the signature. */
+    /** The prefix of the signature line in the classic format. */
     static final String AUTH = "auth=";
 
     private final String start;
@@ -22,7 +22,7 @@ public enum Encoding {
         this.end = end;
     }
 
-    /** Empty when the bytes are no packet of Heartbeat. */
+    /** Empty if the bytes are not a Heartbeat packet. */
     public static Optional<Encoding> of(byte[] bytes) {
         for (Encoding encoding : values()) {
             if (encoding.startsAt(bytes, 0, bytes.length)) {

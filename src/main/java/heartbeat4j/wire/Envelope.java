@@ -4,12 +4,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Finds a packet's signature and the bytes it covers, looking at the framing only: no field is
- * interpreted before somebody with the key has vouched for it.
+ * Locates a packet's signature and the bytes that it covers from the framing alone, so that no
+ * field is interpreted before the signature has been verified.
  */
 public sealed interface Envelope {
     /**
-     * A packet whose signature waits to be verified.
+     * A packet whose signature has yet to be verified.
      *
      * @param signed what the signature covers
      * @param body what {@link PacketCodec#decode} takes once the signature is found valid
@@ -18,7 +18,7 @@ public sealed interface Envelope {
     record Opened(Encoding encoding, byte[] signed, int keyNumber, String token, byte[] body)
             implements Envelope {}
 
-    /** No packet, or one without a signature. */
+    /** Input that is malformed or unsigned. */
     record Rejected(String reason) implements Envelope {}
 
     static Envelope open(byte[] packet) {
@@ -82,7 +82,7 @@ public sealed interface Envelope {
         return at;
     }
 
-    /** Splits {@code N token}: a number, white space, one word. */
+    /** Parses the signature {@code N token}: a key number, whitespace and a token. */
     private static Envelope signed(
             Encoding encoding, byte[] signed, byte[] packet, int from, int to, byte[] body) {
         String text = new String(packet, from, to - from, StandardCharsets.ISO_8859_1).strip();
@@ -106,7 +106,7 @@ public sealed interface Envelope {
     /**
      * Appends the signature to a netstring body.
      *
-     * @param signature key number, blank, token
+     * @param signature the key number, a space and the token
      */
     static byte[] seal(byte[] body, String signature) {
         return new ByteBuilder(body.length + signature.length() + 8)

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The field of a heartbeat in which a node of ours tells of resets: words with a blank between.
+ * The heartbeat fields that carry a {@link FencingState}, as space-separated tokens.
  *
  * <pre>
  * h4j_fence  ABLE ME [NODE GENERATION off|wanted] ...    ABLE and ME are 0 or 1, generations in hex

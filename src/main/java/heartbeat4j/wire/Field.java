@@ -3,8 +3,8 @@ package heartbeat4j.wire;
 import java.util.List;
 
 /**
- * One field of a packet. It may hold what cannot be sent, since operators and scripts fill in the
- * texts; the encoder refuses such fields.
+ * One field of a packet. Operators and scripts supply the text, so a field may contain values that
+ * cannot be sent; the encoder refuses those.
  */
 public record Field(String name, Value value) {
     public static Field text(String name, String text) {
@@ -15,7 +15,7 @@ public record Field(String name, Value value) {
         return new Field(name, new Binary(Octets.of(bytes)));
     }
 
-    /** A value and, by its kind, the type digit that stands before the name. */
+    /** A field value; its kind determines the type digit that precedes the name. */
     public sealed interface Value {
         default char digit() {
             return switch (this) {
@@ -27,7 +27,7 @@ public record Field(String name, Value value) {
             };
         }
 
-        /** The kind in a word, for people. */
+        /** The name of the kind, for display. */
         default String kind() {
             return switch (this) {
                 case Text _ -> "text";
@@ -40,22 +40,22 @@ public record Field(String name, Value value) {
     }
 
     /**
-     * Type 0. Bytes that are no UTF-8 appear as characters U+DC80 to U+DCFF, so that every text
-     * goes out again as it came.
+     * Type 0. Bytes that are not valid UTF-8 are mapped to U+DC80 to U+DCFF, so that every text is
+     * encoded back to its original bytes.
      */
     public record Text(String text) implements Value {}
 
     /** Type 1. */
     public record Binary(Octets octets) implements Value {}
 
-    /** Type 2, a message within the message; type 5 is read as this too. */
+    /** Type 2, a nested message; type 5 is also read as this. */
     public record Struct(List<Field> fields) implements Value {
         public Struct {
             fields = List.copyOf(fields);
         }
     }
 
-    /** Type 3, texts; neither the list nor a text may be empty. */
+    /** Type 3, a list of strings; neither the list nor an element may be empty. */
     public record TextList(List<String> texts) implements Value {
         public TextList {
             texts = List.copyOf(texts);

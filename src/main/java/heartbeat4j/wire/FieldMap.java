@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Reads the fields of one message by name, the first of a name counting, and keeps the first
- * problem; once there is one, the values it returns mean nothing.
+ * Looks up the fields of one message by name; of duplicates, the first wins. It records the first
+ * error, after which the returned values are meaningless.
  */
 final class FieldMap {
     private static final NodeName NOBODY = new NodeName("?");
@@ -40,7 +40,7 @@ final class FieldMap {
         this.taken = taken;
     }
 
-    /** The same fields with the same ones taken, but with problems of its own. */
+    /** A view that shares the fields and their consumed state, but records its own errors. */
     FieldMap aside() {
         return new FieldMap(fields, first, taken);
     }
@@ -49,14 +49,14 @@ final class FieldMap {
         return problem.isEmpty() ? Optional.empty() : Optional.of(problem);
     }
 
-    /** The value, or why there is none. */
+    /** The value, or the first error. */
     <T> Decoded<T> result(Supplier<T> value) {
         return problem.isEmpty()
                 ? new Decoded.Accepted<>(value.get())
                 : new Decoded.Rejected<>(problem);
     }
 
-    /** All texts that were not taken, in their order. */
+    /** The text fields that were not consumed, in order. */
     List<Text> rest() {
         List<Text> rest = new ArrayList<>();
         for (Field field : fields) {
@@ -67,7 +67,7 @@ final class FieldMap {
         return rest;
     }
 
-    /** Keeps all fields of this name out of the rest. */
+    /** Marks all fields of this name as consumed, which excludes them from {@link #rest}. */
     void take(String name) {
         taken.add(name);
     }
@@ -111,7 +111,7 @@ final class FieldMap {
         return text;
     }
 
-    /** True, and taken, when the field has exactly this text; else it stays with the rest. */
+    /** Consumes the field and returns true if it has exactly this text. */
     boolean takeIf(String name, String text) {
         boolean same = first.get(name) instanceof Field.Text(String given) && given.equals(text);
         if (same) {
@@ -158,7 +158,7 @@ final class FieldMap {
         return number;
     }
 
-    /** Informational: nothing reads it, so nothing is lost when it is not there or odd. */
+    /** The TTL is informational, so a missing or malformed value becomes 0. */
     int ttl() {
         long ttl = Numbers.parse(text("ttl").orElse("0"), 10).orElse(0);
         return ttl > Integer.MAX_VALUE ? 0 : (int) ttl;
@@ -169,7 +169,7 @@ final class FieldMap {
         return optionalNode(name).orElse(NOBODY);
     }
 
-    /** Not folded to lower case: Heartbeat compares names of packets exactly. */
+    /** Not converted to lower case: Heartbeat compares node names in packets exactly. */
     Optional<NodeName> optionalNode(String name) {
         Optional<String> text = text(name);
         if (text.isPresent() && !NodeName.isValid(text.get())) {
@@ -213,7 +213,7 @@ final class FieldMap {
         return text.map("1"::equals);
     }
 
-    /** A text that must be one of these words. */
+    /** A required text field with one of these values. */
     String oneOf(String name, List<String> words) {
         String text = required(name);
         if (!words.contains(text)) {

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What both readers share: one budget for all fields of a packet, and the first problem, which ends
- * the reading.
+ * The base of the parsers for both formats. It limits the number of fields in a packet and records
+ * the first error, which ends parsing.
  */
 abstract sealed class FieldReader permits NetstringReader, ClassicReader {
     final byte[] bytes;
@@ -23,14 +23,14 @@ abstract sealed class FieldReader permits NetstringReader, ClassicReader {
                 : new Decoded.Rejected<>(problem);
     }
 
-    /** The fields between two places; meaningless once there is a problem. */
+    /** Parses the fields between two offsets; the result is meaningless after an error. */
     abstract List<Field> message(int from, int to, int depth);
 
     final boolean failed() {
         return !problem.isEmpty();
     }
 
-    /** Notes the first problem and ends the caller's work with an empty result. */
+    /** Records the first error and returns an empty result for the caller to return. */
     final List<Field> fail(String reason) {
         if (problem.isEmpty()) {
             problem = reason;
@@ -38,7 +38,7 @@ abstract sealed class FieldReader permits NetstringReader, ClassicReader {
         return List.of();
     }
 
-    /** False, with a problem, when the packet has too many fields. */
+    /** Counts a field; records an error and returns false if the packet has too many. */
     final boolean spend() {
         if (--budget < 0) {
             fail("more than " + Limits.FIELDS_MAX + " fields");
@@ -70,7 +70,7 @@ abstract sealed class FieldReader permits NetstringReader, ClassicReader {
         return new Field.TextList(texts);
     }
 
-    /** The place of the byte, or the end of the range. */
+    /** The offset of the byte, or the end of the range if it is absent. */
     final int find(byte wanted, int from, int to) {
         int at = from;
         while (at < to && bytes[at] != wanted) {

@@ -3,7 +3,7 @@ package heartbeat4j.wire;
 import java.util.Base64;
 import java.util.List;
 
-/** Writes fields that {@link Sendable} has found fit; the same fields give the same bytes. */
+/** Serialises fields that {@link Sendable} has validated; equal fields give equal bytes. */
 final class FieldWriter {
     private static final int FIELD_BYTES_USUAL = 40;
 
@@ -56,7 +56,7 @@ final class FieldWriter {
         return classicLines(fields, 0);
     }
 
-    /** The marks around lines that {@link #classicLines} has made. */
+    /** Adds the start and end markers to the output of {@link #classicLines}. */
     static byte[] classicEnclosed(byte[] lines, int depth) {
         byte lineEnd = Levels.lineEnd(depth);
         return new ByteBuilder(lines.length + 2 * Encoding.MARK_BYTES)

@@ -15,15 +15,15 @@ import java.util.TreeMap;
  * The heartbeat fields that carry a {@link HealthReport}; healthy values are omitted.
  *
  * <pre>
- * h4j_health  1..4                      its own health, 4 is worst
- * h4j_unfit   local, foreign or all     of these a group did not start there lately
- * h4j_stops   milliseconds, hexadecimal isolated for so long, it has stopped all
- * h4j_points  OTHERS GROUP POINTS ...   how much worse it is for groups: a number, or "unfit"
- * h4j_undecided  1                      that may be more in a moment
+ * h4j_health  1..4                      the node's health, 4 is worst
+ * h4j_unfit   local, foreign or all     resource sets with a recent start failure
+ * h4j_stops   milliseconds, hexadecimal isolation time by which all groups have stopped
+ * h4j_points  OTHERS GROUP POINTS ...   the penalty for each group: a number, or "unfit"
+ * h4j_undecided  1                      the penalties may still increase
  * </pre>
  */
 final class HealthFields {
-    /** Whoever asks for more, a third of a year, has made a mistake. */
+    /** About four months; a larger value is malformed. */
     private static final long MILLIS_MAX = 10_000_000_000L;
 
     private static final String UNFIT = "unfit";

@@ -1,6 +1,6 @@
 package heartbeat4j.wire;
 
-/** The bytes that stand for line ends where the classic form packs much into one line. */
+/** The control bytes that replace newlines in nested structs and texts of the classic format. */
 final class Levels {
     /** For a newline within a text, at every depth. */
     static final byte TEXT_NEWLINE = 0x13;

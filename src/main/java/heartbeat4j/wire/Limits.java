@@ -1,11 +1,11 @@
 package heartbeat4j.wire;
 
-/** The bounds of packets; each says what happens to what exceeds it. */
+/** The size limits of packets. Received input is rejected, and outgoing messages are refused. */
 public final class Limits {
     /** Largest UDP payload; more is rejected on arrival and refused on send. */
     public static final int PACKET_BYTES_MAX = 65507;
 
-    /** Room kept for the longest signature trailer; the body that leaves less is refused. */
+    /** Reserved for the longest signature trailer; a body that leaves less room is refused. */
     static final int TRAILER_BYTES_MAX = 160;
 
     /** A compressed message of more bytes is rejected and refused. */
@@ -20,10 +20,10 @@ public final class Limits {
     /** Fields and list elements of one packet, nested ones included; more are rejected. */
     public static final int FIELDS_MAX = 16_384;
 
-    /** Structs within structs; a deeper one is rejected and refused, as the level bytes end. */
+    /** The nesting depth of structs, limited by the available delimiter bytes. */
     public static final int DEPTH_MAX = 16;
 
-    /** A longer list is refused on send: C nodes pack lists into a buffer of this size. */
+    /** A longer list is refused on send: Heartbeat 3 packs lists into a buffer of this size. */
     static final int LIST_BYTES_MAX = 1023;
 
     /** A length of more digits is rejected. */

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** Turns bytes into text and back without loss, also bytes that are no UTF-8. */
+/** Converts between bytes and text without loss, even if the bytes are not valid UTF-8. */
 final class LosslessUtf8 {
     private static final int ESCAPE = 0xDC00;
 
@@ -12,7 +12,7 @@ final class LosslessUtf8 {
 
     static String decode(byte[] bytes, int from, int to) {
         String text = new String(bytes, from, to - from, StandardCharsets.UTF_8);
-        // It stands for what is no UTF-8, or for itself.
+        // U+FFFD marks invalid input, unless the input contained that character.
         if (text.indexOf('\uFFFD') < 0) {
             return text;
         }
@@ -66,7 +66,7 @@ final class LosslessUtf8 {
 
     private static boolean holdsEscape(String text) {
         for (int i = 0; i < text.length(); i++) {
-            // Only a low half that no high half precedes is an escape.
+            // Only a low surrogate without a preceding high surrogate is an escape.
             if (isEscape(text.charAt(i))
                     && (i == 0 || !Character.isHighSurrogate(text.charAt(i - 1)))) {
                 return true;
@@ -75,7 +75,7 @@ final class LosslessUtf8 {
         return false;
     }
 
-    /** False for halves of surrogate pairs that stand for no byte. */
+    /** False if the text has an unpaired surrogate that is not an escaped byte. */
     static boolean isEncodable(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Turns fields into a message and a message into fields, in the order in which Heartbeat writes
- * them: what the type says, then who says it.
+ * Converts between fields and messages. Fields are written in Heartbeat's order: the body first,
+ * then the sender's header.
  */
 public final class MessageCodec {
-    /** What the envelope and the header stand for; extra texts of these names are left out. */
+    /** The envelope and header fields; extra fields with these names are omitted. */
     private static final Set<String> HEADER =
             Set.of(
                     "t",
@@ -36,9 +36,9 @@ public final class MessageCodec {
     private MessageCodec() {}
 
     /**
-     * What a local script asks us to send: a message that has no header yet.
+     * A message from a local script, which has no header yet.
      *
-     * @param destination absent means "to everybody"
+     * @param destination empty for all nodes
      */
     public record Draft(Optional<NodeName> destination, Body body, List<Text> extra) {
         public Draft {
@@ -47,8 +47,8 @@ public final class MessageCodec {
     }
 
     /**
-     * Reads a received message; fields that are no text and not known are not looked at. One whose
-     * own fields are wrong is {@link Body.Unreadable}: its number has arrived all the same.
+     * Decodes a received message, ignoring unknown non-text fields. Invalid type-specific fields
+     * yield {@link Body.Unreadable}, so that the sequence number still counts as received.
      */
     public static Decoded<Message> decode(List<Field> fields) {
         FieldMap map = new FieldMap(fields);
@@ -77,7 +77,7 @@ public final class MessageCodec {
         return own.problem().<Body>map(why -> new Body.Unreadable(type, why)).orElse(body);
     }
 
-    /** Reads a message of a local script, where the header is still to be made. */
+    /** Decodes a message from a local script, which has no header yet. */
     public static Decoded<Draft> draft(List<Field> fields) {
         FieldMap map = new FieldMap(fields);
         String type = map.nonEmpty("t");
@@ -102,7 +102,7 @@ public final class MessageCodec {
             fields.add(Field.binary("destuuid", header.destinationUuid().bytes()));
         }
         fields.add(Field.text("src", header.source().text()));
-        // A ping node speaks without uuid, generation and ttl; we speak in its name.
+        // Messages generated on behalf of a ping node have no UUID, generation or TTL.
         if (!header.uuid().equals(NodeUuid.UNKNOWN)) {
             fields.add(Field.binary("srcuuid", header.uuid().bytes()));
         }
@@ -122,7 +122,7 @@ public final class MessageCodec {
         return List.copyOf(fields);
     }
 
-    /** All texts of the message as on the wire, in order; handlers get them as HA_name. */
+    /** All text fields of the message in wire order; handlers receive them as HA_name. */
     public static List<Text> texts(Message message) {
         List<Text> texts = new ArrayList<>();
         for (Field field : encode(message)) {
@@ -133,7 +133,7 @@ public final class MessageCodec {
         return List.copyOf(texts);
     }
 
-    /** The word of field {@code t}. */
+    /** The value of field {@code t}. */
     public static String type(Body body) {
         return BodyWriter.type(body);
     }

@@ -3,7 +3,7 @@ package heartbeat4j.wire;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads the fields of the netstring form. */
+/** Parses the fields of a message in the netstring format. */
 final class NetstringReader extends FieldReader {
     private static final int PREFIX_BYTES = 3;
 
@@ -30,7 +30,7 @@ final class NetstringReader extends FieldReader {
             }
         }
         int end = items.at() + Encoding.MARK_BYTES;
-        // Compressed packets may end in a NUL, as Heartbeat's own texts do.
+        // A compressed message may end in a NUL, as Heartbeat's C strings do.
         boolean closed = end == to || (depth == 0 && end == to - 1 && bytes[end] == 0);
         return failed() || closed ? fields : fail("bytes after the closing %%%");
     }

@@ -1,8 +1,8 @@
 package heartbeat4j.wire;
 
 /**
- * Steps through items of the form {@code length:content,}. It allocates nothing: a length that
- * exceeds the bytes at hand is malformed, whatever it promises.
+ * Iterates over netstrings, {@code length:content,}, without allocating. A length that exceeds the
+ * available bytes is malformed.
  */
 final class Netstrings {
     private final byte[] bytes;
@@ -17,7 +17,7 @@ final class Netstrings {
         this.limit = to;
     }
 
-    /** Takes one item; false when there is no well-formed one at this place. */
+    /** Advances over one item; false if there is no well-formed item at this offset. */
     boolean next() {
         int length = 0;
         int i = at;
@@ -40,17 +40,17 @@ final class Netstrings {
         return true;
     }
 
-    /** Where the content of the item begins. */
+    /** The offset of the item's content. */
     int start() {
         return start;
     }
 
-    /** The place behind the content of the item. */
+    /** The offset after the item's content. */
     int end() {
         return end;
     }
 
-    /** The place behind the item. */
+    /** The offset after the item. */
     int at() {
         return at;
     }

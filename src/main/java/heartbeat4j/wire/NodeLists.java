@@ -3,7 +3,7 @@ package heartbeat4j.wire;
 import java.util.Arrays;
 import java.util.List;
 
-/** Splits what {@code nodelist} holds: names, each followed by a blank or a tab. */
+/** Parses the {@code nodelist} field: node names separated by whitespace. */
 final class NodeLists {
     private NodeLists() {}
 

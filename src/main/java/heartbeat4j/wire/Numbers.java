@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 final class Numbers {
     private Numbers() {}
 
-    /** Empty when it is no number or has more than 63 bits. */
+    /** Empty if the text is not a number or needs more than 63 bits. */
     static OptionalLong parse(String text, int radix) {
         if (text.isEmpty()) {
             return OptionalLong.empty();

@@ -19,7 +19,7 @@ public final class Octets {
         return new Octets(Arrays.copyOfRange(bytes, from, to));
     }
 
-    /** True when the ASCII word stands at this place and ends before the limit. */
+    /** Whether the ASCII text occurs at offset {@code from} and ends by offset {@code to}. */
     static boolean match(String word, byte[] bytes, int from, int to) {
         if (to - from < word.length()) {
             return false;

@@ -16,14 +16,13 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * The heartbeat fields that carry an {@link OwnershipReport}. The lists hold words with a blank
- * between them:
+ * The heartbeat fields that carry an {@link OwnershipReport}. Lists are separated by spaces:
  *
  * <pre>
  * h4j_echo    NODE GENERATION BEAT ...                  numbers in hexadecimal
  * h4j_groups  GROUP STANCE VOTE TO MOVED-MILLISECONDS   "-" for none; MOVED only after "m"
  * h4j_list    SUM                                       these two in place of h4j_groups:
- * h4j_short   COUNT STANCE VOTE TO MOVED-MILLISECONDS   the same for so many groups of that list
+ * h4j_short   COUNT STANCE VOTE TO MOVED-MILLISECONDS   one row for COUNT groups of that list
  * </pre>
  */
 final class OwnershipFields {
@@ -55,7 +54,7 @@ final class OwnershipFields {
             row(groups, Integer.toHexString(run.groups()), run.stance(), run.vote(), run.handing());
         }
         voice.runs().ifPresent(runs -> add(fields, "h4j_list", runs.list()));
-        // Under another name: a release that does not know runs must not take them for groups.
+        // A different field name keeps earlier releases from reading runs as groups.
         add(fields, voice.runs().isPresent() ? "h4j_short" : "h4j_groups", groups.toString());
         voice.connectivity().ifPresent(it -> ConnectivityFields.write(it, fields));
     }
@@ -145,7 +144,7 @@ final class OwnershipFields {
         return rows.stream().allMatch(Optional::isPresent);
     }
 
-    /** A row that cannot be understood, or the rest of one, is empty. */
+    /** Parses rows of tokens; a malformed or incomplete row is returned as empty. */
     private static <T> List<Optional<T>> rows(
             String text, int width, Function<List<String>, Optional<T>> reader) {
         List<String> words = Arrays.stream(text.split(" ")).filter(w -> !w.isEmpty()).toList();
@@ -205,7 +204,7 @@ final class OwnershipFields {
         return word.equals(NONE) ? Optional.empty() : Optional.of(NodeName.of(word));
     }
 
-    /** Short enough for a number without sign, and for its thousandfold. */
+    /** Whether it is a hexadecimal number that fits a long even when multiplied by 1000. */
     static boolean isHex(String word) {
         return HEX.matcher(word).matches();
     }

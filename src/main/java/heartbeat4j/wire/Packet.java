@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The fields of one packet in their order, without what the envelope adds.
+ * The fields of one packet in order, without the envelope.
  *
- * @param encoding in which they came; of a compressed packet, that of the message inside
- * @param compression with which the whole message was compressed
+ * @param encoding the received format; for a compressed packet, that of the inner message
+ * @param compression the algorithm, if the whole message was compressed
  */
 public record Packet(Encoding encoding, List<Field> fields, Optional<Compression> compression) {
     public Packet {

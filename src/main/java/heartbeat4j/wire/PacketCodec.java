@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Turns the body of a packet into fields and fields into the body of a packet. */
+/** Converts between packet bodies and fields. */
 public final class PacketCodec {
     private static final String PAYLOAD = "_compressed_payload";
     private static final String ALGORITHM = "_compression_algorithm";
@@ -14,14 +14,14 @@ public final class PacketCodec {
     private PacketCodec() {}
 
     /**
-     * Reads a body whose signature has been verified, and inflates it where the whole message is
-     * compressed. Total: whatever the bytes are, it returns.
+     * Decodes a body whose signature has been verified, and decompresses it if the whole message is
+     * compressed. Never throws, whatever the input.
      */
     public static Decoded<Packet> decode(byte[] body) {
         return read(body).then(PacketCodec::inflated);
     }
 
-    /** Reads the fields as they stand in the bytes; a compressed message stays one. */
+    /** Parses the fields without decompressing. */
     public static Decoded<Packet> read(byte[] body) {
         if (body.length > Limits.INFLATED_BYTES_MAX) {
             return new Decoded.Rejected<>("longer than " + Limits.INFLATED_BYTES_MAX + " bytes");
@@ -46,7 +46,8 @@ public final class PacketCodec {
     }
 
     /**
-     * Only once: a message compressed twice stays compressed, and is then refused for its lacks.
+     * Decompresses one level only; a doubly compressed message is later rejected for missing
+     * fields.
      */
     private static Decoded<Packet> inflate(Octets octets, List<Field> siblings) {
         Optional<String> word = firstText(siblings, ALGORITHM);
@@ -95,13 +96,14 @@ public final class PacketCodec {
     }
 
     /**
-     * The body of a packet for the network, which {@link Envelope#seal} then closes.
+     * Encodes a packet body for the network; {@link Envelope#seal} then appends the signature.
      *
      * @param sign gives key number and token for the inner signature
      */
     public static Encoded encode(
             List<Field> fields, Sending sending, Function<byte[], String> sign) {
-        // Nobody verifies the inner signature, so what the classic form cannot carry goes without.
+        // No receiver verifies the inner signature, so it is omitted where the classic format
+        // cannot represent the fields.
         boolean signedInside =
                 sending.innerSignature()
                         && fields.stream().allMatch(PacketCodec::plain)
@@ -113,8 +115,8 @@ public final class PacketCodec {
         }
         List<Field> complete = signedInside ? with(fields, auth(fields, sign)) : fields;
         byte[] body = FieldWriter.netstring(complete);
-        // The threshold is about the classic text. With all its base64 that is less than twice
-        // the netstring, so for ordinary packets it need not be made.
+        // The threshold applies to the classic text. Even with base64 that is less than twice the
+        // size of the netstring, so ordinary packets need not generate it.
         if (sending.compresses(2 * body.length)) {
             byte[] text = signedInside ? FieldWriter.classic(complete) : body;
             if (sending.compresses(text.length)) {
@@ -173,7 +175,7 @@ public final class PacketCodec {
                 FieldWriter.classic(with(fields, auth(fields, sign))), Limits.PACKET_BYTES_MAX);
     }
 
-    /** The fields in one encoding as they are: nothing added, compressed or signed. */
+    /** Encodes the fields unchanged: nothing is added, compressed or signed. */
     public static Encoded write(List<Field> fields, Encoding encoding) {
         Optional<String> problem = Sendable.problem(fields, encoding == Encoding.CLASSIC);
         if (problem.isPresent()) {

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Judges fields before they are sent. A netstring that breaks these rules kills the master process
- * of a C node, so nothing else stands between a script's odd text and the peer's life.
+ * Validates fields before they are sent. A netstring that breaks these rules crashes the master
+ * process of a Heartbeat 3 peer, and this is the only check on text that scripts supply.
  */
 final class Sendable {
     private final boolean classic;
@@ -16,9 +16,9 @@ final class Sendable {
     }
 
     /**
-     * The first problem.
+     * Returns the first problem, if any.
      *
-     * @param classic they are also written in the classic form, which can carry less
+     * @param classic whether the fields are also written in the more restrictive classic format
      */
     static Optional<String> problem(List<Field> fields, boolean classic) {
         return Optional.ofNullable(new Sendable(classic).problem(fields, 0));

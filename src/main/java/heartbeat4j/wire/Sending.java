@@ -3,10 +3,10 @@ package heartbeat4j.wire;
 import static heartbeat4j.core.Invariants.check;
 
 /**
- * How ha.cf wants packets to be sent.
+ * The ha.cf options for encoding outgoing packets.
  *
  * @param innerSignature {@code msgfmt classic}: a second signature within the packet
- * @param compression for what must be compressed
+ * @param compression the algorithm for messages that are compressed
  * @param compressionBytes {@code compression_threshold}, in bytes
  * @param compressAll {@code traditional_compression on}: compress what exceeds the threshold
  */

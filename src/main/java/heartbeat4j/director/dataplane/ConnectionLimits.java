@@ -16,7 +16,7 @@ import java.util.function.ToIntFunction;
  * below the lower one.
  */
 public final class ConnectionLimits {
-    /** Where the file names no lower limit, a server is full until it has less than this part. */
+    /** The default lower limit, as a fraction of the upper limit. */
     private static final double LEAST = 0.75;
 
     private final Set<Endpoint> full = new HashSet<>();
@@ -26,9 +26,9 @@ public final class ConnectionLimits {
     }
 
     /**
-     * The connections were counted.
+     * Updates the set of full servers from new connection counts.
      *
-     * @param open how many a server has now
+     * @param open gives a server's current number of connections
      */
     public void count(VirtualService service, ToIntFunction<Endpoint> open) {
         for (RealServer server : service.servers()) {

@@ -16,8 +16,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Sets the sysctls that forwarding needs, and restores them. What was before is kept in a file, so
- * that a daemon that follows another one knows it too.
+ * Sets the sysctls that forwarding needs, and restores them. The original values are saved in a
+ * file, so that a restarted daemon can restore them too.
  */
 public final class ForwardingSysctls {
     public static final Path KERNEL = Path.of("/proc/sys");
@@ -36,13 +36,13 @@ public final class ForwardingSysctls {
         this.log = log;
     }
 
-    /** What these services need. */
+    /** The sysctl values that these services need. */
     public static Map<String, String> wanted(DirectorFile services) {
         Map<String, String> wanted = new LinkedHashMap<>();
         for (VirtualService service : services.services()) {
             wanted.put(forwarding(service.virtual()), "1");
         }
-        // Connections go on here that have begun at the other director.
+        // Lets conntrack pick up connections that began on the other load balancer.
         wanted.put("net/netfilter/nf_conntrack_tcp_loose", "1");
         wanted.put("net/netfilter/nf_conntrack_tcp_be_liberal", "1");
         return wanted;

@@ -6,22 +6,22 @@ import heartbeat4j.director.model.RealServer;
 import java.util.Optional;
 
 /**
- * The state that a real server's agent has reported, in HAProxy's agent-check protocol. Each word
- * changes one thing, and stays until another one takes it back.
+ * The state that a real server's agent has reported, in HAProxy's agent-check protocol. Each
+ * keyword changes one property, which persists until another keyword changes it.
  *
- * @param percent of the weight in the file
- * @param drains it gets nothing new
- * @param down it is out, whatever its checks say
- * @param last answer, for operators
+ * @param percent of the configured weight
+ * @param drains the server gets no new connections
+ * @param down the server is out of service regardless of its health checks
+ * @param last the agent's last response, for display
  */
 public record AgentReport(int percent, boolean drains, boolean down, String last) {
-    /** Nobody has said anything. */
+    /** The state before the first report. */
     static final AgentReport NONE = new AgentReport(100, false, false, "");
 
     private static final int PERCENT_MAX = 1000;
 
     /**
-     * An agent that does not answer changes nothing: whether the server works is seen by its check.
+     * Applies a response. An unreachable agent changes nothing: the health check detects failures.
      */
     AgentReport after(CheckResult answer) {
         if (!answer.good()) {
@@ -52,7 +52,7 @@ public record AgentReport(int percent, boolean drains, boolean down, String last
         };
     }
 
-    /** Something is left of a small weight, unless nothing is wanted. */
+    /** Scales a weight, rounding up so that a small weight does not become 0. */
     int of(int weight) {
         return drains ? 0 : Math.min((weight * percent + 99) / 100, RealServer.WEIGHT_MAX);
     }
@@ -61,7 +61,7 @@ public record AgentReport(int percent, boolean drains, boolean down, String last
         return percent == other.percent && drains == other.drains && down == other.down;
     }
 
-    /** Behind what is said of the server's check. */
+    /** The agent's last response, shown after the health check result. */
     public Optional<String> inWords() {
         return last.isEmpty() ? Optional.empty() : Optional.of("agent: " + last);
     }

@@ -21,41 +21,41 @@ import java.util.Queue;
 import java.util.Set;
 
 /**
- * Schedules health checks: each runs once an interval however many services share it, and they are
- * spread over the interval. One that takes long delays itself alone.
+ * Schedules health checks. Each runs once per interval however many services share it, and they are
+ * spread over the interval. A slow check delays only itself.
  */
 public final class CheckSchedule {
-    /** Between the first looks of all, so that a start does not come as one burst. */
+    /** The gap between initial checks, so that startup causes no burst. */
     private static final Duration FIRST_GAP = Duration.ofMillis(2);
 
-    /** All of them have begun by then. */
+    /** All initial checks start within this time. */
     private static final Duration FIRST_MAX = Duration.ofSeconds(3);
 
-    /** A server that needs longer may be dead. */
+    /** A check that takes this long counts as slow: its server may be down. */
     private static final Duration SLOW = Duration.ofSeconds(1);
 
     /**
-     * So many slow servers are looked at together, further ones wait for each other: {@code
-     * ProbeRunner} has places left for those that answer, whatever else is dead.
+     * The limit on concurrent slow checks; further ones are postponed. This leaves {@code
+     * ProbeRunner} threads for responsive servers, however many others are down.
      */
     static final int SLOW_MAX = 600;
 
     /** A result is stale this long after the interval and the timeout have passed. */
     private static final Duration STALE_MARGIN = Duration.ofSeconds(5);
 
-    /** A look that is planned or runs. */
+    /** A scheduled or running check. */
     private static final class Look {
         final ServerCheck check;
         Duration interval;
         Moment next;
 
-        /** Of the interval before the second look; they are evenly spread from then on. */
+        /** The delay before the second run, which spreads the checks evenly over the interval. */
         Duration offset = Duration.ZERO;
 
-        /** Until then it is not looked at before its time. */
+        /** Until this time {@link #hurry} does not run the check early again. */
         Moment patience = new Moment(0);
 
-        /** When its last result came, or when it got its interval. */
+        /** When the last result arrived, or when the interval was set. */
         Moment fresh;
 
         boolean runs;
@@ -74,16 +74,16 @@ public final class CheckSchedule {
 
     private final Map<ServerCheck, Look> looks = new LinkedHashMap<>();
 
-    /** Those that do not run. */
+    /** The checks that are not running, by due time. */
     private final PriorityQueue<Look> waiting =
             new PriorityQueue<>(Comparator.comparing(look -> look.next));
 
-    /** They are due, but too many of their kind run. */
+    /** Slow checks that are due but exceed {@link #SLOW_MAX}. */
     private final Queue<Look> postponed = new ArrayDeque<>();
 
     private final Set<ServerCheck> slow = new HashSet<>();
 
-    /** Checks that are new are due at once; the others keep their time. */
+    /** Applies a configuration. New checks are due at once; the others keep their schedule. */
     public void plan(Moment now, DirectorFile file) {
         Map<ServerCheck, Duration> wanted = new LinkedHashMap<>();
         for (VirtualService service : file.services()) {
@@ -120,13 +120,13 @@ public final class CheckSchedule {
         looks.values().stream().filter(look -> !look.runs).forEach(waiting::add);
     }
 
-    /** By the shortest interval that a service wants. */
+    /** A shared check runs at the shortest interval of its services. */
     private static void want(
             Map<ServerCheck, Duration> wanted, ServerCheck check, Duration interval) {
         wanted.merge(check, interval, (one, other) -> one.compareTo(other) <= 0 ? one : other);
     }
 
-    /** What is to be looked at now; each one counts as running until {@link #ended}. */
+    /** Returns the checks that are due; each counts as running until {@link #ended}. */
     public List<ServerCheck> due(Moment now) {
         List<ServerCheck> due = new ArrayList<>();
         while (!waiting.isEmpty() && now.reached(waiting.peek().next)) {
@@ -141,7 +141,7 @@ public final class CheckSchedule {
             look.runs = true;
             Moment next = look.next.plus(look.offset.isZero() ? look.interval : look.offset);
             look.offset = Duration.ZERO;
-            // After a standstill of this host nothing is made up for.
+            // Runs missed during a stall of this host are skipped.
             look.next = now.reached(next) ? now.plus(look.interval) : next;
             due.add(look.check);
         }
@@ -184,10 +184,7 @@ public final class CheckSchedule {
         return stale;
     }
 
-    /**
-     * It may be dead, so that it is looked at now; if that was so in its last interval too, when
-     * its time comes.
-     */
+    /** Runs a check early because its server may be down; at most once per interval. */
     public void hurry(Moment now, ServerCheck check) {
         Look look = looks.get(check);
         if (look != null && now.reached(look.patience) && waiting.remove(look)) {

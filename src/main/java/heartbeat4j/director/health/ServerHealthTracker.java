@@ -22,26 +22,26 @@ import java.util.Set;
 
 /**
  * Decides from health check results which real servers get new connections. The caller supplies the
- * time, the answers of the checks and the operators' orders.
+ * time, the results and the operators' weight overrides.
  *
  * <pre>
- *              good                 fall bad answers
+ *              good                 fall bad results
  *  UNKNOWN ----------> IN  &lt;------------------------&gt;  OUT
- *     |                      rise good answers          ^
+ *     |                      rise good results          ^
  *     +------------------------ bad --------------------+
  * </pre>
  */
 public final class ServerHealthTracker {
-    /** A server in one service: its neighbours there may judge it by other rules. */
+    /** Identifies a server within one service; other services may check it differently. */
     private record Seat(ServiceAddress virtual, Endpoint endpoint) {}
 
-    /** Where a check counts. */
+    /** A real server, and the service in which a check applies to it. */
     private record Place(VirtualService service, RealServer server) {}
 
     private DirectorFile file;
     private final Map<ServerCheck, List<Place>> places = new HashMap<>();
 
-    /** By check, since equal ones are made once. */
+    /** Keyed by check, because identical checks run only once. */
     private final Map<ServerCheck, Streak> streaks = new HashMap<>();
 
     /** By agent. */
@@ -58,13 +58,13 @@ public final class ServerHealthTracker {
     private final Map<Endpoint, WeightOverride> orders = new LinkedHashMap<>();
     private final Set<Endpoint> maintained = new LinkedHashSet<>();
 
-    /** Services whose quorum is there. */
+    /** Whether each service has quorum. */
     private final Map<ServiceAddress, Boolean> up = new HashMap<>();
 
-    /** Made anew for services that change: there may be thousands. */
+    /** Recomputed only for services that change: there may be thousands. */
     private final Map<ServiceAddress, TrafficDistribution> shares = new HashMap<>();
 
-    /** All of them in the order of the file; absent after a change. */
+    /** The cached list of all shares in file order; empty after a change. */
     private Optional<List<TrafficDistribution>> together = Optional.empty();
 
     public ServerHealthTracker(DirectorFile file) {
@@ -73,7 +73,7 @@ public final class ServerHealthTracker {
         quorums();
     }
 
-    // --- what happens --------------------------------------------------------------------------
+    // --- inputs --------------------------------------------------------------------------------
 
     public List<ServiceEvent> answered(Moment now, ServerCheck check, CheckResult answer) {
         if (check instanceof ServerCheck.Agent agent) {
@@ -85,7 +85,7 @@ public final class ServerHealthTracker {
                         check, Streak.first(answer, now), (before, _) -> before.then(answer, now)));
     }
 
-    /** Its clients have found it dead: no check is waited for. */
+    /** Takes a server out after a passive health check failure, without waiting for its check. */
     public List<ServiceEvent> dead(Moment now, ServerCheck check, CheckResult answer) {
         Streak streak = new Streak(answer, Streak.COUNT_MAX, now);
         streaks.put(check, streak);
@@ -143,7 +143,7 @@ public final class ServerHealthTracker {
         return news;
     }
 
-    /** What the server's agent says of it. */
+    /** The state reported by the server's agent. */
     public AgentReport agent(RealServer server) {
         return server.agent()
                 .map(agent -> agents.getOrDefault(agent, AgentReport.NONE))
@@ -170,7 +170,7 @@ public final class ServerHealthTracker {
                         service, ServiceEvent.Kind.SERVER, after == ServerState.OUT, text));
     }
 
-    /** "HTTP 500 after 12 ms, 2 of 2 failures". */
+    /** Describes a result, such as "HTTP 500 after 12 ms, 2 of 2 failures". */
     public static String reason(Streak streak, RealServer server) {
         int needed = streak.last().good() ? server.rise() : server.fall();
         String count =
@@ -184,7 +184,7 @@ public final class ServerHealthTracker {
         return streak.last() + count;
     }
 
-    /** These orders count now, and no others. */
+    /** Replaces the weight overrides. */
     public List<ServiceEvent> ordered(Map<Endpoint, WeightOverride> now) {
         if (now.equals(orders)) {
             return List.of();
@@ -194,7 +194,7 @@ public final class ServerHealthTracker {
         return quorums();
     }
 
-    /** These servers have a file in the maintenance folder, and no others. */
+    /** Replaces the set of servers that have a file in the maintenance directory. */
     public List<ServiceEvent> maintained(Set<Endpoint> servers) {
         if (servers.equals(maintained)) {
             return List.of();
@@ -204,7 +204,10 @@ public final class ServerHealthTracker {
         return quorums();
     }
 
-    /** What is known of servers that stay stays known; services that are the same cost nothing. */
+    /**
+     * Applies a new configuration. Remaining servers keep their state, and unchanged services are
+     * not recomputed.
+     */
     public List<ServiceEvent> reloaded(DirectorFile changed) {
         Map<ServiceAddress, VirtualService> left = new LinkedHashMap<>();
         file.services().forEach(service -> left.put(service.virtual(), service));
@@ -240,7 +243,7 @@ public final class ServerHealthTracker {
                 .toList();
     }
 
-    /** A server that is new here may be known from another service already. */
+    /** Registers a service's servers. A new server may have results from another service. */
     private void sit(VirtualService service) {
         for (RealServer server : service.servers()) {
             Place place = new Place(service, server);
@@ -266,7 +269,7 @@ public final class ServerHealthTracker {
         }
     }
 
-    // --- what follows --------------------------------------------------------------------------
+    // --- derived state -------------------------------------------------------------------------
 
     private List<ServiceEvent> quorums() {
         return quorums(file.services());
@@ -328,7 +331,7 @@ public final class ServerHealthTracker {
                 .toList();
     }
 
-    /** In the order of the file. */
+    /** The traffic distribution of each service, in file order. */
     public List<TrafficDistribution> shares() {
         if (together.isEmpty()) {
             together =
@@ -374,7 +377,7 @@ public final class ServerHealthTracker {
         return order == null ? agent(server).of(server.weight()) : order.weight();
     }
 
-    /** In a word. */
+    /** The server's state as shown in the status output. */
     public String state(VirtualService service, RealServer server) {
         return switch (standing(service, server)) {
             case UNKNOWN -> "unknown";
@@ -390,7 +393,7 @@ public final class ServerHealthTracker {
         };
     }
 
-    /** Of some server there has been no answer yet. */
+    /** Whether any server has no health check result yet. */
     public boolean incomplete() {
         return standings.containsValue(ServerState.UNKNOWN);
     }

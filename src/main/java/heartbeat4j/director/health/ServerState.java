@@ -4,12 +4,12 @@ import heartbeat4j.director.model.RealServer;
 
 /** The health state of one real server. */
 public enum ServerState {
-    /** Nobody has looked yet, so it gets nothing. */
+    /** Not checked yet; gets no new connections. */
     UNKNOWN,
     IN,
     OUT;
 
-    /** One that is out or unknown is in again after {@code rise} good answers. */
+    /** The first result decides; a later change needs {@code rise} or {@code fall} in a row. */
     ServerState after(Streak streak, RealServer server) {
         if (streak.last().good()) {
             return this == UNKNOWN || streak.count() >= server.rise() ? IN : this;

@@ -5,10 +5,10 @@ import heartbeat4j.director.model.VirtualService;
 /**
  * A change of a virtual service, with its log message and reason.
  *
- * @param worse somebody should look at it
+ * @param worse the change is logged as a warning
  */
 public record ServiceEvent(VirtualService service, Kind kind, boolean worse, String text) {
-    /** A service is served again. */
+    /** Whether a service has come up. */
     public boolean risen() {
         return kind == Kind.SERVICE && !worse;
     }
@@ -16,7 +16,7 @@ public record ServiceEvent(VirtualService service, Kind kind, boolean worse, Str
     /** What has changed. */
     public enum Kind {
         SERVER,
-        /** No server is left, or one is back. */
+        /** The service has lost or gained its quorum of real servers. */
         SERVICE
     }
 }

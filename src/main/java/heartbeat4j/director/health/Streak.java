@@ -6,11 +6,11 @@ import heartbeat4j.director.model.CheckResult;
 /**
  * A run of consecutive equal results of one health check.
  *
- * @param count so many, the last one included
- * @param at when the last one came
+ * @param count the length of the run, including the last result
+ * @param at when the last result arrived
  */
 public record Streak(CheckResult last, int count, Moment at) {
-    /** More are not counted: no rule asks for them. */
+    /** The count saturates here; no threshold is higher. */
     static final int COUNT_MAX = 1_000_000;
 
     static Streak first(CheckResult answer, Moment at) {

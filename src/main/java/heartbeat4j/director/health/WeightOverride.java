@@ -8,8 +8,9 @@ import heartbeat4j.director.model.RealServer;
 /**
  * A weight that an operator has set for a real server, in every service that it belongs to.
  *
- * @param weight instead of that in the file; 0 drains it: what is open goes on, nothing new comes
- * @param until then the file counts again
+ * @param weight replaces the configured weight; 0 drains the server: existing connections continue,
+ *     and it gets no new ones
+ * @param until when the configured weight applies again
  */
 public record WeightOverride(int weight, Moment until) {
     public WeightOverride {

@@ -31,10 +31,10 @@ import java.util.stream.Collectors;
  * services left by an earlier daemon it runs no program.
  */
 public final class IpvsDataPlane implements DataPlane {
-    /** Of the checksum comparison. */
+    /** The interval of the checksum comparison. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(400);
 
-    /** Of the full listing, which also finds what the checksum does not cover. */
+    /** The interval of the full listing, which also finds what the checksum does not cover. */
     private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(5);
 
     /** The same, for files that depend on what the checksum does not cover, and after a failure. */
@@ -150,7 +150,7 @@ public final class IpvsDataPlane implements DataPlane {
     }
 
     /**
-     * @param audit nothing was asked for, so a difference was caused by another program
+     * @param audit no change was requested, so any difference was caused by another program
      */
     private void update(boolean audit) {
         List<TrafficDistribution> wanted = shares.orElseThrow();

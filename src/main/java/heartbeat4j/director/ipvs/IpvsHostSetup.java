@@ -134,7 +134,7 @@ public final class IpvsHostSetup {
         }
     }
 
-    /** Not before the daemon's end: the nftables data plane may rely on the same sysctls. */
+    /** Call this only at shutdown: the nftables data plane may rely on the same sysctls. */
     void restoreForwarding() {
         forwarding.putBack();
     }

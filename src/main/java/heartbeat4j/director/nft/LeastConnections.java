@@ -14,17 +14,17 @@ import java.util.function.ToIntFunction;
 
 /**
  * Approximates least-connection scheduling: a real server with more open connections for its weight
- * gets a smaller share of new ones. The kernel shares by chance; this moves the chances, again and
- * again, until all are alike.
+ * gets a smaller share of new ones. The kernel picks servers at random; this class repeatedly
+ * adjusts the probabilities until the loads are equal.
  */
 final class LeastConnections {
-    /** Weights as the kernel gets them, so that small steps show. */
+    /** The sum of the kernel weights, large enough to represent small adjustments. */
     private static final int WHOLE = 10_000;
 
-    /** So much of an equal part is left to the busiest: it has to show when it is free again. */
+    /** The busiest server keeps this fraction of an equal share, so that its recovery shows. */
     private static final double LEAST = 0.02;
 
-    /** Less than a tenth is not worth a word to the kernel. */
+    /** The kernel is updated only if a weight changes by more than this fraction. */
     private static final double STEP_MIN = 0.1;
 
     private final Map<Endpoint, Double> parts = new HashMap<>();
@@ -35,9 +35,9 @@ final class LeastConnections {
     }
 
     /**
-     * The next step.
+     * Computes the next weights.
      *
-     * @param open how many connections a server has now
+     * @param open gives a server's current number of connections
      */
     TrafficDistribution step(TrafficDistribution share, ToIntFunction<Endpoint> open) {
         List<Member> takers = share.members().stream().filter(m -> m.weight() > 0).toList();
@@ -91,7 +91,7 @@ final class LeastConnections {
         return before.service().equals(next.service());
     }
 
-    /** One more than it has: nobody is without load, and the next one counts. */
+    /** Counts the next connection too, so that the load is never 0. */
     private static double load(Member member, ToIntFunction<Endpoint> open, boolean weighted) {
         return (open.applyAsInt(member.endpoint()) + 1) / weight(member, weighted);
     }

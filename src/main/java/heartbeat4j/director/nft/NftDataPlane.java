@@ -34,7 +34,7 @@ public final class NftDataPlane implements DataPlane {
     /** After a takeover, an unknown connection waits this long for a packet from its server. */
     private static final String GRACE = "30s";
 
-    /** Of retries, connection counts, and checks of sysctls and local addresses. */
+    /** The interval of retries, connection counts, and checks of sysctls and local addresses. */
     private static final Duration ROUND = Duration.ofSeconds(1);
 
     /** A program that keeps changing the tables must not flood the log. */
@@ -43,7 +43,7 @@ public final class NftDataPlane implements DataPlane {
     private static final Path IPVS = Path.of("/proc/net/ip_vs");
 
     /**
-     * What the kernel has.
+     * The state last committed to the kernel.
      *
      * @param ownership the commands that set the state of the virtual IPs
      */
@@ -151,7 +151,7 @@ public final class NftDataPlane implements DataPlane {
         ownershipCommands = Optional.empty();
     }
 
-    /** Returns whether they have changed. */
+    /** Returns whether the addresses have changed. */
     private boolean readHostAddresses() {
         Set<InetAddress> before = hostAddresses;
         try {
@@ -303,7 +303,7 @@ public final class NftDataPlane implements DataPlane {
         newly.removeAll(deadMarks);
         deadMarks = dead;
         if (!newly.isEmpty()) {
-            // A server may be back by the time its turn comes.
+            // A server may have recovered before its mark is processed.
             inBackground(
                     () ->
                             newly.stream()
@@ -328,9 +328,7 @@ public final class NftDataPlane implements DataPlane {
         }
     }
 
-    /**
-     * A UDP flow that began without our rules would keep bypassing them for as long as it lasts.
-     */
+    /** A UDP flow that began before the rules existed would bypass them for as long as it lasts. */
     private void forgetUnbalancedUdp() {
         Set<Endpoint> services =
                 file.services().stream()

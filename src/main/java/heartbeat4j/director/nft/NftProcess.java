@@ -17,21 +17,21 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Sends commands to one long-lived {@code nft -i} process, where a change costs a thirtieth of
- * starting a new one. Belongs to one thread and to the network that it was opened in.
+ * starting a new one. Confined to one thread and to the network namespace that it started in.
  */
 public final class NftProcess implements AutoCloseable {
-    /** Also for the largest table on a busy machine; then the process is given up. */
+    /** Enough for the largest table on a busy host; then the process is terminated. */
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 
-    /** Its answer shows that all before has been done. */
+    /** A sentinel command: its output shows that all earlier commands have finished. */
     private static final String MARKER = "describe ct mark";
 
     private static final String MARKED = "ct expression, datatype mark";
 
-    /** The first lines say what is wrong, the others where. */
+    /** The first lines of an error give the cause; the rest only mark the position. */
     private static final int ERROR_LINES_MAX = 3;
 
-    /** nft reads a long line many times as slowly as a file. */
+    /** Longer input goes through a file: nft parses a long line many times more slowly. */
     private static final int LINE_MAX = 10_000;
 
     private final List<String> command;
@@ -48,9 +48,9 @@ public final class NftProcess implements AutoCloseable {
     }
 
     /**
-     * All of it or nothing.
+     * Runs the commands atomically.
      *
-     * @return what went wrong; empty when all is done
+     * @return the error, or empty on success
      */
     Optional<String> transaction(String text) {
         if (text.length() <= LINE_MAX) {
@@ -101,7 +101,7 @@ public final class NftProcess implements AutoCloseable {
                         new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
             lines.lines().forEach(out::add);
         } catch (IOException | java.io.UncheckedIOException _) {
-            // It has ended, which is said below.
+            // The process has exited, which is reported below.
         }
         out.add("nft has ended");
         out.add(MARKED);

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Commits nftables transactions, and tells them from those of other programs. */
+/** Commits nftables transactions, and detects those of other programs. */
 final class NftRuleset implements AutoCloseable {
     private static final Duration SUSPICION_INTERVAL = Duration.ofSeconds(10);
 

@@ -16,19 +16,19 @@ enum NftScheduler {
     CLIENT,
     CLIENT_AND_PORT,
     TARGET,
-    /** The heaviest server that is there gets all. */
+    /** The available server with the highest weight gets all connections. */
     HEAVIEST;
 
-    /** Both directors must have the same one, or they choose different servers. */
+    /** Must be equal on both load balancers, or they would choose different servers. */
     private static final String SEED = "0x5eed";
 
-    /** Of a row in turn; each is an element for the kernel. */
+    /** The target maximum of round-robin slots; each is a map element in the kernel. */
     private static final int TURNS_MAX = 840;
 
-    /** Here an element is a server's whole block. */
+    /** The same for random selection, where a server's whole range is one element. */
     private static final int CHANCES_MAX = 20_000;
 
-    /** Nothing for one that only IPVS has. */
+    /** Empty for a scheduler that only IPVS has. */
     static Optional<NftScheduler> of(VirtualService service) {
         boolean port =
                 service.schedulerFlags()
@@ -44,19 +44,19 @@ enum NftScheduler {
         };
     }
 
-    /** The other director gets the same number from the same packet. */
+    /** Whether the other load balancer computes the same slot from the same packet. */
     boolean same() {
         return this == CLIENT || this == CLIENT_AND_PORT || this == TARGET;
     }
 
     /**
-     * An expression of nftables that gives a new connection its server's mark.
+     * An nftables expression that gives a new connection its server's mark.
      *
-     * @param slots whose the numbers are; 0 is nobody's
+     * @param slots the server mark of each slot; 0 for none
      */
     String lookup(boolean v6, int[] slots) {
         if (this == IN_TURN && isRow(slots)) {
-            // The kernel makes a service without a map of its own in half the time.
+            // The kernel creates a service without its own map in half the time.
             return number(v6, slots.length) + " offset " + slots[0];
         }
         return "%s map { %s }"
@@ -87,10 +87,10 @@ enum NftScheduler {
     }
 
     /**
-     * Whose the numbers are.
+     * Returns the server mark of each slot.
      *
-     * @param count so many, where another director must come to the same result
-     * @param turn by so much the row begins later, for the kernel begins it anew each time
+     * @param count the number of slots for hash schedulers, on which both load balancers must agree
+     * @param turn rotates the round-robin sequence, because each update resets the kernel's counter
      */
     int[] slots(List<Slots.Part> parts, int count, int turn) {
         return switch (this) {

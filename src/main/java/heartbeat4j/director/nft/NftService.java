@@ -16,12 +16,12 @@ import java.util.Set;
 /**
  * A virtual service as nftables represents it; equal values have the same elements there.
  *
- * @param number names its chains
+ * @param number used in the names of its chains
  * @param marks by server
- * @param shared servers that other services have too: whose their packets are, these do not tell
+ * @param shared servers that other services use too, so that a reply does not identify the service
  * @param local direct routing servers that are this node
- * @param asked those of them whose clients are asked, and the mark that is asked for next, or 0
- * @param count of numbers, where two directors must agree on a server
+ * @param asked the shared servers whose connections are recovered by probing the client
+ * @param count the number of slots, where both load balancers must choose the same server
  */
 record NftService(
         int number,
@@ -33,10 +33,10 @@ record NftService(
         Map<Endpoint, Asked> asked,
         int count) {
     /**
-     * Of a server that several services have.
+     * This service's position among those that probe the clients of a shared server.
      *
-     * @param first the client is asked for this service before the others
-     * @param next the server's mark in the one that comes then; 0 when this is the last
+     * @param first the client is probed for this service first
+     * @param next the server's mark in the next service; 0 if this is the last
      */
     record Asked(boolean first, int next) {}
 
@@ -52,7 +52,7 @@ record NftService(
         return marks.get(server);
     }
 
-    /** Packets only pass by some of its servers: they are served in a table of their own. */
+    /** Whether it has direct routing servers, which are handled in a separate table. */
     boolean hasGates() {
         return LocalServers.gates(service).findAny().isPresent();
     }
@@ -62,7 +62,7 @@ record NftService(
                 && !fallback.endpoint().address().isLoopbackAddress();
     }
 
-    /** Some of it is in the table of its family. */
+    /** Whether it also needs the table of its address family. */
     boolean hasBoth() {
         return hasGates() || !asked.isEmpty();
     }
@@ -71,9 +71,9 @@ record NftService(
         return v6() ? Family.IP6 : Family.IP;
     }
 
-    // --- in the maps of all services -----------------------------------------------------------
+    // --- elements of the shared maps -----------------------------------------------------------
 
-    /** As long as the file says the same, whatever becomes of its servers. */
+    /** These depend only on the configuration, not on server health. */
     Set<Element> elements() {
         Set<Element> elements = new LinkedHashSet<>();
         String v = v6() ? "6" : "4";

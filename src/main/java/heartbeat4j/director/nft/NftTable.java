@@ -30,8 +30,8 @@ import java.util.stream.Stream;
  * Generates the nftables commands for the services of one file, either in full or as a difference.
  * Each text is one transaction.
  *
- * <p>Servers of which packets only pass by ({@code gate}) are served one step earlier, in a table
- * of each family.
+ * <p>Direct routing ({@code gate}) servers are handled at an earlier hook priority, in one table
+ * per address family.
  */
 public final class NftTable {
     static final String NAME = "heartbeat4j";
@@ -40,13 +40,13 @@ public final class NftTable {
 
     private static final String TOO_BIG = "too_big";
 
-    /** For sources that always have the same server: the more, the more even. */
+    /** Slot counts for hash schedulers; more slots distribute clients more evenly. */
     private static final List<Integer> SLOTS = List.of(840, 420, 240, 120, 60);
 
-    /** With many services each has fewer, so that the whole is made fast. */
+    /** With many services each gets fewer slots, so that the tables load quickly. */
     private static final int SLOTS_TOGETHER = 100_000;
 
-    /** Of them in any case. */
+    /** The minimum number of slots per real server. */
     private static final int SLOTS_OF_A_SERVER = 4;
 
     private final ServerMarks marks;
@@ -58,7 +58,7 @@ public final class NftTable {
     /** Services that have no rules on this node; see {@link LocalServers#bypassed}. */
     private final Set<ServiceAddress> bypassed;
 
-    /** Of changes; see {@link NftScheduler#slots}. */
+    /** Counts the updates; see {@link NftScheduler#slots}. */
     private int turn;
 
     /**
@@ -121,10 +121,10 @@ public final class NftTable {
         return marks.of(service.virtual()).get(endpoint);
     }
 
-    /** A server in a service. */
+    /** A real server within a virtual service. */
     public record Place(VirtualService service, RealServer server) {}
 
-    /** Whose mark that is; nobody's when it has left the file, or is a fallback. */
+    /** The server with this mark; empty for a fallback or a server no longer configured. */
     Optional<Place> place(int mark) {
         return services.values().stream()
                 .map(NftService::service)
@@ -133,7 +133,7 @@ public final class NftTable {
                 .findFirst();
     }
 
-    // --- the whole -----------------------------------------------------------------------------
+    // --- full rule set -------------------------------------------------------------------------
 
     /**
      * Replaces all rules and static elements, whatever state the tables are in. The maps that
@@ -190,7 +190,7 @@ public final class NftTable {
         return String.join("", rules);
     }
 
-    /** Also where there is none. */
+    /** The commands that delete the tables; they also succeed if none exist. */
     static String remove() {
         return Arrays.stream(Family.values()).map(NftTable::remove).collect(Collectors.joining());
     }
@@ -199,7 +199,7 @@ public final class NftTable {
         return "table " + family.table + "\ndelete table " + family.table + "\n";
     }
 
-    /** Those that have a table of their own. */
+    /** The address families that need a table of their own. */
     private Set<Family> families() {
         Set<Family> families = new LinkedHashSet<>();
         services.values().stream()
@@ -217,16 +217,16 @@ public final class NftTable {
 
     // --- changes -------------------------------------------------------------------------------
 
-    /** The tables of that one can be changed into these. */
+    /** Whether the former tables can be updated incrementally to these. */
     boolean follows(NftTable former) {
         return this == former
                 || (afterIpvs == former.afterIpvs && families().equals(former.families()));
     }
 
     /**
-     * What other shares mean, or another file.
+     * The commands for an incremental update to new shares or a new configuration.
      *
-     * @param former what the kernel has, made for the shares before
+     * @param former the tables in the kernel, generated for the shares {@code before}
      * @return empty when nothing changes
      */
     String change(
@@ -317,12 +317,13 @@ public final class NftTable {
         return dead;
     }
 
-    // --- the virtual addresses -----------------------------------------------------------------
+    // --- virtual IPs ---------------------------------------------------------------------------
 
     /**
-     * A virtual address that is here was taken a moment ago: packets of connections that began
-     * elsewhere wait for that time. While one comes or goes no connection begins: its server's
-     * answer could go to the other director, and the client's next try to another server.
+     * The commands that record which virtual IPs are on this node. A local one may just have been
+     * taken over, so packets of connections that began elsewhere are dropped instead of reset for
+     * the given time. No connection may begin while a virtual IP is moving: the server's reply
+     * could go to the other load balancer, and the client's retry to another server.
      */
     String grace(Predicate<ServiceAddress> here, String time) {
         StringBuilder text = new StringBuilder();
@@ -374,7 +375,7 @@ public final class NftTable {
         }
     }
 
-    /** What the marks of a service's servers have in common. */
+    /** The mark rows of the selected services; see {@link ServerMarks}. */
     List<Integer> rows(Predicate<ServiceAddress> which) {
         return Stream.concat(services.keySet().stream(), bypassed.stream())
                 .filter(which)
@@ -384,7 +385,7 @@ public final class NftTable {
                 .toList();
     }
 
-    // --- words ---------------------------------------------------------------------------------
+    // --- formatting ----------------------------------------------------------------------------
 
     static String bare(InetAddress address) {
         return address.getHostAddress();

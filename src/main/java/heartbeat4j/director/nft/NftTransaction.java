@@ -8,13 +8,13 @@ import java.util.StringJoiner;
 
 /** Collects changes to the nftables tables, in any order, and writes them as one transaction. */
 final class NftTransaction {
-    /** Whose chain or map it is: a table is the same in each family. */
+    /** The table of a chain or map; the table has the same name in each family. */
     enum Family {
         INET,
         IP,
         IP6;
 
-        /** As "inet heartbeat4j". */
+        /** For example "inet heartbeat4j". */
         final String table = name().toLowerCase(java.util.Locale.ROOT) + " " + NftTable.NAME;
     }
 
@@ -37,9 +37,10 @@ final class NftTransaction {
     private final Map<Family, StringBuilder> tables = new LinkedHashMap<>();
 
     /**
-     * A change of what is there.
+     * Starts a transaction.
      *
-     * @param before comes first; when it makes the tables anew nothing has to be emptied
+     * @param before commands that run first; if not empty, they reset the tables, so no chain is
+     *     flushed
      */
     NftTransaction(String before) {
         this.before = before;
@@ -57,13 +58,13 @@ final class NftTransaction {
         all.computeIfAbsent(element.place(), _ -> new StringJoiner(", ")).add(element.key() + data);
     }
 
-    /** It has these rules from now on. */
+    /** Replaces the rules of a chain. */
     void chain(Family family, String name, String rules) {
         empty(family, name);
         table(family).append("chain " + name + " {\n").append(rules).append("}\n");
     }
 
-    /** Older kernels cannot remove a chain together with the last word that led to it. */
+    /** Flushes a chain. Older kernels cannot delete it together with its last reference. */
     void empty(Family family, String name) {
         if (before.isEmpty()) {
             emptied.add(family.table + " " + name);

@@ -14,23 +14,23 @@ import java.util.function.BiConsumer;
  * unanswered. The caller supplies the time.
  */
 public final class PassiveHealthCheck {
-    /** One alone may have met a full queue. */
+    /** A single failure may only mean a full accept queue. */
     public static final int FAILURES = 3;
 
-    /** A silence in a network at hand. */
+    /** The shortest reply timeout, for a local network. */
     private static final Duration SILENCE_MIN = Duration.ofMillis(50);
 
-    /** And where answers take long, or none was seen yet. */
+    /** The longest reply timeout, for slow servers and before the first reply. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(1);
 
-    /** So many times the usual time is a silence. */
+    /** The timeout is this multiple of the observed reply time. */
     private static final int USUAL_TIMES = 5;
 
-    /** Of one server; more say nothing new. */
+    /** Unanswered connections tracked per server; further ones are ignored. */
     private static final int WAITING_MAX = 64;
 
     private static final class Server {
-        /** When connections without an answer have begun, the oldest first. */
+        /** The start times of unanswered connections, oldest first. */
         final Map<Integer, Moment> waiting = new LinkedHashMap<>();
 
         Duration silence = SILENCE_MAX;
@@ -41,19 +41,19 @@ public final class PassiveHealthCheck {
     private final Map<Integer, Server> servers = new HashMap<>();
 
     /**
-     * Of all servers by their marks.
+     * Tracks all servers by their marks.
      *
-     * @param dead gets the mark of one that should have no more clients, and the reason
+     * @param dead receives the mark of a failed server and the reason
      */
     PassiveHealthCheck(BiConsumer<Integer, String> dead) {
         this.dead = dead;
     }
 
-    /** Something has become of a connection. */
+    /** Handles a conntrack event. */
     void heard(Moment now, int mark, int id, boolean answered, boolean over) {
         Server server = servers.computeIfAbsent(mark, _ -> new Server());
         if (answered) {
-            // Of a connection that was answered before, it may be the client that says something.
+            // Only the first reply counts: later events may be caused by the client.
             Optional.ofNullable(server.waiting.get(id))
                     .ifPresent(since -> answered(server, since, now.since(since)));
         } else if (!over) {
@@ -65,14 +65,14 @@ public final class PassiveHealthCheck {
         }
     }
 
-    /** What had begun earlier has its answer too, even if that was not heard of. */
+    /** Older connections count as answered too, in case their events were missed. */
     private static void answered(Server server, Moment since, Duration took) {
         server.silence = silence(took, server.silence);
         server.waiting.values().removeIf(since::reached);
         server.refused = 0;
     }
 
-    /** Follows slow answers at once, and quick ones little by little. */
+    /** The timeout grows at once after a slow reply and shrinks gradually after fast ones. */
     private static Duration silence(Duration took, Duration before) {
         Duration wanted = took.multipliedBy(USUAL_TIMES);
         Duration slowly = before.multipliedBy(7).dividedBy(8);
@@ -82,7 +82,7 @@ public final class PassiveHealthCheck {
                 : next.compareTo(SILENCE_MAX) > 0 ? SILENCE_MAX : next;
     }
 
-    /** Called again and again. */
+    /** Called periodically to detect timeouts. */
     void timePassed(Moment now) {
         servers.entrySet().stream()
                 .filter(server -> silent(now, server.getValue()))

@@ -29,17 +29,17 @@ import java.util.Optional;
  * servers of a row.
  */
 final class ServerMarks {
-    /** Above it are ours: other programs mark connections too. */
+    /** The start of the load balancer's mark range; other programs mark connections too. */
     static final int FIRST = 0x48400000;
 
     private static final int COUNT = 1 << 22;
 
-    /** Of all bits those that tell ours from others. */
+    /** The bits that identify that range. */
     static final int MASK = -COUNT;
 
     private static final int ROW = 16;
 
-    /** Of all bits those that marks of one row have in common. */
+    /** The bits that the marks of one row share. */
     static final int ROW_MASK = -ROW;
 
     private static final int ROWS = COUNT / ROW;
@@ -51,7 +51,7 @@ final class ServerMarks {
     /**
      * The assignments of one service.
      *
-     * @param number names its chains
+     * @param number used in the names of its chains
      * @param marks by server, in the order of the file
      */
     private record Service(int number, boolean udp, Map<Endpoint, Integer> marks) {}
@@ -100,7 +100,7 @@ final class ServerMarks {
         }
     }
 
-    /** New ones get a place in the last row of their service, or a new row. */
+    /** Gives each new server a mark in the last row of its service, or in a new row. */
     private static void complete(String service, Map<Endpoint, Integer> own, BitSet rows) {
         int row = own.values().stream().mapToInt(mark -> mark & ROW_MASK).max().orElse(0);
         int taken = row == 0 ? FULL : 0;

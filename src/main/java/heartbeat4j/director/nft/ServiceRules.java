@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Generates the nftables rules of one virtual service in one table. A new connection gets a number,
- * the number a server's mark, and the mark an address.
+ * Generates the nftables rules of one virtual service in one table. A new connection gets a slot
+ * number, which maps to a server's mark, which maps to an address.
  *
  * <p>Direct routing comes first, in the table of the address family. Connections that it assigns to
  * NAT servers go on to the inet table, which distributes them among those.
@@ -25,10 +25,10 @@ final class ServiceRules {
     /** The chain for clients on this node, where a service has direct routing servers. */
     static final String LOCAL = "_local";
 
-    /** Of persistent clients; further ones are shared out as if they were new. */
+    /** The limit on persistent clients; further ones are scheduled as if they were new. */
     private static final int CLIENTS_MAX = 65_536;
 
-    /** Of connections that pass by; further ones fail. */
+    /** The limit on direct routing flows; further ones fail. */
     private static final int FLOWS_MAX = 1 << 20;
 
     private static final String NOT_SYN = "tcp flags & syn == 0 ";
@@ -38,9 +38,9 @@ final class ServiceRules {
     private final String name;
 
     /**
-     * For those servers that this table is for.
+     * Creates the rules for either the direct routing servers or the NAT servers.
      *
-     * @param gate packets only pass by, with their address, and nobody tracks them
+     * @param gate direct routing: packets keep their destination address and bypass conntrack
      */
     ServiceRules(NftService service, boolean gate) {
         this.service = service;
@@ -61,7 +61,7 @@ final class ServiceRules {
         return name + (service.v6() ? "_stay6" : "_stay");
     }
 
-    /** What the rules remember, by name. */
+    /** The declarations of the maps that packets fill, by name. */
     Map<String, String> maps() {
         Map<String, String> maps = new LinkedHashMap<>();
         service.service()
@@ -88,7 +88,7 @@ final class ServiceRules {
         return maps;
     }
 
-    /** Of all its chains. */
+    /** The names of all its chains. */
     List<String> names() {
         List<String> names = new ArrayList<>(List.of(name));
         if (persistent()) {
@@ -163,8 +163,7 @@ final class ServiceRules {
             Set<Integer> members,
             Set<Integer> own,
             int turn) {
-        // nft 1.0.6 breaks on an update by an IPv6 address and a port; 32 bits of a hash are
-        // enough.
+        // nft 1.0.6 fails on an update keyed by IPv6 address and port; a 32-bit hash is enough.
         String flow =
                 service.v6()
                         ? "jhash ip6 saddr . th sport mod 4294967295 seed 0x5eed"

@@ -5,12 +5,12 @@ import heartbeat4j.director.nft.NftTransaction.Family;
 import java.util.regex.Pattern;
 
 /**
- * The rules that all services share.
+ * Generates the nftables rules that all services share.
  *
- * <p>Connection tracking knows no connection that began at another director, and takes a packet of
- * it that opens or closes something for invalid. Such strays of a server get the virtual address as
- * their source, and show where the client's next packet belongs; those of a client must not reach
- * this host's own ports, which would reset the connection.
+ * <p>Conntrack does not know connections that began on another load balancer, and classifies their
+ * opening and closing packets as invalid. Such stray packets from a server get the virtual IP as
+ * their source, and record which server the client's next packet belongs to. Stray packets from a
+ * client must not reach this host's own ports, which would reset the connection.
  *
  * <p>A standby that is a real server sends no resets for unknown connections. During a takeover it
  * receives packets for other real servers, just before or after its rules for them exist.
@@ -20,13 +20,13 @@ import java.util.regex.Pattern;
  * drop strays. The kernel cannot change the priority of a chain, so each variant has its own name.
  */
 final class SharedChains {
-    /** Later ones wait for their server's next packet. */
+    /** The limit on recorded strays; further connections wait for their server's next packet. */
     private static final int STRAYS_MAX = 65_536;
 
-    /** Each second; further ones are not copied to the servers. */
+    /** Per second; further errors are not copied to the servers. */
     private static final int PATH_MTU_ERRORS_MAX = 1000;
 
-    /** Of addresses and ports: nft 1.0.6 has no update by those of IPv6 themselves. */
+    /** Hashes addresses and ports: nft 1.0.6 cannot update a map keyed by them for IPv6. */
     private static final String FLOW_HASH = "mod 4294967295 seed 0x5eed";
 
     private static final Pattern DECLARATION = Pattern.compile("(?m)^(map|set) (\\w+) ");
@@ -204,7 +204,7 @@ final class SharedChains {
         return text + begin + chains + "}\n";
     }
 
-    /** What has a version for each kind of address. */
+    /** The maps and sets that exist once per address family. */
     private static String maps(String v, String address) {
         return """
         map services%1$s { type %2$s . inet_proto . inet_service : verdict; }
@@ -228,11 +228,12 @@ final class SharedChains {
     }
 
     /**
-     * What only the table of one family can do: send packets elsewhere as they are, and copy them.
+     * Creates or resets the table of one address family. Only such a table can forward packets
+     * unchanged or duplicate them.
      *
-     * <p>Where several services have a server, its client gets a stray packet from each of them. He
-     * resets those that he does not know, which ends here, and his answer to the other one shows
-     * whose the connection is.
+     * <p>If several services share a server, the client receives a copy of a stray packet from each
+     * of them. It resets the connections that it does not know, and those resets end here. Its
+     * reply to the remaining copy identifies the service.
      */
     static String beside(Family family, boolean afterIpvs) {
         boolean v6 = family == Family.IP6;

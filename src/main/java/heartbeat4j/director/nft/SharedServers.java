@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The real servers that several virtual services use on the same port. Of a packet of theirs in a
- * connection that began at another director only the client can tell whose it is: it is asked for
- * each service.
+ * The real servers that several virtual services use on the same port. After a takeover, only the
+ * client knows which service a packet from such a server belongs to, so the client is probed once
+ * for each service.
  */
 public final class SharedServers {
-    /** For each of them the client gets a copy of the packet. */
+    /** The most services per server that are probed; each sends the client a copy of the packet. */
     public static final int SERVICES_MAX = 8;
 
     private final Map<Endpoint, List<ServiceAddress>> services = new LinkedHashMap<>();
@@ -44,7 +44,7 @@ public final class SharedServers {
         return services.containsKey(server);
     }
 
-    /** Its connections end when the director changes. */
+    /** The servers whose connections do not survive a takeover. */
     public List<Endpoint> lost() {
         return services.keySet().stream().filter(server -> !isAsked(server)).toList();
     }
@@ -57,14 +57,14 @@ public final class SharedServers {
     }
 
     /**
-     * When a client is asked for a service.
+     * A service's position in the probe order.
      *
-     * @param first before all others
-     * @param next for which service it is asked then
+     * @param first it is probed first
+     * @param next the service that is probed next
      */
     record Turn(boolean first, Optional<ServiceAddress> next) {}
 
-    /** Absent where it is not asked. */
+    /** Empty if the clients of this server are not probed. */
     Optional<Turn> turn(ServiceAddress service, Endpoint server) {
         if (!isAsked(server)) {
             return Optional.empty();

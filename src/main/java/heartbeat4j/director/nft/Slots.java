@@ -11,16 +11,16 @@ import java.util.stream.IntStream;
 
 /**
  * Divides a range of slot numbers among real servers in proportion to their weights. The kernel
- * takes a number for each new connection and looks up whose it is.
+ * picks a slot for each new connection and looks up its server.
  */
 final class Slots {
     private Slots() {}
 
     /**
-     * A server and its part.
+     * A real server and its weight.
      *
-     * @param name decides where its numbers are, where they must not move
-     * @param mark by which the kernel knows it; never 0
+     * @param name the hash key for {@link #steady}
+     * @param mark identifies the server in the kernel; never 0
      */
     record Part(String name, int mark, int weight) {
         Part {
@@ -29,9 +29,10 @@ final class Slots {
     }
 
     /**
-     * In turn: numbers of one server lie as far apart as they can.
+     * Round robin: interleaves the servers as evenly as possible.
      *
-     * @param most with so many numbers the shares need not be exact, but everybody has one
+     * @param most beyond this many slots the weights are approximated; each server gets at least
+     *     one
      */
     static int[] inTurn(List<Part> parts, int most) {
         record Turn(int part, int number, double at) {
@@ -55,7 +56,7 @@ final class Slots {
         return slots;
     }
 
-    /** One block for each: enough where the numbers come by chance. */
+    /** One contiguous range per server, which is enough for random selection. */
     static int[] blocks(List<Part> parts, int most) {
         int[] weights = reduced(parts, most);
         int[] slots = new int[IntStream.of(weights).sum()];
@@ -67,7 +68,7 @@ final class Slots {
         return slots;
     }
 
-    /** The smallest ones that say the same, or nearly so where these are too large. */
+    /** The smallest weights with the same ratios, approximated if their sum is too large. */
     private static int[] reduced(List<Part> parts, int most) {
         long total = parts.stream().mapToLong(Part::weight).sum();
         long divisor = parts.stream().mapToLong(Part::weight).reduce(0, Slots::divisor);
@@ -82,8 +83,8 @@ final class Slots {
     }
 
     /**
-     * Each number belongs to the server that wants it most, by a rule that every director knows:
-     * when a server goes only its own numbers move.
+     * Weighted rendezvous hashing: every load balancer computes the same slots, and removing a
+     * server moves only that server's slots.
      */
     static int[] steady(List<Part> parts, int count) {
         int[] slots = new int[parts.isEmpty() ? 0 : count];
@@ -100,7 +101,7 @@ final class Slots {
         return slots;
     }
 
-    /** Between 0 and 1, the same on every host. */
+    /** A hash between 0 and 1, equal on every host. */
     private static double chance(String name, int number) {
         long hash = 0xcbf29ce484222325L;
         for (int i = 0; i < name.length(); i++) {
@@ -114,9 +115,9 @@ final class Slots {
     }
 
     /**
-     * As elements of a map, {@code 0 : 0x48400001}; 0 is nobody's.
+     * Formats slots as map elements, such as {@code 0 : 0x48400001}; mark 0 is omitted.
      *
-     * @param ranges equal neighbours are one element, {@code 0-4 : 0x48400001}
+     * @param ranges merges adjacent equal slots, as in {@code 0-4 : 0x48400001}
      */
     static List<String> elements(int[] slots, boolean ranges) {
         List<String> elements = new ArrayList<>();

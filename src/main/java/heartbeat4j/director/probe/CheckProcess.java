@@ -25,10 +25,10 @@ final class CheckProcess {
     /** The exit code of {@code -XX:+ExitOnOutOfMemoryError}. */
     private static final int OUT_OF_MEMORY = 3;
 
-    /** For a process that has closed its output to exit; then it is killed. */
+    /** How long a process may take to exit after closing its output; then it is killed. */
     private static final Duration EXIT_MAX = Duration.ofSeconds(2);
 
-    /** So much of its standard error is kept for the log; the rest is discarded. */
+    /** The amount of standard error kept for the log; the rest is discarded. */
     private static final int ERROR_BYTES_MAX = 2000;
 
     /** Called on a thread that reads from the process. */
@@ -122,7 +122,7 @@ final class CheckProcess {
                 });
     }
 
-    /** Whether it has got far enough to run checks. */
+    /** Whether the process has started up and can run checks. */
     boolean ready() {
         return ready;
     }

@@ -42,10 +42,10 @@ public final class CheckSupervisor implements AutoCloseable {
     /** After running this long, a process has no earlier failures. */
     private static final int STABLE_TICKS = 60;
 
-    /** Further failures in a row are logged only once in so many. */
+    /** After this many consecutive failures, only every tenth is logged. */
     private static final int LOGGED_FAILURES = 10;
 
-    /** How many checks run together, by the failures that one of them has been part of. */
+    /** The concurrency limit, indexed by the process failures that a check was involved in. */
     private static final List<Integer> TOGETHER_MAX =
             List.of(ProbeRunner.THREADS_MAX, ProbeRunner.THREADS_MAX, 64, 8, 1);
 
@@ -80,7 +80,7 @@ public final class CheckSupervisor implements AutoCloseable {
     /**
      * Returns at once. The first check starts the process.
      *
-     * @param then gets one answer, on another thread; none while no process can run
+     * @param then receives one result, on another thread; none while no process can run
      */
     public void run(ServerCheck check, Consumer<CheckResult> then) {
         thread.order(
@@ -102,7 +102,7 @@ public final class CheckSupervisor implements AutoCloseable {
         isolated.dispatch();
     }
 
-    /** Why no checks run; on any thread. */
+    /** Why no checks run; may be called on any thread. */
     public Optional<String> problem() {
         return shared.problem;
     }

@@ -13,7 +13,7 @@ import javax.net.SocketFactory;
 public final class CurrentSockets extends SocketFactory {
     static final ScopedValue<ProbeSockets> LOOK = ScopedValue.newInstance();
 
-    /** As LDAP wants it. */
+    /** JNDI's LDAP provider calls this method by reflection. */
     public static SocketFactory getDefault() {
         return LOOK.get();
     }

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeoutException;
 
 /** The DNS health check: queries a name or an address. */
 final class DnsProbe {
-    /** A question or its answer may be lost: then it is asked again. */
+    /** The query is repeated after this time, because it or its response may be lost. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private DnsProbe() {}
@@ -59,7 +59,7 @@ final class DnsProbe {
         return talk.receive().map(r -> ReceivePattern.find(r, text)).orElse(true);
     }
 
-    /** {@code NAME [TYPE]}: without a type both kinds of addresses, or the name of an address. */
+    /** Parses {@code NAME [TYPE]}. The default is A and AAAA for a name, PTR for an address. */
     private static List<Record> questions(String request) throws IOException {
         String[] words = request.strip().split("\\s+");
         if (words[0].matches("[0-9.]+\\.[0-9]+|[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*")) {
@@ -88,7 +88,7 @@ final class DnsProbe {
             try {
                 return resolver.send(Message.newQuery(question));
             } catch (IOException e) {
-                // Once more, as long as there is time.
+                // Retry after a timeout, until the deadline.
                 if (!(e instanceof SocketTimeoutException
                         || e.getCause() instanceof TimeoutException)) {
                     throw e;
@@ -97,7 +97,7 @@ final class DnsProbe {
         }
     }
 
-    /** As people write it. */
+    /** The record's data in its usual text form. */
     private static String text(Record record) {
         return switch (record) {
             case ARecord a -> Endpoint.shown(a.getAddress());

@@ -52,7 +52,7 @@ public final class HealthCheckMain {
     private HealthCheckMain() {}
 
     public static void main(String[] arguments) {
-        // What a library prints must not get between the answers.
+        // Library output must not corrupt the protocol on standard output.
         System.setOut(System.err);
         try {
             new HealthCheckMain().serve();
@@ -61,7 +61,7 @@ public final class HealthCheckMain {
         }
     }
 
-    /** Libraries that an upgrade has replaced are no reason to take a server out. */
+    /** Exits if an upgrade has replaced libraries, so that no server is taken out because of it. */
     private void broken(LinkageError error) {
         if (!classPathTimes().equals(classPathAtStart)) {
             System.err.println("after an upgrade, run ha restart: " + error);

@@ -33,7 +33,7 @@ import java.util.regex.Pattern;
 
 /** The HTTP and HTTPS health check: requests a page over a new connection each time. */
 final class HttpProbe {
-    /** As a browser would, a few steps; then it leads in a circle. */
+    /** More redirects are taken for a loop and fail the check. */
     private static final int REDIRECTS_MAX = 7;
 
     /** A response with a longer header line, or with more of them, fails the check. */
@@ -41,7 +41,7 @@ final class HttpProbe {
 
     private static final int HEADERS_MAX = 256;
 
-    /** Hundreds are asked at the same time, most of them for a few words. */
+    /** Small buffers: hundreds of checks run concurrently, and most responses are short. */
     private static final Http1Config SMALL =
             Http1Config.custom()
                     .setBufferSize(2048)
@@ -79,7 +79,7 @@ final class HttpProbe {
     private Found look() throws IOException, HttpException {
         URI uri = first;
         for (int i = 0; i <= REDIRECTS_MAX; i++) {
-            // What is left of a page need not come: to close the answer would wait for it.
+            // Close the socket, not the response, which would wait for the rest of the body.
             try (Socket socket = connected(uri)) {
                 ClassicHttpResponse answer = ask(socket, uri);
                 int code = answer.getCode();
@@ -154,7 +154,7 @@ final class HttpProbe {
         return page.scheme() != Scheme.PROXY && first.getHost().equals(uri.getHost());
     }
 
-    /** A page that has moved within the server is asked for there, whatever name it goes by. */
+    /** The redirect target. One within the virtual host is requested from the same real server. */
     private Optional<URI> next(URI from, ClassicHttpResponse answer) {
         Header location = answer.getFirstHeader(HttpHeaders.LOCATION);
         if (answer.getCode() / 100 != 3 || location == null) {

@@ -51,14 +51,14 @@ final class LdapProbe {
         }
     }
 
-    @SuppressWarnings("JdkObsolete") // The interface is as old.
+    @SuppressWarnings("JdkObsolete") // JNDI requires a Hashtable.
     private static Hashtable<String, String> environment(Talk talk) {
         Account account = talk.account();
         Hashtable<String, String> environment = new Hashtable<>();
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.ldap.LdapCtxFactory");
         environment.put(Context.PROVIDER_URL, "ldap://" + talk.server());
         environment.put("java.naming.ldap.factory.socket", CurrentSockets.class.getName());
-        // Beyond the look's own limit; without any the factory is not asked for a socket.
+        // Longer than the check's timeout. Without a value JNDI does not use the socket factory.
         environment.put("com.sun.jndi.ldap.connect.timeout", "" + 2 * talk.timeout().toMillis());
         if (account.login().isEmpty() || account.password().isEmpty()) {
             environment.put(Context.SECURITY_AUTHENTICATION, "none");

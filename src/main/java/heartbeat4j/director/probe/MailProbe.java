@@ -39,7 +39,7 @@ final class MailProbe {
         }
     }
 
-    /** The library passes words on as they are. */
+    /** The library does not quote IMAP arguments. */
     private static String quoted(String word) {
         return '"' + word.replaceAll("([\\\\\"])", "\\\\$1") + '"';
     }

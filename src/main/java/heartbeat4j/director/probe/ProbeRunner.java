@@ -34,14 +34,14 @@ import javax.net.ssl.SSLHandshakeException;
 
 /** Runs health checks, each on its own thread and limited by its timeout. */
 public final class ProbeRunner implements AutoCloseable {
-    /** At the same time: a process may have 1024 files open. A further one waits for its turn. */
+    /** Concurrent checks, within a limit of 1024 open files. Further checks wait. */
     static final int THREADS_MAX = 800;
 
     private static final int TURN_MILLIS = 50;
 
     private static final int IDLE_SECONDS = 20;
 
-    /** Further ones of an exception are not looked at. */
+    /** The depth to which an exception's cause chain is searched. */
     private static final int CAUSES_MAX = 20;
 
     private final ExecutorService threads;
@@ -64,7 +64,7 @@ public final class ProbeRunner implements AutoCloseable {
     /**
      * Creates its threads on demand.
      *
-     * @param broken is told before a check fails because a class cannot be loaded
+     * @param broken is called before a check fails because a class cannot be loaded
      */
     ProbeRunner(ProgramRunner programs, int threadsMax, Consumer<LinkageError> broken) {
         this.broken = broken;
@@ -80,7 +80,7 @@ public final class ProbeRunner implements AutoCloseable {
                         Thread.ofPlatform().daemon().name("look-", 0).factory());
     }
 
-    /** The result of a check, with the server's text as it came. */
+    /** The result of a check, with the server's text unmodified. */
     record Found(boolean good, String text) {
         static Found good(String text) {
             return new Found(true, text);
@@ -91,7 +91,7 @@ public final class ProbeRunner implements AutoCloseable {
         }
     }
 
-    /** One kind of look; it ends at the latest when its sockets are closed under it. */
+    /** One kind of health check; closing its sockets aborts it. */
     @FunctionalInterface
     interface Look {
         Found now(ProbeSockets sockets) throws Exception;
@@ -100,7 +100,7 @@ public final class ProbeRunner implements AutoCloseable {
     /**
      * Returns at once.
      *
-     * @param then gets exactly one answer, on another thread
+     * @param then receives exactly one result, on another thread
      */
     public void look(ServerCheck check, Consumer<CheckResult> then) {
         look(check, then, check.limit());
@@ -110,7 +110,7 @@ public final class ProbeRunner implements AutoCloseable {
         try {
             Run run = new Run(check, then, patience);
             if (!run.start()) {
-                // That others are silent says nothing about this one.
+                // All threads are busy, which is not this server's fault: retry later.
                 ScheduledFuture<?> _ =
                         clock.schedule(
                                 () -> look(check, then, patience),
@@ -118,7 +118,7 @@ public final class ProbeRunner implements AutoCloseable {
                                 TimeUnit.MILLISECONDS);
             }
         } catch (RejectedExecutionException _) {
-            // All looks have ended.
+            // The runner has been closed.
         }
     }
 
@@ -177,7 +177,7 @@ public final class ProbeRunner implements AutoCloseable {
                                     : failure(task.exceptionNow()));
                 }
             } catch (RejectedExecutionException _) {
-                // All checks have ended.
+                // The runner has been closed.
             }
         }
 
@@ -223,12 +223,12 @@ public final class ProbeRunner implements AutoCloseable {
         return Found.bad(e instanceof InterruptedException ? "no answer" : words(cause(e)));
     }
 
-    /** Some servers repeat what they did not like, passwords too. */
+    /** Masks credentials: some servers echo a rejected request, including its password. */
     private static String hidden(ServerCheck check, String text) {
         return check instanceof ServerCheck.Talk talk ? talk.account().hidden(text) : text;
     }
 
-    /** Libraries wrap what happened to a connection. */
+    /** Finds the I/O exception that a library has wrapped. */
     private static Throwable cause(Throwable e) {
         return Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
                 .limit(CAUSES_MAX)
@@ -237,7 +237,7 @@ public final class ProbeRunner implements AutoCloseable {
                 .orElse(e);
     }
 
-    /** What people call it. */
+    /** Describes an exception for operators. */
     public static String words(Throwable e) {
         String message = Optional.ofNullable(e.getMessage()).orElse(e.getClass().getSimpleName());
         return switch (e) {

@@ -31,7 +31,7 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
     private final Optional<TlsTrust> trust;
     private final List<Closeable> open;
 
-    /** With TLS it shares the list of the look's plain ones. */
+    /** The plain factory of this check, which also tracks the sockets of its TLS factories. */
     private final ProbeSockets all;
 
     private final CheckBudget budget;
@@ -67,7 +67,7 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
         return all.timeoutReason;
     }
 
-    /** The same for connections with TLS. */
+    /** A factory for TLS connections that belongs to the same check. */
     ProbeSockets secured(TlsTrust by) {
         return new ProbeSockets(all, by);
     }
@@ -145,7 +145,7 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
         }
     }
 
-    /** A library's client, by a connection of this look. */
+    /** Connects a library's client through a socket of this check. */
     <T extends SocketClient> T connected(T client, Endpoint server) throws IOException {
         client.setSocketFactory(
                 trust.isEmpty()
@@ -207,7 +207,7 @@ final class ProbeSockets extends SocketFactory implements AutoCloseable {
             try {
                 socket.close();
             } catch (IOException _) {
-                // It is of no use any more.
+                // The socket is no longer needed.
             }
         }
         budget.close();

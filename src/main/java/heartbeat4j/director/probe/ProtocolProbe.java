@@ -11,11 +11,11 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Dispatches a health check to the probe for the service's protocol. What needs a library stands in
- * a class of its own, so that the library takes memory only where a service has such a look.
+ * Dispatches a health check to the probe for the service's protocol. Each probe that needs a
+ * library is a separate class, so that the library is loaded only if a service uses it.
  */
 final class ProtocolProbe {
-    /** What a server of each kind says first. */
+    /** The most characters read of a server's greeting line. */
     private static final int GREETING_MAX = 1000;
 
     private ProtocolProbe() {}

@@ -35,7 +35,7 @@ final class ReceiveSearch {
     private final InputStream in;
     private final ProbeSockets sockets;
 
-    /** Most responses are a few words. */
+    /** Starts small, because most responses are short. */
     private byte[] window = new byte[CONTEXT_BYTES];
 
     private int from;

@@ -30,7 +30,7 @@ final class SimpleTcpProbe {
 
     private static final int PACKET_BYTES_MAX = 65_535;
 
-    /** TCP is tried after so long without a datagram. */
+    /** TCP is also tried if no datagram arrives within this time. */
     private static final int UDP_ALONE_MILLIS = 1000;
 
     private final Talk talk;
@@ -60,8 +60,8 @@ final class SimpleTcpProbe {
     }
 
     /**
-     * Asks as ldirectord does. Some servers hang up on a client that has shut down its output, or
-     * need the slash: they are asked again.
+     * Sends the request as ldirectord does. Some servers disconnect a client that has shut down its
+     * output, or need the leading slash; they get a second request.
      */
     private Found byTcp() throws IOException {
         Optional<Found> match = exchange(request(), true);

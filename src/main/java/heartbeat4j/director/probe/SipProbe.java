@@ -16,7 +16,7 @@ import java.util.UUID;
 
 /** The SIP health check: sends one OPTIONS request, which needs no library. */
 final class SipProbe {
-    /** A packet may be lost: it is sent again after so long, and then after twice that. */
+    /** The first retransmission delay over UDP; it doubles with each attempt. */
     private static final int FIRST_MILLIS = 500;
 
     private static final int LAST_MILLIS = 4000;
@@ -51,7 +51,7 @@ final class SipProbe {
                         }
                     }
                 } catch (SocketTimeoutException _) {
-                    // The socket is closed under it when its time is over.
+                    // Retransmit. The check's timeout ends the loop by closing the socket.
                 }
             }
         }

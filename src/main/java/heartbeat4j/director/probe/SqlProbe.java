@@ -20,7 +20,7 @@ import java.util.Properties;
 
 /** The database health check: runs a query through an installed JDBC driver. */
 final class SqlProbe {
-    /** What MariaDB's driver puts around a server's words. */
+    /** The text that MariaDB's driver adds around a server's error message. */
     private static final String FRAME = "(?s)^.*\\(conn=\\d+\\) |\\s+Current charset is .*";
 
     private static final Map<ServiceKind, Driver> DRIVERS = new EnumMap<>(ServiceKind.class);
@@ -39,7 +39,7 @@ final class SqlProbe {
         properties.put("user", account.login());
         properties.put("password", account.password());
         properties.put("socketFactory", CurrentSockets.class.getName());
-        // Oracle's has no such word, but limits of its own.
+        // Oracle's driver has no socketFactory property, so it needs its own timeouts.
         String limit = "" + talk.timeout().toMillis();
         properties.put("oracle.net.CONNECT_TIMEOUT", limit);
         properties.put("oracle.jdbc.ReadTimeout", limit);
@@ -62,7 +62,7 @@ final class SqlProbe {
         Driver known = DRIVERS.get(kind);
         if (known == null) {
             URL[] jar = {Path.of(driver.file()).toUri().toURL()};
-            // Never closed: it is needed as long as there are looks.
+            // Never closed: later checks need the driver.
             URLClassLoader loader = new URLClassLoader(jar, SqlProbe.class.getClassLoader());
             known =
                     Class.forName(driver.className(), true, loader)

@@ -10,10 +10,10 @@ import java.util.function.Supplier;
 /**
  * What the load balancer needs from the daemon that runs it.
  *
- * @param name its own
- * @param settings where the kernel's former settings are kept
- * @param orders where operators' orders are kept
- * @param others tells other nodes what operators have said here
+ * @param name the name of this node
+ * @param settings the file that stores the original sysctl values
+ * @param orders the file that stores the operators' weight overrides
+ * @param others sends weight overrides to the peers
  * @param reread reloads the named file if it has changed
  */
 public record DirectorContext(

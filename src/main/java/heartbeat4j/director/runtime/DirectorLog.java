@@ -6,7 +6,7 @@ public interface DirectorLog {
     /**
      * Writes one line.
      *
-     * @param worse somebody should look at it
+     * @param worse whether the line is a warning
      */
     void say(boolean worse, String line);
 }

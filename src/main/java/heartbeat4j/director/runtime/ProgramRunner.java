@@ -7,17 +7,17 @@ import java.util.List;
 @FunctionalInterface
 public interface ProgramRunner {
     /**
-     * Returns when it has ended, or was killed at its limit.
+     * Blocks until the command has exited or was killed at its timeout.
      *
      * @param line path and arguments
-     * @param further arguments, passed on as they are
+     * @param further additional arguments, passed unchanged
      */
     Ended run(String line, List<String> further, Duration limit) throws InterruptedException;
 
     /**
-     * How it ended.
+     * The result of a command.
      *
-     * @param words for people; may be empty
+     * @param words a description for operators; may be empty
      */
     record Ended(boolean succeeded, String words) {}
 }

@@ -9,11 +9,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** Runs tasks in order on its own thread. What comes after its end is dropped. */
+/** Runs tasks in order on its own thread. Tasks submitted after shutdown are dropped. */
 public final class SerialWorker {
     private final ThreadPoolExecutor thread;
 
-    /** It begins when it is needed first, in the network of the thread that needs it. */
+    /** The thread starts with the first task, in the network namespace of the submitting thread. */
     public SerialWorker(String name) {
         thread =
                 new ThreadPoolExecutor(
@@ -26,12 +26,14 @@ public final class SerialWorker {
                         new ThreadPoolExecutor.DiscardPolicy());
     }
 
-    /** A mistake in it goes to the thread's handler, and the next thing is done all the same. */
+    /**
+     * Queues a task. An exception goes to the uncaught exception handler; later tasks still run.
+     */
     public void order(Runnable work) {
         thread.execute(work);
     }
 
-    /** Queues a task at a fixed interval until the end, but never twice at a time. */
+    /** Queues a task at a fixed interval until shutdown, unless it is still queued. */
     public void repeat(Duration interval, Runnable task) {
         AtomicBoolean queued = new AtomicBoolean();
         Runnable once =
@@ -51,7 +53,7 @@ public final class SerialWorker {
         Thread.ofPlatform().daemon().name("director-timer").start(timer);
     }
 
-    /** What it comes to. A mistake is the answer, and goes to the thread's handler too. */
+    /** Queues a task with a result. An exception fails the future and also goes to the handler. */
     public <T> CompletableFuture<T> ask(Supplier<T> work) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         order(
@@ -66,7 +68,7 @@ public final class SerialWorker {
         return answer;
     }
 
-    /** Does what it was told before, and waits for that, but not for long. */
+    /** Rejects new tasks and waits up to the limit for the queued ones. */
     public void end(Duration limit) {
         thread.shutdown();
         try {
