@@ -114,7 +114,8 @@ class EmailAlertsTest {
         Mail other = next();
         assertEquals("lb@example.org", one.from());
         assertEquals(List.of("admin@example.org", "ops@example.org"), sorted(one, other));
-        String line = "198.51.100.11:80 is out of 192.0.2.100:80 tcp: HTTP 500 after 12 ms";
+        String line =
+                "real server 198.51.100.11:80 of 192.0.2.100:80 tcp is down: HTTP 500 after 12 ms";
         assertTrue(one.text().contains("Subject: " + line + "\r\n"), one.text());
         assertTrue(one.text().contains("From: \"Balancer\" <lb@example.org>\r\n"), one.text());
         assertTrue(one.text().contains("\r\n\r\n" + line + "\r\n"), one.text());
@@ -122,7 +123,7 @@ class EmailAlertsTest {
         sender.round(START.plus(Duration.ofSeconds(59)), verdicts);
         sender.round(START.plus(Duration.ofSeconds(60)), verdicts);
 
-        assertTrue(next().text().contains("198.51.100.11:80 is still out of"));
+        assertTrue(next().text().contains("198.51.100.11:80 of 192.0.2.100:80 tcp is still down"));
         next();
         assertEquals(List.of(), List.copyOf(mails));
         assertEquals(List.of(), List.copyOf(log));
@@ -163,7 +164,8 @@ class EmailAlertsTest {
                                         "x",
                                         "x"));
 
-        assertTrue(refused.getMessage().startsWith("the mail server says 5"), refused::toString);
+        assertTrue(
+                refused.getMessage().startsWith("the mail server replied: 5"), refused::toString);
     }
 
     @Test
@@ -185,6 +187,7 @@ class EmailAlertsTest {
                         () ->
                                 new Mailer(1, folder.resolve("none"))
                                         .send(alerts("a@example.org", Optional.empty()), "x", "x"));
-        assertTrue(missing.getMessage().startsWith("there is no "), missing::toString);
+        assertTrue(
+                missing.getMessage().endsWith(" is missing or not executable"), missing::toString);
     }
 }

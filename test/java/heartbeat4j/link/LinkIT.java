@@ -193,7 +193,7 @@ class LinkIT extends TwoMachines {
         alice.ip("addr flush dev eth0");
         Host.Probe atAlice = alice.probe("bcast eth0");
         String none = atAlice.await("failed bcast eth0 NO_ADDRESS");
-        assertTrue(none.contains("interface eth0 has no IPv4 address; give it one"), none);
+        assertTrue(none.contains("interface eth0 has no IPv4 address; add one"), none);
 
         alice.ip("addr add 198.51.100.5/24 dev eth0");
         String noBroadcast = atAlice.await("failed bcast eth0 NO_BROADCAST_ADDRESS");
@@ -214,7 +214,7 @@ class LinkIT extends TwoMachines {
             atAlice.say("into the void");
         }
         String told = atAlice.await("failed ucast eth0 198.51.100.255 SENDING_FAILS");
-        assertTrue(told.contains("sending to 198.51.100.255 over eth0 fails: Permission"), told);
+        assertTrue(told.contains("cannot send to 198.51.100.255 on eth0: Permission"), told);
         // In the wider network it is the address of one machine.
         alice.ip("addr add 198.51.100.5/16 dev eth0");
         alice.ip("addr del 198.51.100.5/24 dev eth0");

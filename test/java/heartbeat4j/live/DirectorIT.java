@@ -87,14 +87,14 @@ class DirectorIT {
 
             WebServer.run(first, "-s", "stop");
             awaitAnswers(lab, "the other one serves alone", "{web2=10}");
-            assertLogged(alice, FIRST + " is out of 198.51.100.100:80 tcp: connection refused");
+            assertLogged(alice, FIRST + " of 198.51.100.100:80 tcp is down: connection refused");
 
             serve(first, "200 ok");
             awaitAnswers(lab, "it is back", "{web1=5, web2=5}");
 
             serve(first, "500");
             awaitAnswers(lab, "one that answers with errors is out", "{web2=10}");
-            assertLogged(alice, FIRST + " is out of 198.51.100.100:80 tcp: HTTP 500");
+            assertLogged(alice, FIRST + " of 198.51.100.100:80 tcp is down: HTTP 500");
 
             WebServer.run(second, "-s", "stop");
             awaitAnswers(lab, "the director is sorry", "{alice=10}");
@@ -123,7 +123,7 @@ class DirectorIT {
             awaitAnswers(lab, "the other one serves alone", "{web2=10}");
             assertLogged(
                     alice,
-                    FIRST + " is out of 198.51.100.100:80 tcp: 3 clients in a row were refused");
+                    FIRST + " of 198.51.100.100:80 tcp is down: " + "3 consecutive client connections were refused");
         }
     }
 
@@ -185,7 +185,7 @@ class DirectorIT {
 
             serve(second, "500");
             awaitAnswers(lab, "one that answers with errors is out", "{web1=10}");
-            assertLogged(alice, "192.0.2.8:80 is out of 198.51.100.100:80 tcp: HTTP 500");
+            assertLogged(alice, "192.0.2.8:80 of 198.51.100.100:80 tcp is down: HTTP 500");
 
             WebServer.run(first, "-s", "stop");
             awaitAnswers(lab, "the director is sorry", "{alice=10}");

@@ -77,7 +77,7 @@ class HealthCheckProcessIT {
                         checks.incrementAndGet();
                     });
             start(alice, service(80, "checkinterval=1\nchecktimeout=2"));
-            lab.await("the server is in", () -> alice.log("ha-log").contains(":80 is in "));
+            lab.await("the server is in", () -> alice.log("ha-log").contains(" tcp is up: "));
             String first = child(alice);
             assertEquals("300", shell(alice, "cat /proc/" + first + "/oom_score_adj"));
             assertEquals("TS 0", shell(alice, "echo $(ps -Lo cls=,ni= " + first + " | sort -u)"));
@@ -94,7 +94,7 @@ class HealthCheckProcessIT {
             lab.await("results come", () -> alice.log("ha-log").contains("are current again"));
             String log = alice.log("ha-log");
             assertTrue(log.contains("stale health check result for 198.51.100.6:80"), log);
-            assertFalse(log.contains(" is out of "), log);
+            assertFalse(log.contains(" tcp is down: "), log);
 
             healthy.set(false);
             lab.await("the server is out", () -> alice.log("ha-log").contains(": HTTP 500"));

@@ -192,7 +192,7 @@ class NftablesIT {
 
         // Each node has seen a different history of this server by the time of the takeover.
         second.fail();
-        awaitLog(bob, "198.51.100.8:7001 is out of");
+        awaitLog(bob, "198.51.100.8:7001 of 198.51.100.100:7001 tcp is down");
         second.recover();
         for (LabHost node : List.of(alice, bob)) {
             lab.await("all are in", () -> count(view(node), "weight 1") == 10);

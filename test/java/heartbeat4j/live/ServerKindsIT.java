@@ -63,42 +63,42 @@ class ServerKindsIT {
                             "ftp",
                             21,
                             "request = \"pub/health\"; receive = \"fine\"",
-                            "/pub/health is there and matches",
+                            "/pub/health exists and matches",
                             LOGIN,
-                            "login of look: 530"),
+                            "login as look failed: 530"),
                     Look.of(
                             "pop",
                             110,
                             LOGIN,
-                            "look is logged in",
+                            "logged in as look",
                             WRONG_LOGIN,
-                            "login of look: -"),
+                            "login as look failed: -"),
                     Look.of(
                             "pops",
                             995,
                             LOGIN,
-                            "look is logged in",
+                            "logged in as look",
                             WRONG_LOGIN,
-                            "login of look: -"),
+                            "login as look failed: -"),
                     Look.of(
                             "imap",
                             143,
                             LOGIN,
-                            "look is logged in",
+                            "logged in as look",
                             WRONG_LOGIN,
-                            "login of look: N"),
+                            "login as look failed: N"),
                     Look.of(
                             "imaps",
                             993,
                             LOGIN,
-                            "look is logged in",
+                            "logged in as look",
                             WRONG_LOGIN,
-                            "login of look: N"),
+                            "login as look failed: N"),
                     Look.of(
                             "tls",
                             993,
                             CERTIFICATE + "virtualhost = \"www.example.org\"",
-                            "TLSv1.3, certificate until 20",
+                            "TLSv1.3, certificate expires 20",
                             CERTIFICATE + "virtualhost = \"other.example.org\"",
                             "its certificate is for CN=www.example.org, not for other.example.org"),
                     Look.of(
@@ -121,30 +121,30 @@ class ServerKindsIT {
                             6379,
                             "passwd = \"secret word\"; request = \"INFO replication\"; "
                                     + "receive = \"role:master\"",
-                            "INFO replication is answered and matches",
+                            "INFO replication succeeded, the reply matches",
                             "passwd = \"wrong word\"",
                             "WRONGPASS"),
                     Look.of(
                             "mysql",
                             3306,
                             LOGIN + "request = \"SELECT 1\"",
-                            "the query gives a row",
+                            "the query returned a row",
                             WRONG_LOGIN,
                             "Access denied for user 'look'"),
                     Look.of(
                             "pgsql",
                             5432,
                             LOGIN + "database = \"postgres\"",
-                            "the query gives a row",
+                            "the query returned a row",
                             LOGIN + "database = \"postgres\"; request = \"SELECT 1 WHERE 1 = 2\"",
-                            "the query gives no row"),
+                            "the query returned no rows"),
                     new Look(
                             "radius",
                             1812,
                             LOGIN + "secret = \"between us\"",
-                            "look is accepted",
+                            "Access-Accept for look",
                             WRONG_LOGIN + "secret = \"between us\"",
-                            "look is rejected",
+                            "Access-Reject for look",
                             "no answer"),
                     Look.of(
                             "sip",
@@ -211,7 +211,7 @@ class ServerKindsIT {
             awaitAll(lab, alice, "dead ones are out", Look::dead, false);
 
             String log = alice.log("ha-log");
-            assertTrue(log.contains("login of look"), log);
+            assertTrue(log.contains("login as look failed"), log);
             assertFalse(log.contains(SECRET) || log.contains("between us"), log);
         }
     }

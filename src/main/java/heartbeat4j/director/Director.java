@@ -252,7 +252,7 @@ public final class Director implements AutoCloseable {
         try {
             orders.read(now());
         } catch (IOException e) {
-            host.log().say(true, "orders of before are lost: " + e);
+            host.log().say(true, "cannot restore the saved weight overrides: " + e);
         }
         obey();
     }
@@ -320,7 +320,7 @@ public final class Director implements AutoCloseable {
                 .filter(one -> all || !one.risen())
                 .forEach(one -> host.log().say(one.worse(), one.text()));
         if (!all) {
-            host.log().say(false, good.size() + " services have servers");
+            host.log().say(false, good.size() + " virtual services are up");
         }
         news.stream()
                 .filter(one -> one.kind() == ServiceEvent.Kind.SERVICE)
@@ -348,7 +348,7 @@ public final class Director implements AutoCloseable {
         changed.forEach(
                 (name, its) -> {
                     if (!its.equals(before.get(name))) {
-                        host.log().say(false, name + " has been read anew");
+                        host.log().say(false, "reloaded " + name);
                         its.callback().ifPresent(c -> commands.run(c, List.of(name)));
                     }
                 });
@@ -461,7 +461,7 @@ public final class Director implements AutoCloseable {
     private void ordered(List<String> servers, String where) {
         for (String server : servers) {
             String what = orders.inWords(now(), server);
-            host.log().say(false, what + ", an operator says" + where);
+            host.log().say(false, what + " by operator command" + where);
         }
         obey();
         disk.keep(orders, orders.kept(now()));
@@ -485,7 +485,7 @@ public final class Director implements AutoCloseable {
                 () -> {
                     List<String> news = orders.hear(now(), words);
                     if (!news.isEmpty()) {
-                        ordered(news, " at " + node);
+                        ordered(news, " on " + node);
                     }
                 });
     }
@@ -599,7 +599,7 @@ public final class Director implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (java.util.concurrent.ExecutionException
                 | java.util.concurrent.TimeoutException e) {
-            host.log().say(true, "the load balancer does not end: " + e);
+            host.log().say(true, "the load balancer did not shut down cleanly: " + e);
         }
         commands.close();
         mails.close();

@@ -110,7 +110,9 @@ final class EmailAlerts implements AutoCloseable {
             told.put(seat, now);
             String why = verdicts.streak(server).map(it -> ": " + it.last()).orElse("");
             waiting.computeIfAbsent(service.alerts(), _ -> new ArrayList<>())
-                    .add(server.endpoint() + " is still out of " + service.virtual() + why);
+                    .add(
+                            "real server %s of %s is still down%s"
+                                    .formatted(server.endpoint(), service.virtual(), why));
         }
         return seat;
     }
@@ -118,7 +120,11 @@ final class EmailAlerts implements AutoCloseable {
     private void send(AlertSettings alerts, List<String> lines) {
         senders.removeIf(thread -> !thread.isAlive());
         if (senders.size() >= SENDERS_MAX) {
-            log.say(true, "a mail of " + lines.size() + " lines is not sent: others wait");
+            log.say(
+                    true,
+                    "email alert of "
+                            + lines.size()
+                            + " lines dropped: too many deliveries in progress");
             return;
         }
         String more = lines.size() == 1 ? "" : " (and " + (lines.size() - 1) + " more)";
@@ -135,7 +141,7 @@ final class EmailAlerts implements AutoCloseable {
                                     } catch (IOException e) {
                                         log.say(
                                                 true,
-                                                "a mail is not sent: "
+                                                "cannot send email alert: "
                                                         + CheckResult.shown(ProbeRunner.words(e)));
                                     }
                                 }));

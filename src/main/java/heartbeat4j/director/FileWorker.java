@@ -95,7 +95,8 @@ final class FileWorker implements AutoCloseable {
                     try {
                         orders.write(lines);
                     } catch (IOException e) {
-                        host.log().say(true, "orders end with this daemon: " + e);
+                        host.log()
+                                .say(true, "cannot save weight overrides for the next start: " + e);
                     }
                 });
     }

@@ -127,7 +127,7 @@ final class Mailer {
 
     private static void need(SMTPClient client, boolean accepted) throws IOException {
         if (!accepted) {
-            throw new IOException("the mail server says " + client.getReplyString().strip());
+            throw new IOException("the mail server replied: " + client.getReplyString().strip());
         }
     }
 
@@ -138,7 +138,7 @@ final class Mailer {
 
     private void byProgram(String mail) throws IOException {
         if (!Files.isExecutable(program)) {
-            throw new IOException("there is no " + program);
+            throw new IOException(program + " is missing or not executable");
         }
         Process process =
                 new ProcessBuilder(program.toString(), "-t", "-i")
@@ -150,7 +150,8 @@ final class Mailer {
         }
         try {
             if (!process.waitFor(ANSWER_MAX.toSeconds(), TimeUnit.SECONDS)) {
-                throw new IOException(program + " does not end");
+                throw new IOException(
+                        program + " timed out after " + ANSWER_MAX.toSeconds() + " s");
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -158,7 +159,7 @@ final class Mailer {
             process.destroy();
         }
         if (process.exitValue() != 0) {
-            throw new IOException(program + " ends with exit code " + process.exitValue());
+            throw new IOException(program + " failed with exit code " + process.exitValue());
         }
     }
 }

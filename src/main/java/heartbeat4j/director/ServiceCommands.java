@@ -101,7 +101,7 @@ final class ServiceCommands implements AutoCloseable {
             }
             ProgramRunner.Ended ended = programs.run(command, arguments, COMMAND_MAX);
             if (!ended.succeeded()) {
-                log.say(true, "command " + command + ": " + ended.words());
+                log.say(true, "command " + command + " failed: " + ended.words());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

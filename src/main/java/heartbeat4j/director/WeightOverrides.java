@@ -120,10 +120,10 @@ final class WeightOverrides {
     String inWords(Moment now, String server) {
         WeightOverride order = now(now).get(server);
         return order == null
-                ? server + " has its weight in the file"
+                ? server + " was reset to its configured weight"
                 : order.drains()
-                        ? server + " is drained"
-                        : server + " has weight " + order.weight();
+                        ? server + " was drained"
+                        : server + " was set to weight " + order.weight();
     }
 
     private boolean hear(Moment now, String line, long seconds) {

@@ -24,7 +24,7 @@ final class Failures {
                     new LinkFailure(
                             Kind.PORT_IN_USE,
                             where,
-                            "another program has the port (see: ss -lnup sport = :"
+                            "another program is using the port (see: ss -lnup sport = :"
                                     + medium.port()
                                     + "); stop it, or set another udpport in ha.cf on all nodes");
             case NO_PERMISSION ->
@@ -37,7 +37,7 @@ final class Failures {
             case INTERFACE_DOWN -> interfaceDown(medium.interfaceName());
             case NO_ADDRESS -> noAddress(medium);
             case NO_BROADCAST_ADDRESS, UNKNOWN_HOST, SENDING_FAILS, OTHER ->
-                    new LinkFailure(Kind.OTHER, where, "it is tried again until it works");
+                    new LinkFailure(Kind.OTHER, where, "retrying");
         };
     }
 
@@ -46,9 +46,9 @@ final class Failures {
         boolean refused = words.toLowerCase(Locale.ROOT).contains("not permitted");
         return new LinkFailure(
                 Kind.SENDING_FAILS,
-                "sending to " + target + " over " + medium.interfaceName() + " fails: " + words,
+                "cannot send to " + target + " on " + medium.interfaceName() + ": " + words,
                 refused
-                        ? "let udp port " + medium.port() + " pass the firewall of this machine"
+                        ? "allow UDP port " + medium.port() + " in this host's firewall"
                         : "check address, route and cable (ip -4 route get " + target + ")");
     }
 
@@ -60,7 +60,7 @@ final class Failures {
                         Kind.NO_PERMISSION,
                         cause,
                         "start heartbeat as root, or with the capability CAP_NET_RAW")
-                : new LinkFailure(Kind.OTHER, cause, "it is tried again until it works");
+                : new LinkFailure(Kind.OTHER, cause, "retrying");
     }
 
     static LinkFailure ofPing(Exception problem, String address) {
@@ -68,24 +68,24 @@ final class Failures {
         boolean refused = words.toLowerCase(Locale.ROOT).contains("not permitted");
         return new LinkFailure(
                 Kind.SENDING_FAILS,
-                "a ping to " + address + " cannot be sent: " + words,
+                "cannot ping " + address + ": " + words,
                 refused
-                        ? "let ICMP echo requests pass the firewall of this machine"
+                        ? "allow ICMP echo requests in this host's firewall"
                         : "check address and route (ip route get " + address + ")");
     }
 
     static LinkFailure unknownHost(String line, String reason) {
         return new LinkFailure(
                 Kind.UNKNOWN_HOST,
-                "the host of \"" + line + "\" cannot be resolved: " + reason,
-                "put it into /etc/hosts, or write its address in ha.cf");
+                "cannot resolve the host name in \"" + line + "\": " + reason,
+                "add it to /etc/hosts, or use its IP address in ha.cf");
     }
 
     static LinkFailure noInterface(String name) {
         return new LinkFailure(
                 Kind.NO_INTERFACE,
                 "interface " + name + " does not exist",
-                "correct ha.cf (see: ip link), or bring the interface up; it is watched for");
+                "correct ha.cf (see: ip link), or create the interface; retrying");
     }
 
     static LinkFailure interfaceDown(String name) {
@@ -100,7 +100,7 @@ final class Failures {
         return new LinkFailure(
                 Kind.NO_ADDRESS,
                 "interface " + medium.interfaceName() + " has no IPv" + version + " address",
-                "give it one (ip addr add ADDRESS/BITS brd + dev " + medium.interfaceName() + ")");
+                "add one (ip addr add ADDRESS/BITS brd + dev " + medium.interfaceName() + ")");
     }
 
     private static Kind kind(String words) {

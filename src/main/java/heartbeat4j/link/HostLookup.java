@@ -78,7 +78,14 @@ final class HostLookup {
                     .filter(wanted::isInstance)
                     .findFirst()
                     .<Answer>map(Answer.Found::new)
-                    .orElseGet(() -> new Answer.Unknown("it has no " + family + " address"));
+                    .orElseGet(
+                            () ->
+                                    new Answer.Unknown(
+                                            "no "
+                                                    + (wanted == Inet6Address.class
+                                                            ? "IPv6"
+                                                            : "IPv4")
+                                                    + " address"));
         } catch (UnknownHostException e) {
             return new Answer.Unknown("" + e.getMessage());
         }

@@ -116,7 +116,7 @@ final class Routing {
         return new LinkException(
                 Kind.NO_BROADCAST_ADDRESS,
                 "interface " + name + " has no broadcast address",
-                "remove its address and add it with one (ip addr add ADDRESS/BITS brd + dev "
+                "add the address again with one (ip addr add ADDRESS/BITS brd + dev "
                         + name
                         + "), or use ucast or mcast in ha.cf");
     }

@@ -80,7 +80,7 @@ final class BodyReader {
         }
         long seconds = map.requiredDecimal("h4j_lease");
         if (seconds < 1 || seconds > AddressLease.SECONDS_MAX) {
-            map.fail("h4j_lease=" + seconds + " is no lease");
+            map.fail("h4j_lease=" + seconds + " is out of range");
             return OptionalInt.empty();
         }
         return OptionalInt.of((int) seconds);
@@ -131,7 +131,7 @@ final class BodyReader {
         String to = map.required("to");
         long left = map.requiredHex("millis");
         if (!NodeName.isValid(to) || left < 0) {
-            map.fail("to or millis cannot be understood");
+            map.fail("to or millis is malformed");
             return new Body.Custom("h4j_move");
         }
         return new Body.MoveRequest(

@@ -19,7 +19,7 @@ final class ClassicReader extends FieldReader {
         }
         byte lineEnd = Levels.lineEnd(depth);
         if (!isMark('>', from, to, lineEnd)) {
-            return fail("a classic message begins with >>>");
+            return fail("a classic message must begin with >>>");
         }
         List<Field> fields = new ArrayList<>();
         int at = from + Encoding.MARK_BYTES;
@@ -57,7 +57,7 @@ final class ClassicReader extends FieldReader {
         String name = name(nameStart, equals);
         char digit = typed ? (char) bytes[from + 1] : '0';
         if (typed && digit == '0') {
-            fail("field " + name + ": type 0 is written without a prefix");
+            fail("field " + name + ": type 0 must not have a prefix");
         }
         return new Field(name, value(digit, name, equals + 1, to, depth));
     }
@@ -82,7 +82,7 @@ final class ClassicReader extends FieldReader {
     private Field.Text plain(String name, int from, int to, int depth) {
         String text = text(name, from, to).text();
         if (depth > 0 && text.chars().anyMatch(Levels::isReserved)) {
-            fail("field " + name + ": the line end of another level in a text");
+            fail("field " + name + ": text contains a reserved delimiter byte");
         }
         return new Field.Text(text.replace((char) Levels.TEXT_NEWLINE, '\n'));
     }

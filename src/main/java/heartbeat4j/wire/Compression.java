@@ -43,7 +43,7 @@ public enum Compression {
                 }) {
             stream.write(bytes);
         } catch (IOException e) {
-            throw new UncheckedIOException("memory cannot fail", e);
+            throw new UncheckedIOException("in-memory compression failed", e);
         }
         return compressed.toByteArray();
     }

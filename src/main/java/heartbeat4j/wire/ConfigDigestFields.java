@@ -79,7 +79,7 @@ final class ConfigDigestFields {
         String text = map.required(name);
         List<String> words = text.isEmpty() ? List.of() : List.of(text.split(" ", -1));
         if (words.size() > most || !words.stream().allMatch(w -> word.matcher(w).matches())) {
-            map.fail(name + " cannot be understood");
+            map.fail(name + " is malformed");
             return List.of();
         }
         return words;

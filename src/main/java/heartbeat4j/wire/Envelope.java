@@ -31,7 +31,7 @@ public sealed interface Envelope {
         if (Encoding.CLASSIC.startsAt(packet, 0, packet.length)) {
             return openClassic(packet);
         }
-        return new Rejected("no Heartbeat packet: it begins with neither ### nor >>>");
+        return new Rejected("not a Heartbeat packet: it begins with neither ### nor >>>");
     }
 
     private static Envelope openNetstring(byte[] packet) {

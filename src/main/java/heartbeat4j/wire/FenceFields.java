@@ -63,7 +63,7 @@ final class FenceFields {
             row(words.subList(i, i + ROW)).ifPresent(rows::add);
         }
         if (!flags || rows.size() != words.size() / ROW) {
-            map.fail(NAME + " cannot be understood");
+            map.fail(NAME + " is malformed");
             return FencingState.NONE;
         }
         return new FencingState(

@@ -89,7 +89,7 @@ final class FieldMap {
             case null -> Optional.empty();
             case Field.Text(String text) -> Optional.of(text);
             case Field.Binary _, Field.Struct _, Field.TextList _, Field.Compressed _ -> {
-                fail(name + " is not a text");
+                fail(name + " is not a text field");
                 yield Optional.empty();
             }
         };

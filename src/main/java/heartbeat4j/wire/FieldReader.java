@@ -49,7 +49,7 @@ abstract sealed class FieldReader permits NetstringReader, ClassicReader {
     final Field.Text text(String name, int from, int to) {
         String text = LosslessUtf8.decode(bytes, from, to);
         if (text.indexOf(0) >= 0) {
-            fail("field " + name + ": NUL in a text");
+            fail("field " + name + ": text contains a NUL byte");
         }
         return new Field.Text(text);
     }

@@ -68,7 +68,7 @@ final class HealthFields {
         long millis = stops ? map.requiredHex("h4j_stops") : 1;
         boolean known = 0 <= health && health <= HealthReport.HEALTH_MAX;
         if (!known || millis < 1 || millis > MILLIS_MAX) {
-            map.fail("h4j_health or h4j_stops cannot be understood");
+            map.fail("h4j_health or h4j_stops is out of range");
             return HealthReport.WELL;
         }
         Optional<Duration> patience =
@@ -97,7 +97,7 @@ final class HealthFields {
         boolean whole =
                 1 + 2 * named.size() == words.length && named.size() <= HealthPenalty.NAMED_MAX;
         if (others.isEmpty() || !whole) {
-            map.fail("h4j_points cannot be understood");
+            map.fail("h4j_points is malformed");
             return HealthPenalty.NONE;
         }
         return new HealthPenalty(others.getAsInt(), named);

@@ -17,7 +17,7 @@ final class NetstringReader extends FieldReader {
             return fail("structs nested deeper than " + Limits.DEPTH_MAX);
         }
         if (!Encoding.NETSTRING.startsAt(bytes, from, to)) {
-            return fail("a netstring message begins with ###");
+            return fail("a netstring message must begin with ###");
         }
         List<Field> fields = new ArrayList<>();
         Netstrings items = new Netstrings(bytes, from + Encoding.MARK_BYTES, to);

@@ -103,7 +103,7 @@ final class OwnershipFields {
                         : rows(map.required("h4j_groups"), GROUP_WORDS, OwnershipFields::word);
         boolean bounded = echoes.size() <= NODES_MAX && words.size() <= OwnershipReport.WORDS_MAX;
         if (patience <= 0 || !bounded || !whole(echoes) || !whole(words)) {
-            map.fail("h4j_patience, h4j_echo or h4j_groups cannot be understood");
+            map.fail("h4j_patience, h4j_echo or h4j_groups is malformed");
             return Optional.empty();
         }
         return Optional.of(
@@ -121,7 +121,7 @@ final class OwnershipFields {
         List<Optional<OwnershipReport.Run>> runs =
                 rows(map.required("h4j_short"), GROUP_WORDS, OwnershipFields::run);
         if (runs.size() > OwnershipReport.WORDS_MAX || !whole(runs)) {
-            map.fail("h4j_short cannot be understood");
+            map.fail("h4j_short is malformed");
             return Optional.empty();
         }
         return Optional.of(

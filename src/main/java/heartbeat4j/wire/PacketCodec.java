@@ -28,7 +28,7 @@ public final class PacketCodec {
         }
         Optional<Encoding> encoding = Encoding.of(body);
         if (encoding.isEmpty()) {
-            return new Decoded.Rejected<>("it begins with neither ### nor >>>");
+            return new Decoded.Rejected<>("the message begins with neither ### nor >>>");
         }
         return switch (encoding.get()) {
             case NETSTRING -> new NetstringReader(body).read(Encoding.NETSTRING);
@@ -54,7 +54,7 @@ public final class PacketCodec {
         Optional<Compression> compression = word.flatMap(Compression::parse);
         if (compression.isEmpty()) {
             return new Decoded.Rejected<>(
-                    ALGORITHM + " is " + word.orElse("missing") + "; known are zlib and bz2");
+                    ALGORITHM + " is " + word.orElse("missing") + "; expected zlib or bz2");
         }
         return compression
                 .get()
@@ -161,7 +161,7 @@ public final class PacketCodec {
                 : new Encoded.Refused(
                         "a message of "
                                 + body.length
-                                + " bytes does not fit into a UDP packet, which takes "
+                                + " bytes does not fit into a UDP packet; the limit is "
                                 + bytesMax);
     }
 

@@ -55,7 +55,7 @@ final class Sendable {
     }
 
     private static String unfit(String name, String text) {
-        return "field " + name + " holds what cannot be sent: \"" + printable(text) + "\"";
+        return "field " + name + " has a value that cannot be sent: \"" + printable(text) + "\"";
     }
 
     private String listProblem(String name, List<String> texts, int depth) {

@@ -86,8 +86,9 @@ public class ServerHealthTrackerTest {
         assertEquals("11:5 12:0", shared());
         assertEquals(
                 List.of(
-                        "198.51.100.11:80 is in 192.0.2.100:80 tcp: HTTP 200 after 3 ms",
-                        "service 192.0.2.100:80 tcp has servers"),
+                        "real server 198.51.100.11:80 of 192.0.2.100:80 tcp is up:"
+                                + " HTTP 200 after 3 ms",
+                        "service 192.0.2.100:80 tcp is up"),
                 news);
     }
 
@@ -101,7 +102,8 @@ public class ServerHealthTrackerTest {
 
         assertEquals(
                 List.of(
-                        "198.51.100.11:80 is out of 192.0.2.100:80 tcp: HTTP 500 after 12 ms,"
+                        "real server 198.51.100.11:80 of 192.0.2.100:80 tcp is down:"
+                                + " HTTP 500 after 12 ms,"
                                 + " 2 of 2 failures"),
                 answered(0, BAD));
         assertEquals("12:3", shared());
@@ -137,7 +139,8 @@ public class ServerHealthTrackerTest {
 
         assertEquals("12:0 -> 99", shared());
         assertEquals(
-                "service 192.0.2.100:80 tcp has no server; new connections go to 198.51.100.99:80"
+                "service 192.0.2.100:80 tcp has no available real server;"
+                        + " new connections go to 198.51.100.99:80"
                         + " masq",
                 news.getLast());
         answered(1, GOOD);

@@ -47,7 +47,7 @@ class PassiveHealthCheckTest {
 
         isRefused(1);
 
-        assertEquals(List.of("1: 3 clients in a row were refused"), dead);
+        assertEquals(List.of("1: 3 consecutive client connections were refused"), dead);
     }
 
     @Test
@@ -74,7 +74,7 @@ class PassiveHealthCheckTest {
 
         pass(1);
 
-        assertEquals(List.of("1: 3 clients in a row got no answer"), dead);
+        assertEquals(List.of("1: 3 consecutive client connections timed out"), dead);
     }
 
     @Test

@@ -121,7 +121,7 @@ class CheckSupervisorTest {
     @ValueSource(
             strings = {
                 "echo no class >&2; exit 1 # exit code 1: no class",
-                "echo other; exec sleep 60 # another version",
+                "echo other; exec sleep 60 # version mismatch",
                 "printf 'HBC\\001'; exec sleep 60 # no response for"
             })
     void processThatCannotWorkIsRestartedAndFailsNoServer(String script) throws Exception {

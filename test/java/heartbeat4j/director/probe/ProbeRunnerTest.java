@@ -421,7 +421,7 @@ class ProbeRunnerTest {
                 tls(directory).getServerSocketFactory().createServerSocket(0, 5, LOCAL)) {
             assertLinesMatch(List.of(tooLong), List.of(login(server, "imaps", "* OK", "x")));
             assertLinesMatch(List.of(tooLong), List.of(login(server, "pops", "+OK", "x")));
-            assertEquals("a is logged in", login(server, "pops", "+OK~+OK~+OK~+OK~", ""));
+            assertEquals("logged in as a", login(server, "pops", "+OK~+OK~+OK~+OK~", ""));
             // The library hides the cause; without the limit the result is "no answer".
             assertLinesMatch(
                     List.of("LDAP connection has been closed|" + tooLong),

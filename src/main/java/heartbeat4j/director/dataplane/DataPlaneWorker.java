@@ -162,7 +162,7 @@ public final class DataPlaneWorker implements AutoCloseable {
                 () -> {
                     List<TrafficDistribution> latest = configure();
                     if (!files.containsKey(name)) {
-                        return Optional.of(name + " is not used");
+                        return Optional.of(name + " is not loaded");
                     }
                     if (active.put(name, services(name)) == null) {
                         plane.activate(name);

@@ -69,10 +69,10 @@ public final class ForwardingSysctls {
                             before.putIfAbsent(name, now);
                             keep(before);
                             Files.writeString(sysctls.resolve(name), value);
-                            log.accept("%s is %s now (was %s)".formatted(name, value, now));
+                            log.accept("set sysctl %s to %s (was %s)".formatted(name, value, now));
                         }
                     } catch (IOException e) {
-                        failures.add("%s cannot be set to %s: %s".formatted(name, value, e));
+                        failures.add("cannot set sysctl %s to %s: %s".formatted(name, value, e));
                     }
                 });
         return failures;
@@ -90,15 +90,15 @@ public final class ForwardingSysctls {
                         (name, value) -> {
                             try {
                                 Files.writeString(sysctls.resolve(name), value);
-                                log.accept("%s is %s again".formatted(name, value));
+                                log.accept("restored sysctl %s to %s".formatted(name, value));
                             } catch (IOException e) {
-                                log.accept("%s stays as it is: %s".formatted(name, e));
+                                log.accept("cannot restore sysctl %s: %s".formatted(name, e));
                             }
                         });
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            log.accept(file + " cannot be removed: " + e);
+            log.accept("cannot remove " + file + ": " + e);
         }
     }
 
@@ -120,7 +120,7 @@ public final class ForwardingSysctls {
                 }
             }
         } catch (IOException e) {
-            log.accept(file + " cannot be read: " + e);
+            log.accept("cannot read " + file + ": " + e);
         }
         return before;
     }

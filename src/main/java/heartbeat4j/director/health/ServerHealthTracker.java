@@ -130,7 +130,7 @@ public final class ServerHealthTracker {
         List<ServiceEvent> news = new ArrayList<>();
         for (Place place : places.getOrDefault(agent, List.of())) {
             String text =
-                    "%s in %s: its agent says \"%s\""
+                    "real server %s of %s: agent reports \"%s\""
                             .formatted(
                                     place.server().endpoint(),
                                     place.service().virtual(),
@@ -159,11 +159,11 @@ public final class ServerHealthTracker {
         }
         standings.put(seat, after);
         String text =
-                "%s is %s %s: %s"
+                "real server %s of %s is %s: %s"
                         .formatted(
                                 server.endpoint(),
-                                after == ServerState.IN ? "in" : "out of",
                                 service.virtual(),
+                                after == ServerState.IN ? "up" : "down",
                                 reason(streak, server));
         return Optional.of(
                 new ServiceEvent(
@@ -302,12 +302,15 @@ public final class ServerHealthTracker {
     }
 
     private static ServiceEvent serviceNews(VirtualService service, boolean up, int weight) {
-        String left = weight == 0 ? "has no server" : "has too few servers";
+        String left = weight == 0 ? "has no available real server" : "is below its quorum";
         String resort =
                 service.fallback()
                         .map(fallback -> "new connections go to " + fallback)
-                        .orElse(weight == 0 ? "new connections are refused" : "they go on");
-        String text = up ? "has servers" : left + "; " + resort;
+                        .orElse(
+                                weight == 0
+                                        ? "new connections are refused"
+                                        : "the remaining servers stay in use");
+        String text = up ? "is up" : left + "; " + resort;
         return new ServiceEvent(
                 service,
                 ServiceEvent.Kind.SERVICE,

@@ -10,7 +10,7 @@ import heartbeat4j.director.model.CheckResult;
  * @param at when the last result arrived
  */
 public record Streak(CheckResult last, int count, Moment at) {
-    /** The count saturates here; no threshold is higher. */
+    /** The count saturates here, far above any practical rise or fall threshold. */
     static final int COUNT_MAX = 1_000_000;
 
     static Streak first(CheckResult answer, Moment at) {

@@ -66,7 +66,7 @@ public final class NftProcess implements AutoCloseable {
                 Files.delete(file);
             }
         } catch (IOException e) {
-            return Optional.of("the rules cannot be written to a file: " + e);
+            return Optional.of("cannot write the rules to a temporary file: " + e);
         }
     }
 
@@ -81,7 +81,7 @@ public final class NftProcess implements AutoCloseable {
             return answer(nft.out());
         } catch (IOException e) {
             close();
-            return Optional.of("nft cannot be run: " + e.getMessage());
+            return Optional.of("cannot run nft: " + e.getMessage());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return Optional.of("interrupted");
@@ -103,7 +103,7 @@ public final class NftProcess implements AutoCloseable {
         } catch (IOException | java.io.UncheckedIOException _) {
             // The process has exited, which is reported below.
         }
-        out.add("nft has ended");
+        out.add("nft exited");
         out.add(MARKED);
     }
 
@@ -113,7 +113,7 @@ public final class NftProcess implements AutoCloseable {
             String line = out.poll(ANSWER_MAX.toSeconds(), TimeUnit.SECONDS);
             if (line == null) {
                 close();
-                return Optional.of("nft did not answer in " + ANSWER_MAX.toSeconds() + " s");
+                return Optional.of("nft timed out after " + ANSWER_MAX.toSeconds() + " s");
             }
             if (line.startsWith(MARKED)) {
                 return said.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", said));

@@ -61,7 +61,7 @@ public final class PassiveHealthCheck {
                 server.waiting.putIfAbsent(id, now);
             }
         } else if (server.waiting.remove(id) != null && ++server.refused >= FAILURES) {
-            report(mark, FAILURES + " clients in a row were refused");
+            report(mark, FAILURES + " consecutive client connections were refused");
         }
     }
 
@@ -88,7 +88,11 @@ public final class PassiveHealthCheck {
                 .filter(server -> silent(now, server.getValue()))
                 .map(Map.Entry::getKey)
                 .toList()
-                .forEach(mark -> report(mark, FAILURES + " clients in a row got no answer"));
+                .forEach(
+                        mark ->
+                                report(
+                                        mark,
+                                        FAILURES + " consecutive client connections timed out"));
     }
 
     private static boolean silent(Moment now, Server server) {

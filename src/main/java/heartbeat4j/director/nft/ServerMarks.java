@@ -129,7 +129,7 @@ final class ServerMarks {
         int wanted = Math.floorMod(service.hashCode() * 0x9E3779B9, ROWS);
         int above = rows.nextClearBit(wanted);
         int row = above < ROWS ? above : rows.nextClearBit(0);
-        check(row < ROWS, "all %d rows are taken", ROWS);
+        check(row < ROWS, "all %d rows of connection marks are in use", ROWS);
         rows.set(row);
         return FIRST + row * ROW;
     }

@@ -143,7 +143,7 @@ final class CheckProcess {
     private void read(Listener listener) {
         try (DataInputStream in = new DataInputStream(process.getInputStream())) {
             if (in.readInt() != CheckProtocol.GREETING) {
-                throw new IOException("it is of another version; run ha restart");
+                throw new IOException("version mismatch with the daemon; run ha restart");
             }
             ready = true;
             while (true) {
@@ -161,7 +161,7 @@ final class CheckProcess {
         writer.end(Duration.ZERO);
         try {
             if (!process.waitFor(EXIT_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
-                kill("it has closed its output");
+                kill("closed its output without exiting");
             }
             int code = process.waitFor();
             var _ = errorReader.join(EXIT_MAX);

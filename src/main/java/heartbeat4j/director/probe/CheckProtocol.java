@@ -70,7 +70,7 @@ final class CheckProtocol {
                 strings(out, it.trust().name(), it.trust().authorities().orElse(""));
             }
             case ServerCheck.Fixed _, ServerCheck.Program _, ServerCheck.Alternating _ ->
-                    throw new IllegalArgumentException(check + " is no network check");
+                    throw new IllegalArgumentException(check + " is not a network check");
         }
     }
 

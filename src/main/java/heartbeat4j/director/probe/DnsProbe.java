@@ -50,7 +50,7 @@ final class DnsProbe {
         }
         return Found.bad(
                 seen.isEmpty()
-                        ? "answer without a record"
+                        ? "the answer has no records"
                         : "answer %s does not match \"%s\""
                                 .formatted(String.join(", ", seen), talk.receive().orElse("")));
     }

@@ -20,11 +20,11 @@ final class FtpProbe {
             Account account = talk.account();
             if (!client.login(account.login(), account.password())) {
                 return Found.bad(
-                        "login of %s: %s"
+                        "login as %s failed: %s"
                                 .formatted(account.login(), client.getReplyString().strip()));
             }
             return talk.request().isEmpty()
-                    ? Found.good(account.login() + " is logged in")
+                    ? Found.good("logged in as " + account.login())
                     : file(talk, client, sockets);
         } finally {
             client.disconnect();
@@ -41,7 +41,7 @@ final class FtpProbe {
             String wanted = talk.receive().orElse("");
             return ReceiveSearch.find(wanted, file, sockets)
                     ? Found.good(
-                            talk.request() + " is there" + (wanted.isEmpty() ? "" : " and matches"))
+                            talk.request() + " exists" + (wanted.isEmpty() ? "" : " and matches"))
                     : Found.bad(
                             "%s does not match \"%s\""
                                     .formatted(talk.request(), FileText.decoded(wanted)));

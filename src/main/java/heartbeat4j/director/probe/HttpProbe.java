@@ -72,7 +72,7 @@ final class HttpProbe {
         try {
             return new HttpProbe(page, sockets).look();
         } catch (NoHttpResponseException _) {
-            return Found.bad("the server closes the connection without an answer");
+            return Found.bad("the server closed the connection without a response");
         }
     }
 
@@ -93,12 +93,12 @@ final class HttpProbe {
                 uri = next.get();
             }
         }
-        return Found.bad("more than " + REDIRECTS_MAX + " redirections");
+        return Found.bad("more than " + REDIRECTS_MAX + " redirects");
     }
 
     private static URI uri(String url) {
         Matcher parts = URL.matcher(url);
-        check(parts.matches(), "%s is no URL", url);
+        check(parts.matches(), "%s is not a URL", url);
         String path = escaped(parts.group(2)).replace("[", "%5B").replace("]", "%5D");
         return URI.create(parts.group(1) + path + escaped(parts.group(3)));
     }
@@ -120,7 +120,7 @@ final class HttpProbe {
 
     private Socket connected(URI uri) throws IOException {
         if (uri.getHost() == null && !byProxy(uri)) {
-            throw new IOException("no valid host name in the URL or redirection");
+            throw new IOException("no valid host name in the URL or redirect");
         }
         boolean secured = uri.getScheme().equals("https");
         int usual = secured ? 443 : 80;

@@ -46,9 +46,9 @@ final class MailProbe {
 
     private static Found found(boolean in, Account account, String reply) {
         return in
-                ? Found.good(account.login() + " is logged in")
+                ? Found.good("logged in as " + account.login())
                 : Found.bad(
-                        "login of %s: %s"
+                        "login as %s failed: %s"
                                 .formatted(
                                         account.login(),
                                         reply.replaceFirst("^[A-Z]{4} ", "").strip()));

@@ -48,7 +48,7 @@ public final class ProbeRunner implements AutoCloseable {
 
     private final ScheduledThreadPoolExecutor clock =
             new ScheduledThreadPoolExecutor(
-                    1, Thread.ofPlatform().daemon().name("look-limits").factory());
+                    1, Thread.ofPlatform().daemon().name("check-timeouts").factory());
 
     private final ProgramRunner programs;
     private final Consumer<LinkageError> broken;
@@ -77,7 +77,7 @@ public final class ProbeRunner implements AutoCloseable {
                         IDLE_SECONDS,
                         TimeUnit.SECONDS,
                         new SynchronousQueue<>(),
-                        Thread.ofPlatform().daemon().name("look-", 0).factory());
+                        Thread.ofPlatform().daemon().name("check-", 0).factory());
     }
 
     /** The result of a check, with the server's text unmodified. */
@@ -247,7 +247,7 @@ public final class ProbeRunner implements AutoCloseable {
             case SSLHandshakeException _ -> "TLS handshake failed: " + message;
             case SSLException _ -> "TLS error: " + message;
             case PortUnreachableException _ -> "connection refused";
-            case NoSuchFileException _ -> "there is no file " + message;
+            case NoSuchFileException _ -> "file not found: " + message;
             case ConnectException _ ->
                     message.isEmpty()
                                     || message.equals("ConnectException")
@@ -260,12 +260,12 @@ public final class ProbeRunner implements AutoCloseable {
 
     private Look look(ServerCheck check) {
         return switch (check) {
-            case Fixed(boolean good) -> _ -> new Found(good, "not looked at");
+            case Fixed(boolean good) -> _ -> new Found(good, "health check disabled");
             case ServerCheck.Ping ping -> _ -> ping(ping);
             case ServerCheck.Connect(Endpoint server, _) ->
                     sockets -> {
                         try (Socket _ = sockets.open(server)) {
-                            return Found.good("port " + server.port() + " answers");
+                            return Found.good("port " + server.port() + " is open");
                         }
                     };
             case ServerCheck.Program program -> _ -> program(program);
@@ -285,10 +285,10 @@ public final class ProbeRunner implements AutoCloseable {
         int millis = Math.clamp(ping.timeout().toMillis(), 1, Integer.MAX_VALUE);
         for (int i = 0; i < ping.attempts() && !Thread.currentThread().isInterrupted(); i++) {
             if (ping.host().isReachable(millis)) {
-                return Found.good("answers ping");
+                return Found.good("ping reply received");
             }
         }
-        return Found.bad("no answer to ping");
+        return Found.bad("no ping reply");
     }
 
     private Found program(ServerCheck.Program check) throws InterruptedException {

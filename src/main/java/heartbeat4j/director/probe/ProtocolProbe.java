@@ -43,7 +43,7 @@ final class ProtocolProbe {
             case SIP -> SipProbe.look(talk, sockets);
             case TLS -> TlsProbe.look(talk, sockets);
             case HTTP, HTTPS, HTTP_PROXY, NONE ->
-                    throw new IllegalStateException(talk.kind() + " is no talk");
+                    throw new IllegalStateException(talk.kind() + " has no protocol probe");
         };
     }
 

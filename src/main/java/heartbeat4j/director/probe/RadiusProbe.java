@@ -52,8 +52,8 @@ final class RadiusProbe {
                                                     new StringData(bytes(account.password()))),
                                             new NasIdentifier(new TextData("heartbeat4j")))));
             return switch (answer) {
-                case AccessAccept _ -> Found.good(account.login() + " is accepted");
-                case AccessReject _ -> Found.bad(account.login() + " is rejected");
+                case AccessAccept _ -> Found.good("Access-Accept for " + account.login());
+                case AccessReject _ -> Found.bad("Access-Reject for " + account.login());
                 default -> Found.bad("answer " + answer.getClass().getSimpleName());
             };
         }

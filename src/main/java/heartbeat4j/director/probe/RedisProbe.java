@@ -40,9 +40,11 @@ final class RedisProbe {
             String command = String.join(" ", words);
             return ReceiveSearch.find(wanted, SafeEncoder.encode(answer), sockets)
                     ? Found.good(
-                            command + " is answered" + (wanted.isEmpty() ? "" : " and matches"))
+                            command
+                                    + " succeeded"
+                                    + (wanted.isEmpty() ? "" : ", the reply matches"))
                     : Found.bad(
-                            "the answer to %s does not match \"%s\""
+                            "the reply to %s does not match \"%s\""
                                     .formatted(command, FileText.decoded(wanted)));
         }
     }

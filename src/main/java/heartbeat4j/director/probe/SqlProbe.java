@@ -49,8 +49,8 @@ final class SqlProbe {
             statement.setMaxRows(1);
             try (ResultSet rows = statement.executeQuery(query)) {
                 return rows.next()
-                        ? Found.good("the query gives a row")
-                        : Found.bad("the query gives no row");
+                        ? Found.good("the query returned a row")
+                        : Found.bad("the query returned no rows");
             }
         } catch (SQLException e) {
             String said = String.valueOf(e.getMessage()).replaceAll(FRAME, "");

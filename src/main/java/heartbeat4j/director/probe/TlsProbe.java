@@ -20,7 +20,7 @@ final class TlsProbe {
             SSLSession session = socket.getSession();
             X509Certificate own = (X509Certificate) session.getPeerCertificates()[0];
             LocalDate end = LocalDate.ofInstant(own.getNotAfter().toInstant(), ZoneOffset.UTC);
-            return Found.good(session.getProtocol() + ", certificate until " + end);
+            return Found.good(session.getProtocol() + ", certificate expires " + end);
         }
     }
 }
