@@ -72,7 +72,7 @@ class FenceAgentTest {
         FenceResult result = run("grep pass >&2; exit 1", Map.of("password", "s3cret"), true);
 
         assertEquals(
-                new FenceResult(Verdict.BAD, folder + "/agent ended with code 1: password=***"),
+                new FenceResult(Verdict.BAD, folder + "/agent exited with code 1: password=***"),
                 result);
         assertFalse(Files.exists(folder.resolve("debug")));
     }

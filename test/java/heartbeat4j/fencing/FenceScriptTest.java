@@ -78,10 +78,10 @@ class FenceScriptTest {
         FenceResult result = reset();
 
         assertEquals(Verdict.BAD, result.verdict());
-        assertEquals(script + " ended with code 3: no route to the socket", result.reason());
+        assertEquals(script + " exited with code 3: no route to the socket", result.reason());
 
         install("echo the socket says no; exit 1", "rwxr-xr-x");
-        assertEquals(script + " ended with code 1: the socket says no", reset().reason());
+        assertEquals(script + " exited with code 1: the socket says no", reset().reason());
     }
 
     @Test
@@ -92,7 +92,7 @@ class FenceScriptTest {
         FenceResult result = begin(Duration.ofSeconds(2)).get(120, TimeUnit.SECONDS);
 
         assertEquals(Verdict.BAD, result.verdict());
-        assertTrue(result.reason().contains("was killed at its time limit"), result.reason());
+        assertTrue(result.reason().contains("timed out and was killed"), result.reason());
         assertFalse(isAtWork(Long.parseLong(Files.readString(child).strip())));
     }
 
@@ -121,7 +121,7 @@ class FenceScriptTest {
         install("exit 0", "rw-r--r--");
         assertTrue(FenceScript.look(script).reason().endsWith("is not executable"));
         install("exit 0", "rwxr-xrwx");
-        assertTrue(FenceScript.look(script).reason().endsWith("can be written by everybody"));
+        assertTrue(FenceScript.look(script).reason().endsWith("is world-writable"));
         install("exit 0", "rwxr-xr-x");
         assertEquals(Verdict.OK, FenceScript.look(script).verdict());
     }

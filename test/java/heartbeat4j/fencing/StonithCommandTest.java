@@ -90,7 +90,8 @@ class StonithCommandTest {
 
         assertEquals(
                 new FenceResult(
-                        Verdict.BAD, "the device failed to reset it: cannot reach 198.51.100.9"),
+                        Verdict.BAD,
+                        "the device failed to reset the node: cannot reach 198.51.100.9"),
                 reset());
     }
 

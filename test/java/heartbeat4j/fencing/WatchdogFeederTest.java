@@ -58,7 +58,7 @@ class WatchdogFeederTest {
         Path device = Files.createFile(directory.resolve("watchdog"));
 
         assertEquals(
-                Optional.of(new Event.WatchdogFailed(device + " is no watchdog device")),
+                Optional.of(new Event.WatchdogFailed(device + " is not a watchdog device")),
                 feed(device, 99));
     }
 }

@@ -56,7 +56,7 @@ class WatchdogTest {
 
         var limit = assertInstanceOf(Watchdog.Limit.Unchanged.class, watchdog.limit(10));
 
-        assertTrue(limit.reason().contains("is no watchdog device"), limit.reason());
+        assertTrue(limit.reason().contains("is not a watchdog device"), limit.reason());
         watchdog.close();
     }
 

@@ -159,17 +159,17 @@ class HealthCheckSchedulerTest {
     void aFileIsBadWhenItSaysSomethingElseThanZero() throws Exception {
         Path file = folder.resolve("flag");
         keep(watch("flag", new Probe.File(file.toString(), SOON)));
-        assertEquals(new Told("flag", true, "there is no " + file), next());
+        assertEquals(new Told("flag", true, file + " does not exist"), next());
 
         Files.writeString(file, "maintenance\nuntil noon\n");
-        assertEquals(file + " says maintenance", next(it -> !it.good()).words());
+        assertEquals(file + " contains maintenance", next(it -> !it.good()).words());
 
         Files.writeString(file, "0\n");
-        await(new Told("flag", true, file + " says 0"));
+        await(new Told("flag", true, file + " contains 0"));
 
         Files.delete(file);
         Files.createDirectory(file);
-        await(new Told("flag", false, file + " is no regular file"));
+        await(new Told("flag", false, file + " is not a regular file"));
     }
 
     @Test
@@ -178,15 +178,16 @@ class HealthCheckSchedulerTest {
         Files.copy(Path.of("/bin/sleep").toRealPath(), program);
         assertTrue(program.toFile().setExecutable(true));
         keep(watch("two", new Probe.Program("hb-watched", 2, SOON)));
-        assertEquals(new Told("two", false, "no process hb-watched runs"), next());
+        assertEquals(new Told("two", false, "no process hb-watched is running"), next());
 
         Process first = new ProcessBuilder(program.toString(), "100000").start();
         Process second = new ProcessBuilder(program.toString(), "100000").start();
         try {
-            assertEquals("hb-watched runs", next(Told::good).words());
+            assertEquals("hb-watched is running", next(Told::good).words());
 
             first.destroyForcibly().waitFor();
-            assertEquals("1 of 2 processes hb-watched run", next(it -> !it.good()).words());
+            assertEquals(
+                    "only 1 of 2 hb-watched processes are running", next(it -> !it.good()).words());
         } finally {
             first.destroyForcibly();
             second.destroyForcibly();

@@ -41,12 +41,12 @@ class InterfaceMonitorTest {
 
     @Test
     void atTheFirstLookALinkIsAsItIs() {
-        answers(true, "eth1 has its carrier");
+        answers(true, "eth1 has carrier");
         assertEquals(
                 new HealthProbe.Answer(false, "eth2 has no carrier"), watch.answer(now, "eth2"));
         assertEquals(new HealthProbe.Answer(false, "eth3 is set down"), watch.answer(now, "eth3"));
         assertEquals(
-                new HealthProbe.Answer(false, "there is no interface eth9"),
+                new HealthProbe.Answer(false, "interface eth9 does not exist"),
                 watch.answer(now, "eth9"));
     }
 
@@ -57,9 +57,9 @@ class InterfaceMonitorTest {
 
         watch.is(now, GOOD);
         after(1.9);
-        answers(false, "eth1 has its carrier back, not yet for 2 s");
+        answers(false, "eth1 regained carrier less than 2 s ago");
         after(0.1);
-        answers(true, "eth1 has its carrier");
+        answers(true, "eth1 has carrier");
     }
 
     /** A host that boots, or a card that was plugged in: nothing flaps. */
@@ -69,10 +69,8 @@ class InterfaceMonitorTest {
         watch.is(now, state(6, "eth4", true, false));
         watch.is(now, state(6, "eth4", true, true));
 
-        assertEquals(
-                new HealthProbe.Answer(true, "eth2 has its carrier"), watch.answer(now, "eth2"));
-        assertEquals(
-                new HealthProbe.Answer(true, "eth4 has its carrier"), watch.answer(now, "eth4"));
+        assertEquals(new HealthProbe.Answer(true, "eth2 has carrier"), watch.answer(now, "eth2"));
+        assertEquals(new HealthProbe.Answer(true, "eth4 has carrier"), watch.answer(now, "eth4"));
     }
 
     @Test
@@ -82,12 +80,12 @@ class InterfaceMonitorTest {
             after(0.5);
             watch.is(now, GOOD);
             after(1.5);
-            answers(false, "eth1 has its carrier back, not yet for 2 s");
+            answers(false, "eth1 regained carrier less than 2 s ago");
         }
         // Told again that all is well, it does not begin anew.
         watch.is(now, GOOD);
         after(0.5);
-        answers(true, "eth1 has its carrier");
+        answers(true, "eth1 has carrier");
     }
 
     @Test
@@ -95,7 +93,7 @@ class InterfaceMonitorTest {
         watch.gone(GOOD);
         watch.is(now, state(3, "wan0", true, true));
 
-        answers(false, "there is no interface eth1");
+        answers(false, "interface eth1 does not exist");
     }
 
     @Test
@@ -105,14 +103,14 @@ class InterfaceMonitorTest {
 
         watch.gone(GOOD);
 
-        answers(true, "eth1 has its carrier");
+        answers(true, "eth1 has carrier");
     }
 
     @Test
     void whatIsNotThereAtAFurtherLookIsMissing() {
         watch.all(now, List.of());
 
-        answers(false, "there is no interface eth1");
+        answers(false, "interface eth1 does not exist");
     }
 
     @Test
@@ -123,8 +121,7 @@ class InterfaceMonitorTest {
                         3, "eth1", List.of("enp3s0"), Optional.empty(), true, true, false, ""));
 
         assertEquals(
-                new HealthProbe.Answer(true, "enp3s0 has its carrier"),
-                watch.answer(now, "enp3s0"));
-        answers(true, "eth1 has its carrier");
+                new HealthProbe.Answer(true, "enp3s0 has carrier"), watch.answer(now, "enp3s0"));
+        answers(true, "eth1 has carrier");
     }
 }

@@ -295,7 +295,7 @@ class JournalTest {
         }
 
         List<String> lines = Files.readAllLines(logfile());
-        String told = "WARN: The system log takes no lines for now; what it misses is counted";
+        String told = "WARN: The system log is blocked; dropping and counting its lines";
         assertEquals(1, lines.stream().filter(line -> line.endsWith(told)).count());
         assertEquals(AsyncSink.LINES_MAX * 2 + 2, lines.size());
     }

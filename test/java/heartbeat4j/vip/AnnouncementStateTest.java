@@ -60,7 +60,7 @@ class AnnouncementStateTest {
     @Test
     void whoSendsElsewhereOrIsSilentNeedsAttention() throws Exception {
         announcedAndChecked(new NeighbourCheck.Answer.Misdirected());
-        assertEquals("announced 1x, not confirmed: 198.51.100.254 sends elsewhere", says());
+        assertEquals("announced 1x, not confirmed: 198.51.100.254 sends to another host", says());
         assertTrue(address.view().attention());
 
         announcedAndChecked(new NeighbourCheck.Answer.Silent());
@@ -122,7 +122,7 @@ class AnnouncementStateTest {
 
         assertTrue(address.rival("02:00:5e:00:53:01"));
         assertFalse(address.rival("02:00:5e:00:53:01"));
-        assertEquals("02:00:5e:00:53:01 answers for it too", says());
+        assertEquals("02:00:5e:00:53:01 also answers for it", says());
         assertFalse(address.rival(""));
         assertEquals("announced", address.view().state());
     }

@@ -91,7 +91,7 @@ class LeaseRenewerTest {
         keeper.order(new LeaseRenewer.Order.Leave(BootClock.now(), List.of(ADDRESS), done));
 
         assertEquals(
-                List.of("addresses cannot be refreshed: no room for a socket"),
+                List.of("cannot renew the leases of virtual IPs: no room for a socket"),
                 done.get(SECONDS_MAX, TimeUnit.SECONDS).complaints());
     }
 }

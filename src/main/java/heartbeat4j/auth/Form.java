@@ -1,6 +1,6 @@
 package heartbeat4j.auth;
 
-/** In which encoding a packet came; C nodes choose the key of the two in different ways. */
+/** The encoding of a packet; Heartbeat 3 selects the key differently for each. */
 public enum Form {
     NETSTRING,
     CLASSIC

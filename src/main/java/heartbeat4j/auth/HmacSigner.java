@@ -41,7 +41,7 @@ final class HmacSigner implements Signer {
             case SHA1 -> new SHA1Digest();
             case SHA256 -> new SHA256Digest();
             case SHA512 -> new SHA512Digest();
-            case CRC -> throw new IllegalStateException("crc is no digest");
+            case CRC -> throw new IllegalStateException("crc is not a digest");
         };
     }
 }

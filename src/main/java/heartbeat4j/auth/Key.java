@@ -53,7 +53,7 @@ public final class Key {
         return signer;
     }
 
-    /** This secret under another method, as C nodes mix them. */
+    /** Signs with this secret and another key's method, a mix that Heartbeat 3 produces. */
     Signer signerWith(Method other) {
         return Signer.of(other, secret);
     }

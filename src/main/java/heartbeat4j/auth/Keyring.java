@@ -44,7 +44,7 @@ public final class Keyring {
         return new Keyring(signing, keys);
     }
 
-    /** Never with an empty secret: that would let everybody in under a keyed method. */
+    /** Never mixes in an empty secret, which would let anyone sign under a keyed method. */
     private boolean addsCrossed(Key key) {
         return key.number() != signing.number() && signing.method().keyed() && key.method().keyed();
     }
@@ -53,14 +53,14 @@ public final class Keyring {
         return number >= 0 && number < keys.length && keys[number] != null;
     }
 
-    /** The signing key's number, a blank and the token: what goes into a packet. */
+    /** Returns a packet's signature: the signing key's number, a space and the token. */
     public String sign(byte[] bytes) {
         return signing.number() + " " + signing.signer().token(bytes);
     }
 
     /**
-     * Verifies by the key of the packet's own number. In the netstring form a C node combines the
-     * method of that number with the secret of its own signing key, so this is accepted too.
+     * Verifies with the key that the packet names. In netstring packets Heartbeat 3 combines that
+     * key's method with the secret of its own signing key, so this mix is accepted too.
      */
     public Verdict verify(int keyNumber, String token, byte[] bytes, Form form) {
         if (!defines(keyNumber)) {
@@ -82,14 +82,14 @@ public final class Keyring {
         return valid
                 ? new Verdict.Valid(keyNumber, key.method())
                 : new Verdict.Invalid(
-                        "the signature does not fit key "
+                        "the signature does not match key "
                                 + keyNumber
                                 + " ("
                                 + key.method().word()
                                 + "); give all nodes the same authkeys");
     }
 
-    /** Takes the same time wherever the texts differ. */
+    /** Compares in constant time. */
     private static boolean same(String expected, String given) {
         return MessageDigest.isEqual(
                 expected.getBytes(StandardCharsets.UTF_8), given.getBytes(StandardCharsets.UTF_8));
@@ -99,7 +99,7 @@ public final class Keyring {
         return signing.number();
     }
 
-    /** By rising number. */
+    /** In ascending order of key number. */
     public List<Key> keys() {
         List<Key> defined = new ArrayList<>();
         for (Key key : keys) {

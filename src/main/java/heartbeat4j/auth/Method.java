@@ -3,15 +3,15 @@ package heartbeat4j.auth;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The ways to sign a packet, by the words of authkeys. */
+/** The signature methods of authkeys. */
 public enum Method {
-    /** No secret: finds damage, keeps nobody out. */
+    /** Has no secret: detects corruption but does not authenticate. */
     CRC(8),
     MD5(32),
     SHA1(40),
-    /** Ours only: C nodes refuse an authkeys file that names it. */
+    /** A heartbeat4j extension: Heartbeat 3 rejects an authkeys file that names it. */
     SHA256(64),
-    /** Ours only, as {@link #SHA256}. */
+    /** A heartbeat4j extension, like {@link #SHA256}. */
     SHA512(128);
 
     private final int tokenLengthMax;
@@ -38,7 +38,7 @@ public enum Method {
         return this != CRC;
     }
 
-    /** A longer token is refused unseen. */
+    /** A longer token is rejected without computing the signature. */
     int tokenLengthMax() {
         return tokenLengthMax;
     }

@@ -1,6 +1,6 @@
 package heartbeat4j.auth;
 
-/** Computes the token of one method under one secret; immutable, so any thread may use it. */
+/** Computes the token of one method under one secret; thread-safe. */
 sealed interface Signer permits HmacSigner, CrcSigner {
     /** The token as text: lower-case hex. */
     String token(byte[] bytes);

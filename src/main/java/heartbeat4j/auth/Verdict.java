@@ -1,8 +1,8 @@
 package heartbeat4j.auth;
 
-/** What the key ring says about a packet's signature. */
+/** The result of verifying a packet's signature. */
 public sealed interface Verdict {
-    /** Somebody who has the key wrote these bytes (with crc: they are undamaged). */
+    /** The sender has the key; with crc, only that the bytes are undamaged. */
     record Valid(int keyNumber, Method method) implements Verdict {}
 
     /**

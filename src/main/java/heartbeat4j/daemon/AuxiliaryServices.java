@@ -26,7 +26,7 @@ import java.util.Optional;
  * backups and the takeover check. Called on the event loop's thread.
  */
 final class AuxiliaryServices {
-    /** The daemon's exit code when it has told the machine to reboot. */
+    /** The daemon's exit code after it has requested a reboot. */
     private static final int REBOOTING = 1;
 
     private final DaemonContext context;
@@ -56,11 +56,11 @@ final class AuxiliaryServices {
     private void ended(ScriptRunner.Ended left) {
         context.say(
                 left.gone() ? Level.WARN : Level.CRIT,
-                "program %s (pid %d) was left running by a heartbeat that was killed; it %s"
+                "program %s (pid %d) was left running by a killed heartbeat daemon; it %s"
                         .formatted(
                                 left.script(),
                                 left.pid(),
-                                left.gone() ? "has been ended" : "does not die"));
+                                left.gone() ? "has been terminated" : "cannot be killed"));
     }
 
     private boolean reboot(String why) {
@@ -72,9 +72,9 @@ final class AuxiliaryServices {
     }
 
     /**
-     * As {@link #reboot}, and the heart stops, even on a machine that takes its time. Where it does
-     * not reboot at all, the watchdog starves; without one this node goes on, for others would take
-     * what it cannot stop.
+     * Reboots the host and halts the JVM, so that heartbeats stop even if the reboot is slow. If
+     * the reboot fails, the watchdog expires. Without a watchdog the daemon keeps running, because
+     * peers would otherwise take over resources that it cannot stop.
      */
     void rebootForGood(String why) {
         watchdog.starve();
@@ -96,7 +96,7 @@ final class AuxiliaryServices {
         return fencer;
     }
 
-    /** This node is a member; also said by each later life of the daemon. */
+    /** Called when this node joins the cluster, and again with each later generation. */
     void joined() {
         if (!joined) {
             joined = true;
@@ -112,7 +112,7 @@ final class AuxiliaryServices {
                 context.environment().forResources());
     }
 
-    /** After a reload. */
+    /** Applies a reloaded configuration. */
     void changed(Configuration old) {
         Configuration now = context.configuration();
         watchdog.changed();
@@ -130,7 +130,7 @@ final class AuxiliaryServices {
         }
     }
 
-    /** This node was told to stop. */
+    /** Called when the daemon begins to shut down. */
     void leave() {
         Configuration configuration = context.configuration();
         systemd.extendStop(configuration.limits().raisedShutdownTime(configuration.groups()));
@@ -170,7 +170,7 @@ final class AuxiliaryServices {
         };
     }
 
-    /** The programs end now, in reverse order; blocks until they have. */
+    /** Stops the services, and the respawned programs in reverse order; blocks until they exit. */
     void close() {
         takeover.close();
         programs.close();

@@ -12,7 +12,7 @@ import java.util.jar.JarFile;
  * version.
  */
 final class ClassPreloader {
-    /** Names of classes begin so; of the other libraries only a few classes are used. */
+    /** Class name prefixes to preload; only a few classes of the other libraries are used. */
     static final List<String> WANTED =
             List.of(
                     "heartbeat4j/",
@@ -33,7 +33,7 @@ final class ClassPreloader {
                     "ch/qos/logback/core/spi/",
                     "ch/qos/logback/core/status/");
 
-    /** What only commands with a life of their own use; the others the daemon runs itself, too. */
+    /** Packages of commands that always run in their own JVM, never inside the daemon. */
     static final List<String> UNWANTED = List.of("heartbeat4j/cli/demo/", "heartbeat4j/migrate/");
 
     private static final String SUFFIX = ".class";
@@ -42,14 +42,14 @@ final class ClassPreloader {
 
     private ClassPreloader() {}
 
-    /** Begins at once, beside what else a start has to do. */
+    /** Starts loading in the background, in parallel with the rest of the startup. */
     static ClassPreloader begin() {
         ClassPreloader preloader = new ClassPreloader();
         Thread.ofPlatform().daemon().name("provisions").start(preloader::load);
         return preloader;
     }
 
-    /** Blocks until everything is there. */
+    /** Blocks until all classes are loaded. */
     void await() throws InterruptedException {
         loaded.await();
     }
@@ -73,7 +73,7 @@ final class ClassPreloader {
                     .filter(ClassPreloader::wanted)
                     .forEach(ClassPreloader::loadClass);
         } catch (IOException e) {
-            // The class path may name what is not there.
+            // The class path may name files that do not exist.
             return;
         }
     }
@@ -90,7 +90,7 @@ final class ClassPreloader {
         try {
             Class<?> unused = Class.forName(name, false, ClassPreloader.class.getClassLoader());
         } catch (ClassNotFoundException | LinkageError e) {
-            // A part of a library that needs another library: nobody here can have used it.
+            // The class needs an optional dependency that is absent, so the daemon cannot use it.
             return;
         }
     }

@@ -40,7 +40,7 @@ import java.util.function.Supplier;
 
 /** Connects the client API to the event loop. */
 final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCloseable {
-    /** How soon clients that wait for slow nodes are looked after again. */
+    /** The retry interval for clients that are held back by slow peers. */
     private static final Duration RESUME_DELAY = Duration.ofMillis(100);
 
     private final DaemonContext context;
@@ -54,9 +54,9 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
         this.status = status;
     }
 
-    // ---- what the engine tells, on the loop's thread ----
+    // ---- calls from the engine, on the event loop's thread ----
 
-    /** Opens the socket in the first life; clients stay through the later ones. */
+    /** Opens the socket at the first join; clients stay connected across later generations. */
     void open() {
         if (socket.isEmpty()) {
             switch (ClientSocket.open(
@@ -88,7 +88,7 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
         }
     }
 
-    // ---- what the clients do, on their threads ----
+    // ---- calls from the clients, on their threads ----
 
     @Override
     public void connected(ClientChannel line) {
@@ -114,7 +114,7 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
         context.say(Notice.Level.WARN, text);
     }
 
-    /** For a program that is not at the socket itself; called on its thread, waits for the loop. */
+    /** Signs on a command that runs inside the daemon; blocks until the event loop responds. */
     ClientConnection.SignOn signOn(ClientCredentials program) {
         CompletableFuture<Optional<ClientSocket>> opened = new CompletableFuture<>();
         onLoop(_ -> opened.complete(socket));
@@ -149,7 +149,7 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
         }
     }
 
-    // ---- what the desk needs, on the loop's thread ----
+    // ---- calls from ClientApiService, on the event loop's thread ----
 
     @Override
     public StatusDocument status() {

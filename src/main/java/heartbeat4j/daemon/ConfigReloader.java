@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Reloads the configuration while the daemon runs. A bad one changes nothing; a good one takes
- * effect at once, except what needs a restart, which is said.
+ * Reloads the configuration while the daemon runs. An invalid configuration changes nothing. A
+ * valid one takes effect immediately, except for settings that need a restart, which are logged.
  */
 final class ConfigReloader {
     private final DaemonContext context;
@@ -34,7 +34,7 @@ final class ConfigReloader {
         this.uuid = uuid;
     }
 
-    /** Returns at once; reading may wait for a name server. */
+    /** Returns immediately, because reading the files may block on DNS. */
     void ask(Consumer<ControlAnswer> reply) {
         Thread.ofPlatform()
                 .daemon()
@@ -60,7 +60,7 @@ final class ConfigReloader {
         };
     }
 
-    /** With what the files say that will not work, as ha check tells it. */
+    /** The success reply, with the warnings that {@code ha check} would print. */
     private static ControlAnswer accepted(List<Problem> problems) {
         return new ControlAnswer.Ok(
                 Stream.concat(
@@ -84,7 +84,7 @@ final class ConfigReloader {
                 .write(
                         new Notice(
                                 Notice.Level.ERROR,
-                                "Configuration not reloaded; the old one stays in force",
+                                "Configuration not reloaded; the previous one remains in effect",
                                 reason));
         return new ControlAnswer.Refused(reason);
     }
@@ -92,13 +92,13 @@ final class ConfigReloader {
     private ControlAnswer takeOver(Engine engine, Configuration changed) {
         Configuration old = context.configuration();
         if (!changed.self().equals(old.self()) || !changed.nodes().equals(old.nodes())) {
-            return keepOld("the nodes changed; restart heartbeat for that");
+            return keepOld("the node list changed; restart heartbeat to apply it");
         }
         boolean otherDevice =
                 old.daemon().watchdog().isPresent()
                         && !old.daemon().watchdog().equals(changed.daemon().watchdog());
         if (otherDevice && changed.quorum().selfFence() && components.helpers().guard().isOpen()) {
-            return keepOld("the watchdog of self_fence changed; stop and start heartbeat for that");
+            return keepOld("the self_fence watchdog changed; stop and start heartbeat to apply it");
         }
         LinkSet links = components.links();
         PingLinks pings = components.pings();
@@ -109,7 +109,7 @@ final class ConfigReloader {
             PingLinks pingsBefore = pings;
             PingLinks pingsAfter = components.pingsOf(changed);
             pings = pingsAfter;
-            // Closing sends what is queued first; the loop must not wait for that.
+            // Closing first sends the queued packets; the event loop must not wait for that.
             Thread.ofPlatform()
                     .daemon()
                     .start(

@@ -52,7 +52,7 @@ final class ControlDispatcher implements ControlHandler {
                     context.loop()
                             .post(
                                     engine -> {
-                                        components.stop(engine, "an operator asked");
+                                        components.stop(engine, "requested by an operator");
                                         reply.accept(ControlAnswer.Ok.of("stopping"));
                                     });
             case ControlRequest.Restart(int seconds) -> restart(seconds, reply);

@@ -38,21 +38,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Builds the daemon's parts by hand and runs the loop. */
+/** The cluster daemon: creates its components, starts them and runs the event loop. */
 public final class Daemon {
     /** As documented for Heartbeat: the configuration has errors. */
     public static final int EXIT_CONFIGURATION = 6;
 
-    /** Something that the daemon needs cannot be had: a port, a permission, a disk. */
+    /** A port, permission or disk that the daemon needs is unavailable. */
     public static final int EXIT_FAILED = 1;
 
     /** This user may not read the configuration. */
     public static final int EXIT_NOT_PERMITTED = 4;
 
-    /** Another daemon runs here that systemd has not started, so that it cannot look after it. */
+    /** A daemon that systemd did not start, and so cannot supervise, is already running. */
     public static final int EXIT_ELSEWHERE = 69;
 
-    /** Our own mistake; the peer takes over, and a supervisor starts us again. */
+    /** An internal error; the peer takes over and the service manager restarts the daemon. */
     public static final int EXIT_BROKEN = 70;
 
     private final DaemonOptions options;
@@ -68,17 +68,17 @@ public final class Daemon {
         return DaemonProcess.run(options, process -> new Daemon(options, process).start());
     }
 
-    /** The process id of the daemon that runs on this machine, ours or a C Heartbeat. */
+    /** The pid of the running daemon, whether heartbeat4j or Heartbeat 3. */
     public static OptionalLong running(RuntimePaths paths, String mainClass) {
         return PidFile.running(paths.pidFile(), mainClass);
     }
 
-    /** Whether that process is a heartbeat still; it goes a little after its pid file. */
+    /** Whether that process is still a daemon; it exits shortly after removing its pid file. */
     public static boolean lives(long pid, String mainClass) {
         return PidFile.isDaemon(pid, mainClass);
     }
 
-    /** Whether it is the daemon of Heartbeat 3, which takes none of our requests but signals. */
+    /** Whether that process is Heartbeat 3, which accepts signals but no control requests. */
     public static boolean isForeign(long pid, String mainClass) {
         return PidFile.isForeign(pid, mainClass);
     }
@@ -110,7 +110,7 @@ public final class Daemon {
         ConfigReloader reload = new ConfigReloader(context, components, uuid);
         serve(context, components, effects, reload);
         listenToSignals(context, components, reload);
-        // All that takes time comes before the engine's first look at the clock.
+        // All slow steps come before the engine first reads the clock.
         beRealtime(context);
         components.helpers().guard().open();
         NetworkEventDispatcher network =
@@ -143,12 +143,12 @@ public final class Daemon {
     }
 
     private void closeAtEnd(DaemonComponents components, RealEffects effects) {
-        // The last of all: by then everything that others wait for has been sent.
+        // Closed last, when every message that peers wait for has been sent.
         process.closeAtEnd(components.health());
         process.closeAtEnd(components.director());
         process.closeAtEnd(() -> components.links().close());
         process.closeAtEnd(() -> components.pings().close());
-        // After the programs of respawn lines, which would complain that they are cut off.
+        // Closed after the respawned programs, which would report the lost connection.
         process.closeAtEnd(effects.clients());
         process.closeAtEnd(() -> components.silentHosts().close());
         process.closeAtEnd(() -> components.helpers().close());
@@ -213,7 +213,7 @@ public final class Daemon {
                 Files.createDirectories(folder);
             } catch (IOException e) {
                 throw new StartRefusal(
-                        EXIT_FAILED, ERROR, "cannot make folder " + folder + ": " + e);
+                        EXIT_FAILED, ERROR, "cannot create directory " + folder + ": " + e);
             }
         }
     }
@@ -238,7 +238,7 @@ public final class Daemon {
             fatal |= unopened.failure().kind().fatalAtStart();
         }
         if (fatal) {
-            // The link has told cause and fix.
+            // The link has already logged cause and fix.
             throw StartRefusal.alreadySaid();
         }
     }
@@ -279,7 +279,7 @@ public final class Daemon {
         process.say(INFO, "debug now set to %d [pid %d]".formatted(level, pid));
     }
 
-    /** On the loop's thread, whose punctuality is what others judge us by. */
+    /** Called on the event loop's thread, whose latency decides whether heartbeats are on time. */
     private void beRealtime(DaemonContext context) {
         if (context.priority().isEmpty()) {
             return;

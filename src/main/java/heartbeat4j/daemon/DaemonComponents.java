@@ -44,8 +44,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Creates the daemon's components and wires them together. Only what speaks to all of them knows
- * this: the start, a reload, orders and effects.
+ * Creates the daemon's components and wires them together. Only code that coordinates all of them
+ * uses this class: startup, reload, control requests and effects.
  */
 final class DaemonComponents implements LinkListener {
 
@@ -109,8 +109,8 @@ final class DaemonComponents implements LinkListener {
         if (!report.result().succeeded()) {
             String how =
                     report.result().timedOut()
-                            ? "was killed at its time limit"
-                            : "ended with code " + report.result().exitCode();
+                            ? "timed out and was killed"
+                            : "exited with code " + report.result().exitCode();
             context.say(Notice.Level.WARN, report.script() + " " + how);
         }
     }
@@ -201,7 +201,7 @@ final class DaemonComponents implements LinkListener {
         engine.shutdownAsked(context.now(), why);
     }
 
-    // ---- what the links tell, on their threads ----
+    // ---- calls from the links, on their threads ----
 
     @Override
     public void packet(Datagram packet) {
@@ -226,7 +226,8 @@ final class DaemonComponents implements LinkListener {
                                                 opening -> came(opening, packet.sender())));
         if (!waits) {
             String from = packet.sender().getHostAddress();
-            packetDropped(link, DropReason.FLOODED, from + " sends more than can be looked at");
+            packetDropped(
+                    link, DropReason.FLOODED, from + " exceeds its share of the receive queue");
         }
     }
 
@@ -269,7 +270,7 @@ final class DaemonComponents implements LinkListener {
         }
     }
 
-    // ---- what operators see ----
+    // ---- status ----
 
     StatusDocument status(Engine engine) {
         Moment now = context.now();
@@ -306,12 +307,12 @@ final class DaemonComponents implements LinkListener {
         return new TreeMap<>(context.configuration().parameters());
     }
 
-    /** What was dropped since the start, by reason. */
+    /** The packets dropped since startup, by reason. */
     Counters counters() {
         return counters;
     }
 
-    /** Per link: what it carried. */
+    /** The packet counters of each link. */
     private Map<String, SortedMap<String, Long>> linkCounts() {
         Map<String, SortedMap<String, Long>> all = new TreeMap<>();
         links.links().forEach(link -> all.put(link.toString(), values(link.counts())));

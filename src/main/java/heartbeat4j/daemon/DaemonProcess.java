@@ -32,17 +32,17 @@ public final class DaemonProcess {
         journal = LogSetup.beforeConfiguration(options);
     }
 
-    /** All of a daemon between its log and the end. */
+    /** The body of the process, run between opening the log and closing the resources. */
     @FunctionalInterface
     public interface Work {
         /** Returns the exit code. */
         int run(DaemonProcess process) throws StartRefusal, InterruptedException;
     }
 
-    /** Runs until it has stopped, takes it down in reverse, and returns the exit code. */
+    /** Runs the work, closes its resources in reverse order and returns the exit code. */
     public static int run(DaemonOptions options, Work work) {
         DaemonProcess process = new DaemonProcess(options);
-        // No thread may end unnoticed; that of the loop has its own words.
+        // Log any thread that dies; the event loop reports its own failure.
         Thread.setDefaultUncaughtExceptionHandler(
                 (thread, e) -> LogSetup.crashed(process.journal, thread.getName(), e));
         if (Signals.heedIgnored() instanceof Outcome.Failed(String reason)) {
@@ -70,7 +70,7 @@ public final class DaemonProcess {
         return journal;
     }
 
-    /** From now on the log is the configured one. */
+    /** Replaces the startup log with the configured one. */
     public void logTo(Journal configured) {
         journal.close();
         journal = configured;
@@ -81,10 +81,10 @@ public final class DaemonProcess {
     }
 
     /**
-     * Makes sure that it is the only one of its kind.
+     * Claims the pid file, so that only one instance runs.
      *
-     * @param running what is said when it is not, before the other's process id
-     * @param end the command that makes room for this one; systemd must know what it looks after
+     * @param running the message if another instance runs; its pid is appended
+     * @param end the command that stops the other instance, suggested when running under systemd
      */
     public void claim(Path pidFile, String running, String end) throws StartRefusal {
         switch (PidFile.claim(pidFile, options.mainClass())) {
@@ -100,11 +100,11 @@ public final class DaemonProcess {
         if (!systemd.present()) {
             return new StartRefusal(0, INFO, running);
         }
-        String advice = " systemd did not start it. End it with \"%s\", then start the unit.";
+        String advice = " systemd did not start it. Stop it with \"%s\", then start the unit.";
         return new StartRefusal(Daemon.EXIT_ELSEWHERE, ERROR, running + advice.formatted(end));
     }
 
-    /** For a socket or pipe that the process cannot do without. */
+    /** Registers a required socket or pipe; refuses to start if it could not be opened. */
     public void need(OpenResult<? extends AutoCloseable> socket) throws StartRefusal {
         switch (socket) {
             case OpenResult.Ready<? extends AutoCloseable>(AutoCloseable ready) ->
@@ -114,7 +114,7 @@ public final class DaemonProcess {
         }
     }
 
-    /** It is up: from now on its files may be exchanged. */
+    /** Reports that startup is complete; from now on an upgrade may replace the jars. */
     public void ready() throws InterruptedException {
         preloader.await();
         Readiness.report();
@@ -124,7 +124,7 @@ public final class DaemonProcess {
         opened.push(part);
     }
 
-    /** Reacts to a signal on a thread of its own, where it may wait. */
+    /** Handles a signal on a new thread, so that the handler may block. */
     public void on(Signals.Name signal, Runnable reaction) {
         Runnable elsewhere = () -> Thread.ofPlatform().daemon().start(reaction);
         if (Signals.handle(signal, elsewhere) instanceof Outcome.Failed(String reason)) {
@@ -137,7 +137,7 @@ public final class DaemonProcess {
             try {
                 opened.pop().close();
             } catch (Exception e) {
-                say(CRIT, "while stopping: " + e);
+                say(CRIT, "error during shutdown: " + e);
             }
         }
         journal.close();

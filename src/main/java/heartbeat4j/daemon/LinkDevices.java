@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Tells the links what the kernel knows of this machine's interfaces. */
+/** Gives the links access to this host's network interfaces. */
 public final class LinkDevices implements Devices {
     private final Predicate<InetAddress> floating;
 
-    /** With those addresses that haresources moves between the nodes; asked on several threads. */
+    /** The predicate identifies the virtual IPs of haresources, and must be thread-safe. */
     public LinkDevices(Predicate<InetAddress> floating) {
         this.floating = floating;
     }

@@ -25,7 +25,7 @@ public final class LogSetup {
 
     private LogSetup() {}
 
-    /** To standard error alone, until ha.cf has been read. */
+    /** Logs to standard error only, until ha.cf has been read. */
     static Journal beforeConfiguration(DaemonOptions options) {
         return new Journal(
                 new JournalSettings(
@@ -57,8 +57,8 @@ public final class LogSetup {
     }
 
     /**
-     * An observer's own places, beside those of the daemon that it listens to: no line of its may
-     * stand in a log that others read as Heartbeat's.
+     * The observer logs under its own name and to its own file, so that its lines cannot be
+     * mistaken for those of the daemon.
      */
     public static Journal forObserver(DaemonOptions options, Configuration configuration) {
         Configuration.Logging logging = configuration.logging();
@@ -77,7 +77,7 @@ public final class LogSetup {
         return journal;
     }
 
-    /** The facility of ha.cf; without any log directive the system log, as Heartbeat's logd. */
+    /** Uses the facility of ha.cf, or {@code daemon} without any log directive, as logd does. */
     private static Optional<Syslog> syslog(Configuration.Logging logging, String program) {
         boolean nothingSaid =
                 logging.facility().isEmpty()
@@ -107,9 +107,12 @@ public final class LogSetup {
         return new Notice(level, line, "");
     }
 
-    /** A thread has ended by a mistake of ours; the daemon goes on without it. */
+    /** Logs a thread that died of an internal error; the daemon continues without it. */
     static void crashed(Journal journal, String thread, Throwable e) {
-        journal.write(notice(Notice.Level.CRIT, "thread \"%s\" has ended".formatted(thread)));
+        journal.write(
+                notice(
+                        Notice.Level.CRIT,
+                        "thread \"%s\" died of an internal error".formatted(thread)));
         crashed(journal, e);
     }
 

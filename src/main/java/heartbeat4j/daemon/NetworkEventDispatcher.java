@@ -49,9 +49,9 @@ final class NetworkEventDispatcher implements AutoCloseable {
         } catch (IOException e) {
             context.say(
                     Notice.Level.WARN,
-                    "Changes of the network are not seen; addresses that others remove are put"
-                            + " back when their lease is refreshed, or never without one, and"
-                            + " track_interface lines are without effect: "
+                    "Cannot monitor network changes; track_interface has no effect, and a deleted"
+                            + " virtual IP is restored only at its next lease renewal (never"
+                            + " without a lease): "
                             + e.getMessage());
         }
     }
@@ -96,12 +96,12 @@ final class NetworkEventDispatcher implements AutoCloseable {
         health.happened(event);
     }
 
-    /** By each of its names: ha.cf may use any. */
+    /** Reports the carrier under every name of the interface, since ha.cf may use any. */
     private void carrier(Engine engine, InterfaceState state, boolean present) {
         state.names().forEach(name -> carrier(engine, name, present));
     }
 
-    /** Of other interfaces than those of heartbeat links the core takes no notice. */
+    /** The core ignores interfaces that carry no heartbeat link. */
     private void carrier(Engine engine, String name, boolean present) {
         engine.carrierChanged(context.now(), new LinkName(name), present);
     }

@@ -49,7 +49,7 @@ final class PingLinks implements AutoCloseable, PingListener {
         }
     }
 
-    /** The kernel's socket in the words of the links. */
+    /** Adapts an ICMP socket to the interface that the links use. */
     private static EchoSocket open(ProtocolFamily family) throws IOException {
         IcmpSocket socket = IcmpSocket.open(family == StandardProtocolFamily.INET6);
         return new EchoSocket() {
@@ -70,7 +70,7 @@ final class PingLinks implements AutoCloseable, PingListener {
         };
     }
 
-    /** Tries to open each once and goes on trying; returns why the daemon should not start. */
+    /** Opens each link, retrying in the background; returns the failures that prevent startup. */
     List<LinkFailure> start() {
         List<LinkFailure> fatal = new ArrayList<>();
         for (PingLink link : links.values()) {
@@ -102,7 +102,10 @@ final class PingLinks implements AutoCloseable, PingListener {
                         engine -> engine.pingAnswered(clock.get(), node, packet));
         if (!room) {
             journal.write(
-                    new Notice(Notice.Level.WARN, "an answer of " + node + " was dropped", ""));
+                    new Notice(
+                            Notice.Level.WARN,
+                            "queue full: dropped a ping reply from " + node,
+                            ""));
         }
     }
 

@@ -51,11 +51,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** What the engine decides, done on this machine; called on the event loop's thread only. */
+/** Performs the engine's actions on this host; called on the event loop's thread only. */
 final class RealEffects implements Effects {
     /**
-     * Messages that the daemon answers itself. Heartbeat leaves that to their handlers, so what
-     * those write into the FIFO has been said already.
+     * Message types that the daemon answers itself. Heartbeat leaves them to rc.d handlers, whose
+     * replies through the FIFO would be duplicates and are discarded.
      */
     private static final List<String> ANSWERED_BY_US =
             List.of("hb_takeover", "ask_resources", "ip-request", "ip-request-resp");
@@ -72,7 +72,7 @@ final class RealEffects implements Effects {
     private long lastRequest;
     private long lastGeneration;
 
-    /** A hundred heartbeats a second would read the same. */
+    /** The load average, read at most once a second however frequent the heartbeats are. */
     private String load = "";
 
     private long loadReadAt;
@@ -243,11 +243,11 @@ final class RealEffects implements Effects {
 
     @Override
     public void joined() {
-        // Before the programs are started that may want to sign on.
+        // Open the socket before starting the programs that may sign on to it.
         clients.open();
         components.helpers().joined();
         components.health().joined();
-        // By now there are all that stay.
+        // All long-lived threads exist by now.
         context.othersBeUrgent();
     }
 
@@ -285,7 +285,7 @@ final class RealEffects implements Effects {
         components.health().tell(role);
     }
 
-    /** Remembers who asked; the answer comes from the engine. */
+    /** Registers the callback for a request that the engine answers later. */
     RequestId asks(Consumer<ControlAnswer> asker) {
         RequestId request = new RequestId(++lastRequest);
         askers.put(request, asker);
@@ -351,7 +351,7 @@ final class RealEffects implements Effects {
         announce(
                 new Notice(
                         Notice.Level.INFO,
-                        "Heartbeat ends; the next daemon goes on with what runs here.",
+                        "Heartbeat exits for a restart; resources keep running.",
                         ""));
     }
 

@@ -53,7 +53,7 @@ final class ReloadCommandHandler {
                 Level.INFO,
                 now.equals(known)
                         ? "Rereading authentication file."
-                        : "ha.cf is in force as it is now, without a heartbeat restart exec");
+                        : "Applied the changed ha.cf without a heartbeat restart exec");
         known = now;
     }
 }

@@ -18,7 +18,7 @@ import java.util.Optional;
 final class RestartPrecheck {
     private RestartPrecheck() {}
 
-    /** Why nothing may be left to it, if so. */
+    /** Returns why resources must not be left running for the next daemon, if there is a reason. */
     static Optional<String> obstacle(DaemonContext context) {
         return switch (ConfigReader.read(
                 context.options().paths().configuration(), Optional.empty())) {
@@ -37,13 +37,13 @@ final class RestartPrecheck {
 
     private static Optional<String> difference(Configuration now, Configuration next) {
         if (!now.policy().nodes().equals(next.policy().nodes())) {
-            return Optional.of("the nodes of ha.cf are others than those of this daemon");
+            return Optional.of("the node list in ha.cf differs from that of the running daemon");
         }
         if (now.quorum().selfFence() != next.quorum().selfFence()) {
-            return Optional.of("self_fence has changed in ha.cf; reread it first (heartbeat -r)");
+            return Optional.of("self_fence has changed in ha.cf; reload it first (heartbeat -r)");
         }
         if (now.quorum().selfFence() && !now.daemon().watchdog().equals(next.daemon().watchdog())) {
-            return Optional.of("ha.cf names another watchdog, so nobody would feed the armed one");
+            return Optional.of("the watchdog in ha.cf has changed; the armed one would expire");
         }
         return now.groups().stream()
                 .filter(group -> !next.groups().contains(group))
@@ -51,8 +51,7 @@ final class RestartPrecheck {
                 .findFirst()
                 .map(
                         group ->
-                                "haresources has changed and says otherwise of group %s;"
-                                                .formatted(group)
-                                        + " reread it first (heartbeat -r)");
+                                "group %s has changed in haresources;".formatted(group)
+                                        + " reload it first (heartbeat -r)");
     }
 }

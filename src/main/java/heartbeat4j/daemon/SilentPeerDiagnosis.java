@@ -31,16 +31,15 @@ import java.util.concurrent.Executors;
 
 /**
  * Probes the host of a peer whose heartbeats are missing, so that a firewall or a wrong key is not
- * reported as a dead node. Called on the event loop's thread; what takes time runs on a thread of
- * its own.
+ * reported as a dead node. Called on the event loop's thread; the probes run on their own thread.
  */
 final class SilentPeerDiagnosis implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(5);
 
-    /** Of packets that are refused, one a second is enough to know. */
+    /** Rejected packets are reported at most this often. */
     private static final Duration REFUSAL_PAUSE = Duration.ofSeconds(1);
 
-    /** So many heartbeats may be missed before anybody looks. */
+    /** The number of missed heartbeats after which a host is probed. */
     private static final int BEATS = 3;
 
     private static final int ANSWER_MILLIS = 1000;
@@ -62,12 +61,12 @@ final class SilentPeerDiagnosis implements AutoCloseable {
         this.context = context;
     }
 
-    /** This was said last. */
+    /** Records the last packet sent, which the port probe repeats. */
     void sent(byte[] packet) {
         heartbeat = packet;
     }
 
-    /** With each heartbeat. */
+    /** Probes the silent peers if that is due; called with each heartbeat. */
     void look(List<Peer> peers) {
         Moment now = context.now();
         Duration patience = context.configuration().timing().keepalives(BEATS);
@@ -95,7 +94,7 @@ final class SilentPeerDiagnosis implements AutoCloseable {
                                                 last)));
     }
 
-    /** A packet was refused that no key of ours has signed. */
+    /** Reports a packet whose signature matches no key of authkeys. */
     void refused(InetAddress from) {
         Moment now = context.now();
         NodeName node = hosts.get(from);
@@ -105,7 +104,7 @@ final class SilentPeerDiagnosis implements AutoCloseable {
         }
     }
 
-    /** A message with a good signature, by whoever. */
+    /** Reports a correctly signed message, which may name a node that is not in ha.cf. */
     void heard(Message message, InetAddress from) {
         NodeName source = message.header().source();
         NodeName node = hosts.get(from);
@@ -116,7 +115,7 @@ final class SilentPeerDiagnosis implements AutoCloseable {
         }
     }
 
-    // ---- on the thread of its own ----
+    // ---- on the probe thread ----
 
     private void look(
             NodeName node, Set<InetAddress> candidates, List<Medium> media, byte[] packet) {
@@ -136,7 +135,7 @@ final class SilentPeerDiagnosis implements AutoCloseable {
         context.loop().post(engine -> engine.hostSeen(context.now(), node, sign, detail));
     }
 
-    /** From where it spoke before; otherwise where ha.cf sends to it, or what its name means. */
+    /** The node's earlier source addresses; else its ucast targets; else its resolved name. */
     private Set<InetAddress> hostsOf(
             NodeName node, List<String> sources, List<NodeName> others, List<Medium> media) {
         Set<InetAddress> known = new LinkedHashSet<>(VipManager.parse(sources));
@@ -156,7 +155,7 @@ final class SilentPeerDiagnosis implements AutoCloseable {
         return found;
     }
 
-    /** The addresses of that name that are not our own. */
+    /** Resolves a name, leaving out the addresses of this host. */
     private static List<InetAddress> foreign(String name) {
         List<InetAddress> foreign = new ArrayList<>();
         try {
@@ -167,7 +166,7 @@ final class SilentPeerDiagnosis implements AutoCloseable {
                 }
             }
         } catch (IOException _) {
-            // Nobody knows that name, so nothing can be seen there.
+            // The name does not resolve, so there is nothing to probe.
         }
         return foreign;
     }
@@ -181,8 +180,8 @@ final class SilentPeerDiagnosis implements AutoCloseable {
     }
 
     /**
-     * Says the last heartbeat once more, as over a second link, from a socket that hears of a
-     * refusal; who gets it twice ignores it.
+     * Sends the last packet again from a connected socket, which reports "port unreachable". A peer
+     * ignores the duplicate, as it does one from a second link.
      */
     private static boolean refuses(InetSocketAddress there, byte[] packet) {
         try (DatagramChannel channel = DatagramChannel.open()) {

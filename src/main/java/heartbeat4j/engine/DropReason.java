@@ -4,13 +4,13 @@ import heartbeat4j.log.Counter;
 
 /** Why a received packet is dropped before it reaches the core. */
 public enum DropReason {
-    /** No Heartbeat packet, or not signed. */
+    /** Not a Heartbeat packet, or not signed. */
     MALFORMED,
-    /** Nobody with a key of authkeys has written it. */
+    /** Not signed with a key of authkeys. */
     BAD_SIGNATURE,
-    /** A member has signed what no node can use: its mistake. */
+    /** Correctly signed but invalid: an error of the sender. */
     UNUSABLE,
-    /** Its sender sends faster than packets can be looked at. */
+    /** The sender exceeds its share of the receive queue. */
     FLOODED;
 
     public Counter counter() {

@@ -32,51 +32,51 @@ public interface Effects {
     /** Sends a complete packet on all links. */
     void transmit(byte[] packet);
 
-    /** Sends a packet to a ping node; {@link Engine#pingAnswered} gets it back. */
+    /** Sends a packet to a ping node; the reply goes to {@link Engine#pingAnswered}. */
     void ping(NodeName node, byte[] packet);
 
     /**
-     * Runs a resource script; its end comes back as {@link Engine#scriptFinished}. Before a start
-     * the group is marked as running.
+     * Runs a resource script; the result goes to {@link Engine#scriptFinished}. The group is marked
+     * as running before a start.
      */
     void run(Action.RunScript job);
 
     /** Aborts that call, unless it has ended; its result is delivered as usual. */
     default void abort(JobId job) {}
 
-    /** These resources of the group may run here from now on: its mark tells the next daemon. */
+    /** Records for the next daemon that these resources of the group may be running. */
     default void held(Group line) {}
 
-    /** Nothing of the group runs any more: removes its mark. */
+    /** Removes the marker of a group whose resources have all stopped. */
     void released(GroupName group);
 
-    /** These groups may have to be started here from that moment on. */
+    /** Prepares for a takeover of these groups, which may begin at that moment. */
     default void foresee(List<GroupName> groups, Moment from) {}
 
-    /** A node that lives stops these groups, to give them to this one. */
+    /** Prepares for a handover: a live peer is stopping these groups for this node. */
     default void awaitHandOver(List<GroupName> groups) {}
 
-    /** Resets a node; the end of that comes back as {@link Engine#fenceFinished}. */
+    /** Fences a node; the result goes to {@link Engine#fenceFinished}. */
     void fence(Action.Fence attempt);
 
-    /** Ends that attempt; its end comes back all the same. */
+    /** Cancels that attempt; its result is still delivered. */
     void endFence(FenceId attempt);
 
     /** Returns the state of the device, or empty when it was not fed in time. */
     default Optional<Event.WatchdogReport> feedWatchdog(Action.FeedWatchdog feed) {
-        return Optional.of(new Event.WatchdogFailed("there is no device"));
+        return Optional.of(new Event.WatchdogFailed("no watchdog device"));
     }
 
     /** See {@link Action.EndSelfFence}. */
     default void endSelfFence() {}
 
-    /** The daemon is about to end, and must not disarm the watchdog. */
+    /** The daemon is about to exit and must not disarm the watchdog. */
     default void keepWatchdogArmed() {}
 
     /** See {@link Action.StorePeerGenerations}. */
     default void storePeerGenerations(SortedMap<NodeName, Generation> generations) {}
 
-    /** What was stored last, by this daemon or a former one. */
+    /** The generations last stored by this daemon or a previous one. */
     default SortedMap<NodeName, Generation> storedPeerGenerations() {
         return new TreeMap<>();
     }
@@ -84,7 +84,7 @@ public interface Effects {
     /** See {@link Action.StoreAdminState}. */
     default void storeAdminState(AdminState state) {}
 
-    /** What was stored last, with the time since then taken off its settings. */
+    /** The state last stored, with the elapsed time subtracted from its timed settings. */
     default AdminState storedAdminState() {
         return AdminState.NONE;
     }
@@ -97,13 +97,13 @@ public interface Effects {
         return Duration.ZERO;
     }
 
-    /** Reboots this machine at once; whatever runs is left. */
+    /** Reboots this host immediately, without stopping resources. */
     void reboot(String why);
 
     /**
-     * A heartbeat of this node has gone out, so its addresses may be refreshed now.
+     * Called after each heartbeat of this node, which permits renewing its virtual IPs.
      *
-     * @param lease so many seconds they are to live from now on; empty: until a script ends them
+     * @param lease their lifetime from now, in seconds; empty for unlimited
      */
     void heartbeatSent(OptionalInt lease);
 
@@ -113,12 +113,12 @@ public interface Effects {
     /** The membership table after each heartbeat; not to be kept or read on other threads. */
     default void observePeers(List<Peer> peers) {}
 
-    /** What this node's heartbeats say beside what the rules want said. */
+    /** The host's own heartbeat fields, sent in addition to those of the core. */
     default List<Message.Text> heartbeatTexts() {
         return List.of();
     }
 
-    /** This node is a member now; each life says so. */
+    /** This node has joined the cluster; called once per generation. */
     void joined();
 
     /**
@@ -131,12 +131,12 @@ public interface Effects {
     /**
      * Passes a message on to client programs.
      *
-     * @param message put into fields only where somebody listens
-     * @param news false for what only clients hear that asked to hear everything
+     * @param message evaluated only if a client is listening
+     * @param news false for messages that only clients which subscribed to everything receive
      */
     default void tellClients(Supplier<List<Field>> message, boolean news) {}
 
-    /** Tells the operator's programs what this node is for a group now. */
+    /** Runs the notify commands for this node's new role in a group. */
     default void tellRole(Action.TellRole role) {}
 
     void reply(RequestId request, boolean accepted, String text);
@@ -156,12 +156,12 @@ public interface Effects {
     String load();
 
     /**
-     * Ends the process and leaves everything running.
+     * Exits the process and leaves all resources running.
      *
-     * @param until so long the addresses live, and not longer
+     * @param until when the leases of the virtual IPs are to expire
      */
     void leaveRunning(Moment until);
 
-    /** Everything is released; end the process. */
+    /** Exits the process after all groups are released. */
     void exit(String why);
 }

@@ -45,7 +45,7 @@ import java.util.stream.Stream;
  * other input is waiting.
  */
 public final class Engine implements EventLoop.Driven {
-    /** Stands in for a message that cannot be sent; nobody acts on it. */
+    /** Replaces a message that cannot be sent; receivers ignore it. */
     private static final Body UNSENT = new Body.Custom("h4j_unsent");
 
     private final Effects effects;
@@ -75,10 +75,10 @@ public final class Engine implements EventLoop.Driven {
     }
 
     /**
-     * Begins the daemon's first life.
+     * Creates the engine with the daemon's first generation.
      *
      * @param generation already stored durably
-     * @param leftRunning what bears the mark of a former daemon
+     * @param leftRunning the groups that a previous daemon marked as possibly running
      */
     public static Engine begin(
             Moment now,
@@ -104,9 +104,9 @@ public final class Engine implements EventLoop.Driven {
     }
 
     /**
-     * The same for a caller that diagnoses rejected packets.
+     * Handles a packet for a caller that diagnoses rejected packets.
      *
-     * @param opened hears what it is, before the rules do
+     * @param opened receives the decoding result before the core does
      */
     public void packetArrived(
             Moment now,
@@ -133,8 +133,8 @@ public final class Engine implements EventLoop.Driven {
     }
 
     /**
-     * Among many nodes most packets acknowledge what another one has said. Without a number they
-     * tell nothing else: not even whether one is missing.
+     * Filters out unnumbered messages for other nodes. In a large cluster most packets are such
+     * acknowledgements, and without a sequence number they do not even reveal a lost packet.
      */
     private boolean concernsUs(Message message) {
         Message.Header header = message.header();
@@ -142,7 +142,7 @@ public final class Engine implements EventLoop.Driven {
                 || header.destination().map(setup.policy().self()::equals).orElse(true);
     }
 
-    /** An echo that was sent in the name of a ping node came back from where it was sent to. */
+    /** Handles a ping node's echo reply, which carries the status sent in that node's name. */
     public void pingAnswered(Moment now, NodeName node, byte[] packet) {
         switch (door.open(packet)) {
             case SignedMessageCodec.Opening.Let(Message message)
@@ -151,7 +151,7 @@ public final class Engine implements EventLoop.Driven {
                     step(now, new Event.PingAnswered(node, message.extra()));
             case SignedMessageCodec.Opening.Let _ ->
                     effects.rejected(
-                            linkTo(node), DropReason.UNUSABLE, "it is no ping status of " + node);
+                            linkTo(node), DropReason.UNUSABLE, "not a ping status of " + node);
             case SignedMessageCodec.Opening.Kept(DropReason reason, String text) ->
                     effects.rejected(linkTo(node), reason, text);
         }
@@ -170,7 +170,7 @@ public final class Engine implements EventLoop.Driven {
         scriptsFinished(now, List.of(new Event.ScriptFinished(job, result)));
     }
 
-    /** At the same time. */
+    /** Reports several results at once. */
     public void scriptsFinished(Moment now, List<Event.ScriptFinished> all) {
         if (!ended) {
             all.forEach(end -> addresses.jobEnded(now, end));
@@ -185,29 +185,29 @@ public final class Engine implements EventLoop.Driven {
         }
     }
 
-    /** A card of a heartbeat link has lost its carrier, or has it back. */
+    /** The interface of a heartbeat link has lost or regained its carrier. */
     public void carrierChanged(Moment now, LinkName link, boolean present) {
         step(now, new Event.CarrierChanged(link, present));
     }
 
-    /** Something was seen of the host of a node that is not heard. */
+    /** Reports a probe result for the host of a silent peer. */
     public void hostSeen(Moment now, NodeName node, HostEvidence sign, String detail) {
         step(now, new Event.HostSeen(node, sign, detail));
     }
 
-    /** These of floating addresses are watched without a line of ha.cf. */
+    /** Sets the implicit health checks of the interfaces that carry virtual IPs. */
     public void watchInterfaces(Moment now, List<Check> checks) {
         interfaces = checks;
         step(now, new Event.AddressInterfaces(checks));
     }
 
-    /** These addresses are added, found and removed without their scripts. */
+    /** Sets which address scripts the built-in implementation replaces. */
     public void addressesBuiltIn(Moment now, BuiltInAddresses addresses) {
         builtIn = addresses;
         step(now, new Event.AddressesBuiltIn(addresses));
     }
 
-    /** Something that this node watches was looked at. */
+    /** Reports the result of a health check. */
     public void checkAnswered(Moment now, CheckName name, boolean good, String words) {
         step(now, new Event.CheckAnswered(name, good, words));
     }
@@ -217,7 +217,7 @@ public final class Engine implements EventLoop.Driven {
         step(now, result);
     }
 
-    /** The hours have begun, or are over, in which groups may go home. */
+    /** The failback window has opened or closed. */
     public void failbackWindow(Moment now, boolean open) {
         step(now, new Event.FailbackWindow(open));
     }
@@ -230,7 +230,7 @@ public final class Engine implements EventLoop.Driven {
         step(now, new Event.OperatorAsked(request, order));
     }
 
-    /** The answer comes before the end, or says why there is none. */
+    /** Requests a restart that leaves resources running; the reply precedes the exit. */
     public void restartAsked(Moment now, RequestId request, int seconds) {
         step(now, new Event.RestartAsked(request, seconds));
     }
@@ -243,17 +243,17 @@ public final class Engine implements EventLoop.Driven {
         step(now, new Event.ShutdownAsked(why));
     }
 
-    /** The client programs with a name that are signed on now. */
+    /** Reports the named client programs that are now signed on. */
     public void clientsChanged(Moment now, List<String> names) {
         step(now, new Event.ClientsChanged(names));
     }
 
-    /** The other node's answer goes to the client of that name here. */
+    /** Queries a client's status on a peer; the reply goes to the local client {@code asker}. */
     public void clientWanted(Moment now, NodeName node, String client, String asker) {
         step(now, new Event.ClientWanted(node, client, asker));
     }
 
-    /** Takes over a changed configuration of the same nodes. */
+    /** Applies a reloaded configuration, which must have the same nodes. */
     public void reload(Moment now, EngineConfig changed) {
         setup = changed;
         door.change(changed.keyring(), changed.sending());
@@ -266,7 +266,7 @@ public final class Engine implements EventLoop.Driven {
         return ended ? Moment.NEVER : Moment.earlier(node.wakeAt(), addresses.wakeAt());
     }
 
-    /** Unknown while that node has not been heard. */
+    /** Unknown until a message from that node has been received. */
     public NodeUuid uuid(NodeName name) {
         return node.uuid(name);
     }
@@ -301,18 +301,18 @@ public final class Engine implements EventLoop.Driven {
         return node.unarmed();
     }
 
-    /** Whether that node would be reset by itself now, a sentence. */
+    /** A sentence that states whether that node would be fenced automatically now. */
     public String fenceAdvice(Moment now, NodeName name) {
         return node.fenceAdvice(now, name);
     }
 
-    /** It beats for nobody, since it gives up what others have taken over by now. */
+    /** Whether heartbeats are suspended while this node stops groups that peers took over. */
     @Override
     public boolean silent() {
         return node.silent();
     }
 
-    /** Signed messages of this life that were not acted on, by reason. */
+    /** The signed messages that this generation has ignored, counted by reason. */
     public SortedMap<String, Long> ignored() {
         return node.ignored();
     }
@@ -414,7 +414,7 @@ public final class Engine implements EventLoop.Driven {
         effects.tellClients(() -> ClientNotifications.of(texts), true);
     }
 
-    /** In Heartbeat this is a message that never travels; scripts know it by these fields. */
+    /** The fields of Heartbeat's local ifstat message, which scripts rely on. */
     private static List<Message.Text> linkTexts(NodeName node, LinkName link, boolean up) {
         return List.of(
                 new Message.Text("t", "ifstat"),
@@ -459,7 +459,7 @@ public final class Engine implements EventLoop.Driven {
         }
     }
 
-    /** What this node says, its clients hear too, as if it had come from another one. */
+    /** Local clients receive this node's messages as they do those of a peer. */
     private void tellOwnClients(Message message) {
         Message.Header header = message.header();
         boolean toUs = header.destination().map(header.source()::equals).orElse(true);
@@ -480,7 +480,10 @@ public final class Engine implements EventLoop.Driven {
         }
     }
 
-    /** Its number is used up: without a packet, peers would ask for it again, C nodes for ever. */
+    /**
+     * Sends a placeholder under the refused message's sequence number. Peers would otherwise
+     * request its retransmission, Heartbeat 3 peers indefinitely.
+     */
     private void sendInstead(Moment now, Message refused) {
         if (refused.body().numbered()
                 && door.encode(new Message(refused.header(), UNSENT, List.of()))
@@ -523,7 +526,7 @@ public final class Engine implements EventLoop.Driven {
         }
     }
 
-    /** What is sent and what our own handlers see of it bear one stamp. */
+    /** Adds time and load, using the same values for the sent message and for local hooks. */
     private Message stamped(Message message) {
         if (message.header().sentAt() != 0) {
             return message;
@@ -544,7 +547,7 @@ public final class Engine implements EventLoop.Driven {
                         header.sequence(),
                         header.generation(),
                         effects.wallSeconds(),
-                        // A message that nobody sent has none.
+                        // A local message, which is never sent, has no load field.
                         header.ttl() > 0 ? effects.load() : "",
                         header.ttl(),
                         header.destination(),
@@ -556,7 +559,7 @@ public final class Engine implements EventLoop.Driven {
                         : message.extra());
     }
 
-    /** Everything is released; the next life asks the others what they hold. */
+    /** Starts a new generation after releasing all groups; it learns ownership from the peers. */
     private void rejoin(Moment now, boolean joined, String why) {
         Optional<Generation> generation = effects.nextGeneration(node.generationFloor());
         if (generation.isEmpty()) {

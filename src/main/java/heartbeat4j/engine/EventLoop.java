@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * bounded queue, and it passes them to the engine one at a time.
  */
 public final class EventLoop<E extends EventLoop.Driven> {
-    /** What the loop drives: it says when it wants to be woken, and when it is over. */
+    /** The engine that the loop drives; it reports its next deadline and whether it has ended. */
     public interface Driven {
         void timePassed(Moment now);
 
@@ -24,14 +24,14 @@ public final class EventLoop<E extends EventLoop.Driven> {
 
         boolean ended();
 
-        /** It lives and has nothing to send. */
+        /** Whether the engine is running but sends no heartbeats. */
         boolean silent();
     }
 
-    /** At the bound everything waits for room, but packets, which have bounds of their own. */
+    /** When the queue is full, producers block; packets are dropped and have their own quota. */
     static final int QUEUE_MAX = 10_000;
 
-    /** The longest nap, so that a clock that jumps cannot keep us asleep. */
+    /** The longest sleep, so that a clock jump cannot delay the loop for long. */
     private static final long NAP_NANOS_MAX = 500_000_000L;
 
     private final BlockingQueue<Consumer<E>> queue = new ArrayBlockingQueue<>(QUEUE_MAX);
@@ -42,7 +42,7 @@ public final class EventLoop<E extends EventLoop.Driven> {
         this.clock = clock;
     }
 
-    /** For packets: never waits; false when there is no room for it, and it is dropped. */
+    /** Queues a packet without blocking; returns false if it was dropped for lack of room. */
     public boolean offer(InetAddress sender, int length, Consumer<E> arrival) {
         if (!packets.admit(sender, length)) {
             return false;
@@ -59,7 +59,7 @@ public final class EventLoop<E extends EventLoop.Driven> {
         return room;
     }
 
-    /** For what must not be lost: waits while the queue is full. */
+    /** Queues an event that must not be lost; blocks while the queue is full. */
     public void post(Consumer<E> event) {
         try {
             queue.put(event);
@@ -69,8 +69,8 @@ public final class EventLoop<E extends EventLoop.Driven> {
     }
 
     /**
-     * The same for threads that others wait for, the loop's own among them: what waits while the
-     * queue is full is a thread of its own.
+     * Like {@link #post}, for threads that must not block, including the loop's own: if the queue
+     * is full, a new thread waits instead.
      */
     public void later(Consumer<E> event) {
         if (!queue.offer(event)) {
@@ -78,7 +78,7 @@ public final class EventLoop<E extends EventLoop.Driven> {
         }
     }
 
-    /** The same when that time is over. */
+    /** Queues the event after a delay. */
     public void later(Duration delay, Consumer<E> event) {
         CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
                 .execute(() -> later(event));
@@ -87,8 +87,8 @@ public final class EventLoop<E extends EventLoop.Driven> {
     /**
      * Runs until the engine has ended.
      *
-     * @param whileSilent called in every turn in which the node lives and has no heartbeat to send
-     * @param turned called in every turn, twice a second at least
+     * @param whileSilent called in every iteration in which the engine is {@link Driven#silent}
+     * @param turned called in every iteration, at least twice a second
      */
     public void run(E engine, Runnable whileSilent, Runnable turned) throws InterruptedException {
         engine.timePassed(clock.get());
@@ -98,8 +98,8 @@ public final class EventLoop<E extends EventLoop.Driven> {
                 whileSilent.run();
             }
             Consumer<E> first = queue.poll(nap(engine), TimeUnit.NANOSECONDS);
-            // What is waiting now is heard before silence is judged; what a flood adds meanwhile
-            // cannot put the judgement off for ever.
+            // Handle the events queued so far before checking timeouts, but no later ones, so that
+            // a flood cannot postpone the check indefinitely.
             int waiting = queue.size();
             if (first != null) {
                 first.accept(engine);

@@ -8,17 +8,17 @@ import java.util.Map;
 
 /**
  * Limits each sender's share of the queued packets, so that a flood from one sender does not
- * displace the others. Threads of all links ask, the event loop gives back: it belongs to the one
- * queue between them.
+ * displace the others. It is synchronized as part of the event queue: link threads acquire quota
+ * and the event loop releases it.
  */
 final class PacketQueueQuota {
-    /** Of one sender; a packet beyond is dropped and counted. More than any C node's burst. */
+    /** Per sender, above any Heartbeat 3 burst; further packets are dropped and counted. */
     static final int PACKETS_MAX = 256;
 
-    /** Of one sender; what more there is to verify would hold up the next heartbeat. */
+    /** Per sender; verifying more would delay the next heartbeat. */
     static final int BYTES_MAX = 1 << 20;
 
-    /** With packets waiting at a time; further ones find no room. Bounds what all may take. */
+    /** Senders with queued packets, which bounds the total; packets of further ones are dropped. */
     static final int SENDERS_MAX = 16;
 
     private record Waiting(int packets, int bytes) {
@@ -31,7 +31,7 @@ final class PacketQueueQuota {
 
     private final Map<InetAddress, Waiting> waiting = new HashMap<>();
 
-    /** Whether a packet of this length may wait; it is to be {@link #taken} then. */
+    /** Reserves quota for a packet; on success the caller must later call {@link #taken}. */
     synchronized boolean admit(InetAddress sender, int length) {
         Waiting before = waiting.getOrDefault(sender, NOTHING);
         boolean room =
@@ -44,10 +44,14 @@ final class PacketQueueQuota {
         return room;
     }
 
-    /** The packet waits no longer. */
+    /** Releases the quota of a packet that has left the queue. */
     synchronized void taken(InetAddress sender, int length) {
         Waiting after = waiting.getOrDefault(sender, NOTHING).plus(-1, -length);
-        check(after.packets() >= 0 && after.bytes() >= 0, "%s of %s", after, sender);
+        check(
+                after.packets() >= 0 && after.bytes() >= 0,
+                "negative quota %s for %s",
+                after,
+                sender);
         if (after.packets() == 0) {
             waiting.remove(sender);
         } else {

@@ -6,8 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.Optional;
 
 /**
- * Keeps sent packets, byte for byte, for peers that request a retransmission. At its bound the
- * oldest packet is forgotten; the core then answers that it cannot be repeated.
+ * Keeps sent packets, byte for byte, for peers that request a retransmission. When it is full the
+ * oldest packet is discarded, and the core refuses requests for it.
  */
 final class RetransmitBuffer {
     /** As in Heartbeat. */

@@ -35,7 +35,7 @@ public final class SignedMessageCodec {
     private Keyring keyring;
     private Sending sending;
 
-    /** The last packet, which over a second link comes once more, and what became of it. */
+    /** The last packet and its result, cached because each further link delivers it again. */
     private byte[] last = {};
 
     private Opening lastOpening;
@@ -53,16 +53,16 @@ public final class SignedMessageCodec {
         lastOpening = opened(last);
     }
 
-    /** What became of a packet at the door. */
+    /** The result of verifying and decoding a packet. */
     public sealed interface Opening {
-        /** A message of a member. */
+        /** A correctly signed message. */
         record Let(Message message) implements Opening {}
 
         /** Dropped; the text holds no secret. */
         record Kept(DropReason reason, String text) implements Opening {}
     }
 
-    /** The bytes must not change any more. */
+    /** Verifies and decodes a packet; the caller must not modify the array afterwards. */
     public Opening open(byte[] packet) {
         if (!Arrays.equals(packet, last)) {
             lastOpening = opened(packet);
@@ -107,7 +107,7 @@ public final class SignedMessageCodec {
         };
     }
 
-    /** The packet without its signature, which may change with the keys before it is repeated. */
+    /** Encodes without signing, because the keys may change before a retransmission. */
     Encoded encode(Message message) {
         List<Field> fields = MessageCodec.encode(message);
         Encoded encoded = PacketCodec.encode(fields, sending, keyring::sign);
@@ -140,7 +140,7 @@ public final class SignedMessageCodec {
         return all;
     }
 
-    /** What a ping carries is always a netstring with both signatures, as in Heartbeat. */
+    /** As in Heartbeat, a ping payload is always a netstring with both signatures. */
     Encoded encodePing(Message message) {
         return PacketCodec.encode(MessageCodec.encode(message), Sending.DEFAULT, keyring::sign);
     }

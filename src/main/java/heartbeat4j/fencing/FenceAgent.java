@@ -35,9 +35,9 @@ public final class FenceAgent {
     }
 
     /**
-     * Agents that a killed daemon left running in this folder are ended first.
+     * First kills any agents that a killed daemon left running in this directory.
      *
-     * @param folder of its own, for options and output
+     * @param folder a private directory for options and output
      */
     public FenceAgent(Path workingDirectory, Path folder) {
         this.runner = new FenceRunner(workingDirectory, folder);
@@ -64,7 +64,7 @@ public final class FenceAgent {
         run(runner.next(), device, "monitor", environment, limit, whenDone);
     }
 
-    /** Ends an attempt; its result still comes. Does nothing if it has ended. */
+    /** Cancels a running attempt; its result is still delivered. */
     public void end(FenceId attempt) {
         runner.end(attempt);
     }

@@ -39,19 +39,19 @@ final class FenceRunner {
         this.folder = folder;
     }
 
-    /** The next job, for something that cannot be ended. */
+    /** Allocates a job that cannot be cancelled individually. */
     JobId next() {
         return new JobId(lastJob.incrementAndGet());
     }
 
-    /** The next job; it is that attempt until it is {@link #ended}. */
+    /** Allocates a job that represents the attempt until it has {@link #ended}. */
     JobId begin(FenceId attempt) {
         JobId job = next();
         underWay.put(attempt, job);
         return job;
     }
 
-    /** Takes note of the end before the answer goes on. */
+    /** Wraps the callback so that the attempt is forgotten before its result is delivered. */
     <R> Consumer<R> ended(FenceId attempt, Consumer<R> whenDone) {
         return result -> {
             underWay.remove(attempt);
@@ -59,7 +59,7 @@ final class FenceRunner {
         };
     }
 
-    /** Ends an attempt; its answer comes all the same. Nothing if it has ended. */
+    /** Cancels a running attempt; its result is still delivered. */
     void end(FenceId attempt) {
         JobId job = underWay.get(attempt);
         if (job != null) {

@@ -21,16 +21,16 @@ public final class FenceScript {
     private final FenceRunner runner;
 
     /**
-     * Scripts that a killed daemon left running in this folder are ended first.
+     * First kills any scripts that a killed daemon left running in this directory.
      *
      * @param workingDirectory of the script
-     * @param folder of its own, for output
+     * @param folder a private directory for output
      */
     public FenceScript(Path workingDirectory, Path folder) {
         this.runner = new FenceRunner(workingDirectory, folder);
     }
 
-    /** What the script is called with. */
+    /** The script's arguments. */
     public static List<String> arguments(NodeName node, String reason) {
         return List.of(node.text(), reason);
     }
@@ -56,17 +56,17 @@ public final class FenceScript {
                 arguments(node, reason));
     }
 
-    /** Ends an attempt; its answer comes all the same. Nothing if it has ended. */
+    /** Cancels a running attempt; its result is still delivered. */
     public void end(FenceId attempt) {
         runner.end(attempt);
     }
 
-    /** Ends all that is under way. */
+    /** Cancels all running attempts. */
     public void endAll() {
         runner.endAll();
     }
 
-    /** Whether the script could be called now; it is not called for that. */
+    /** Checks that the script is executable and not world-writable, without running it. */
     public static FenceResult look(Path script) {
         if (!Files.isRegularFile(script) || !Files.isExecutable(script)) {
             String what = Files.exists(script) ? " is not executable" : " does not exist";
@@ -74,22 +74,22 @@ public final class FenceScript {
         }
         try {
             return Files.getPosixFilePermissions(script).contains(PosixFilePermission.OTHERS_WRITE)
-                    ? new FenceResult(Verdict.BAD, script + " can be written by everybody")
+                    ? new FenceResult(Verdict.BAD, script + " is world-writable")
                     : new FenceResult(Verdict.OK, "");
         } catch (IOException e) {
             return new FenceResult(Verdict.BAD, DurableFile.explain(script, e));
         }
     }
 
-    /** What it said last is kept as the reason of a failure. */
+    /** Converts a script's result; the reason of a failure includes its last output. */
     static FenceResult judged(Path script, ScriptResult result) {
         if (result.succeeded()) {
             return new FenceResult(Verdict.OK, "");
         }
         String how =
                 result.timedOut()
-                        ? script + " was killed at its time limit"
-                        : "%s ended with code %d".formatted(script, result.exitCode());
+                        ? script + " timed out and was killed"
+                        : "%s exited with code %d".formatted(script, result.exitCode());
         String said =
                 result.complaint().isEmpty()
                         ? result.output().lines().reduce("", (_, last) -> last).strip()

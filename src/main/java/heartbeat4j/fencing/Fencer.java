@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * Fences nodes with the device configured in ha.cf, and tests that device every hour. Orders come
- * on the event loop's thread.
+ * Fences nodes with the device configured in ha.cf, and tests that device every hour. Called on the
+ * event loop's thread.
  */
 public final class Fencer implements AutoCloseable {
     private static final Duration CHECK_EVERY = Duration.ofHours(1);
@@ -35,7 +35,7 @@ public final class Fencer implements AutoCloseable {
     private final StonithCommand command;
     private final FenceScript script;
     private final FenceAgent agent;
-    // What the last check of the device complained about; empty when all is well.
+    // The error of the last device test; empty if it passed.
     private final AtomicReference<String> complaint = new AtomicReference<>("");
     private Optional<Thread> checks = Optional.empty();
 
@@ -64,12 +64,12 @@ public final class Fencer implements AutoCloseable {
         return new FenceResult(Verdict.BAD_HOST, "ha.cf has no fence_agent line for " + node);
     }
 
-    /** The answer comes to the engine. */
+    /** Starts a fencing attempt; the result goes to the engine. */
     public void reset(Action.Fence order) {
         Optional<FenceMethod> means = means();
         if (means.isEmpty()) {
-            // The line has gone while the order was on its way.
-            answer(order, new FenceResult(Verdict.BAD, "no device is configured"));
+            // A reload has removed the device in the meantime.
+            answer(order, new FenceResult(Verdict.BAD, "no fence device is configured"));
             return;
         }
         switch (means.get()) {
@@ -122,9 +122,9 @@ public final class Fencer implements AutoCloseable {
         agent.end(attempt);
     }
 
-    // ---- whether the device works ----
+    // ---- device tests ----
 
-    /** Asks the device now and every hour, if there is one; called again after a change. */
+    /** Tests the device, if there is one, now and every hour; called again after a change. */
     public void watch() {
         checks.ifPresent(Thread::interrupt);
         complaint.set("");
@@ -158,7 +158,7 @@ public final class Fencer implements AutoCloseable {
                 : List.of();
     }
 
-    /** Asks the device whether it could reset these nodes; the answer comes once. */
+    /** Tests the device for these nodes without fencing; the result is delivered once. */
     private void look(
             FenceMethod means,
             List<NodeName> nodes,
@@ -211,14 +211,14 @@ public final class Fencer implements AutoCloseable {
         return switch (means) {
             case FenceMethod.Stonith _, FenceMethod.Agents _ ->
                     "STONITH device " + means.device() + " not operational!";
-            case FenceMethod.Command _ -> means.name() + " cannot be called!";
+            case FenceMethod.Command _ -> means.name() + " cannot be run!";
         };
     }
 
     /**
-     * Says what a reset would do, without doing it.
+     * Describes what fencing the node would do, without doing it.
      *
-     * @param advice whether it would be done by itself now
+     * @param advice whether the node would be fenced automatically now
      */
     public void rehearse(NodeName node, String advice, Consumer<ControlAnswer> reply) {
         Optional<FenceMethod> means = means();
@@ -227,7 +227,7 @@ public final class Fencer implements AutoCloseable {
             return;
         }
         String command = "would run   " + commandLine(means.get(), node);
-        String allowed = "by itself   " + advice;
+        String allowed = "automatic   " + advice;
         look(
                 means.get(),
                 List.of(node),
@@ -238,17 +238,17 @@ public final class Fencer implements AutoCloseable {
                                         command, answers(means.get(), result), allowed)));
     }
 
-    /** Parameters may hold a password. */
+    /** Describes the command without its parameters, which may contain a password. */
     private static String commandLine(FenceMethod means, NodeName node) {
         return switch (means) {
             case FenceMethod.Stonith(String type, Optional<String> file, _) ->
                     "stonith -t %s -F %s -T reset %s"
                             .formatted(type, file.orElse("PARAMETERS-OF-HA.CF"), node);
             case FenceMethod.Command own ->
-                    "%s %s REASON, for %d s at most"
+                    "%s %s REASON, timeout %d s"
                             .formatted(own.path(), node, own.limit().toSeconds());
             case FenceMethod.Agents agents ->
-                    "%s, for %d s at most"
+                    "%s, timeout %d s"
                             .formatted(
                                     device(agents, node)
                                             .map(it -> it.agent().toString())
@@ -259,15 +259,15 @@ public final class Fencer implements AutoCloseable {
 
     private static String answers(FenceMethod means, FenceResult result) {
         if (result.verdict() != Verdict.OK) {
-            return "the device  " + result.reason();
+            return "device      " + result.reason();
         }
         return switch (means) {
-            case FenceMethod.Stonith _, FenceMethod.Agents _ -> "the device  answers";
-            case FenceMethod.Command _ -> "the script  is there; whether it works is not tried";
+            case FenceMethod.Stonith _, FenceMethod.Agents _ -> "device      responds";
+            case FenceMethod.Command _ -> "script      is executable (not run)";
         };
     }
 
-    /** For operators; empty without a device. */
+    /** The row for {@code ha status}; empty without a device. */
     public Optional<StatusDocument.Helper> view(List<Status.Fence> resets) {
         return means().map(known -> view(known.name(), resets));
     }
@@ -285,7 +285,7 @@ public final class Fencer implements AutoCloseable {
     }
 
     private static String explanation(Status.Fence reset) {
-        return "%s; its groups are not taken before. If %s is off for sure: ha fence-confirm %s"
+        return "%s; takeover is blocked. If %s is definitely off: ha fence-confirm %s"
                 .formatted(PendingFence.of(reset).words(), reset.node(), reset.node());
     }
 

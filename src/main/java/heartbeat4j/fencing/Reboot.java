@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Reboots this machine at once: no script is stopped, no disk is synced. */
 public final class Reboot {
-    /** Twice "force": the first is understood by every init system, systemd wants both. */
+    /** With -f twice: every init system understands the first, and systemd needs both. */
     private static final String USUAL = "/sbin/reboot -n -f -f";
 
     private final String command;
@@ -20,7 +20,7 @@ public final class Reboot {
     /**
      * Reboots by a command of the operator's choice.
      *
-     * @param command for {@code sh -c}; empty for the usual one
+     * @param command for {@code sh -c}; empty for the default
      */
     public Reboot(String command) {
         this.command = command.isEmpty() ? USUAL : command;
@@ -30,7 +30,7 @@ public final class Reboot {
         return command;
     }
 
-    /** Blocks until the command has ended; whoever gets an answer has not been rebooted yet. */
+    /** Blocks until the command exits; a return means that the host has not rebooted yet. */
     public Outcome now(String why) {
         try {
             CommandLine line = new CommandLine("/bin/sh");
@@ -43,7 +43,7 @@ public final class Reboot {
                             new CompletableFuture<>());
             return code == 0
                     ? new Outcome.Done()
-                    : new Outcome.Failed("%s ended with code %d".formatted(command, code));
+                    : new Outcome.Failed("%s exited with code %d".formatted(command, code));
         } catch (IOException e) {
             return new Outcome.Failed("%s cannot be run: %s".formatted(command, e.getMessage()));
         }

@@ -30,18 +30,18 @@ public final class StonithCommand {
                     "success",
                     "the device's configuration is wrong",
                     "the device refuses access",
-                    "the device cannot do that",
+                    "the device does not support the operation",
                     "the device does not control that node",
-                    "the device failed to reset it",
+                    "the device failed to reset the node",
                     "the device did not answer in time",
                     "the device's outlet is switched off",
-                    "the stonith command gave up");
+                    "the stonith command failed");
 
     private final List<Path> places;
     private final FenceRunner runner;
 
     /**
-     * Which device, and how it is reached.
+     * A device type and its parameters.
      *
      * @param file that holds its parameters; absent when they are given here
      * @param parameters may hold a password: they are never put on a command line
@@ -54,10 +54,10 @@ public final class StonithCommand {
     }
 
     /**
-     * Commands that a killed daemon left running in this folder are ended first.
+     * First kills any commands that a killed daemon left running in this directory.
      *
      * @param workingDirectory of the device's scripts
-     * @param folder of its own, for parameters and output
+     * @param folder a private directory for parameters and output
      */
     public StonithCommand(Path workingDirectory, Path folder) {
         this(workingDirectory, folder, PLACES);
@@ -85,7 +85,7 @@ public final class StonithCommand {
                 runner.ended(attempt, result -> whenDone.accept(judged(result))));
     }
 
-    /** Asks whether the device can be reached. */
+    /** Tests whether the device is reachable. */
     public void status(
             Device device,
             Map<String, String> environment,
@@ -95,12 +95,12 @@ public final class StonithCommand {
         run(runner.next(), device, List.of("-S"), environment, limit, done);
     }
 
-    /** Ends an attempt; its answer comes all the same. Nothing if it has ended. */
+    /** Cancels a running attempt; its result is still delivered. */
     public void end(FenceId attempt) {
         runner.end(attempt);
     }
 
-    /** Ends all that is under way. */
+    /** Cancels all running attempts. */
     public void endAll() {
         runner.endAll();
     }
@@ -120,9 +120,8 @@ public final class StonithCommand {
                             () ->
                                     whenDone.accept(
                                             notRun(
-                                                    "there is no "
-                                                            + places.getFirst()
-                                                            + "; install cluster-glue")));
+                                                    places.getFirst()
+                                                            + " not found; install cluster-glue")));
             return;
         }
         FenceRunner.Call call = new FenceRunner.Call(job, environment, limit, whenDone);
@@ -155,7 +154,7 @@ public final class StonithCommand {
         }
         int code = result.exitCode();
         boolean known = code < MEANINGS.size() && !result.timedOut();
-        String meaning = known ? MEANINGS.get(code) : "stonith ended with code " + code;
+        String meaning = known ? MEANINGS.get(code) : "stonith exited with code " + code;
         String reason =
                 result.complaint().isEmpty()
                         ? meaning

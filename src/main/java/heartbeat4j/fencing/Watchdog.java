@@ -25,8 +25,8 @@ import java.time.Duration;
  * The kernel's watchdog device: once it is open, the host reboots unless it is fed in time. Used by
  * one thread.
  *
- * <p>For rehearsals a named pipe can stand in for the device. Its reader receives the same bytes,
- * and each new timeout as a line such as {@code T10}.
+ * <p>In tests a named pipe can replace the device. Its reader receives the same bytes, and each new
+ * timeout as a line such as {@code T10}.
  */
 public final class Watchdog {
     private static final int O_WRONLY = 1;
@@ -38,7 +38,7 @@ public final class Watchdog {
     private static final int S_IFIFO = 0x1000;
     private static final byte FOOD = '\0';
 
-    /** Written last, it tells the device that the end is meant. */
+    /** The "magic close" character: written before closing, it disarms the device. */
     private static final byte DISARM = 'V';
 
     /** Between the timeout and deadtime. */
@@ -65,26 +65,26 @@ public final class Watchdog {
         this.descriptor = descriptor;
     }
 
-    /** A watchdog that runs from now on, or why there is none. */
+    /** The result of opening the device. */
     public sealed interface Opened {
         /** It must be fed from now on. */
         record Armed(Watchdog watchdog) implements Opened {}
 
         /**
-         * Nothing guards this machine.
+         * The device could not be opened, so no watchdog protects this host.
          *
          * @param reason cause and fix
          */
         record Failed(String reason) implements Opened {}
     }
 
-    /** What became of the wish for a time limit. */
+    /** The result of setting the timeout. */
     public sealed interface Limit {
         /** The machine is reset when it was not fed for this long. */
         record Set(int seconds) implements Limit {}
 
         /**
-         * The device keeps its own limit, and does not report it.
+         * The device neither accepts a timeout nor reports its own.
          *
          * @param reason why
          */
@@ -112,8 +112,8 @@ public final class Watchdog {
         String fix =
                 switch (cause.errno()) {
                     case NativeCallException.EBUSY ->
-                            "; another program has it (systemd's RuntimeWatchdogSec, the watchdog"
-                                    + " package)";
+                            "; another program is using it (systemd's RuntimeWatchdogSec, the"
+                                    + " watchdog package)";
                     case NativeCallException.ENOENT ->
                             "; load a driver, for example: modprobe softdog";
                     default -> "";
@@ -171,7 +171,7 @@ public final class Watchdog {
         } catch (NativeCallException e) {
             return new Limit.Unchanged(
                     e.errno() == NativeCallException.ENOTTY
-                            ? device + " is no watchdog device"
+                            ? device + " is not a watchdog device"
                             : "cannot read the timeout of " + device + ": " + e.getMessage());
         }
     }
@@ -191,7 +191,7 @@ public final class Watchdog {
                                                     errno, descriptor, bytes, bytes.byteSize()));
             return written == values.length
                     ? new Outcome.Done()
-                    : failed("write to", "it takes nothing");
+                    : failed("write to", "short write");
         } catch (NativeCallException e) {
             return failed("write to", e.getMessage());
         }
@@ -202,14 +202,14 @@ public final class Watchdog {
                 "cannot %s watchdog device %s: %s".formatted(what, device, cause));
     }
 
-    /** Ends the guard in peace; a driver with nowayout guards on all the same. */
+    /** Disarms and closes the device; a driver with nowayout stays armed. */
     public Outcome disarm() {
         Outcome told = write(DISARM);
         Outcome closed = close();
         return told instanceof Outcome.Failed ? told : closed;
     }
 
-    /** Lets go of the device without a word: it resets the machine unless it is opened anew. */
+    /** Closes the device without disarming: it resets the host unless it is reopened in time. */
     public Outcome close() {
         try {
             Libc.close(descriptor);

@@ -27,7 +27,7 @@ public final class WatchdogManager {
     /** The device while it is fed with each heartbeat. */
     private Optional<Watchdog> watchdog = Optional.empty();
 
-    /** Has the device while the core decides. */
+    /** Owns the device while self-fencing is in effect. */
     private Optional<WatchdogFeeder> feeder = Optional.empty();
 
     private String device = "";
@@ -43,7 +43,7 @@ public final class WatchdogManager {
         this.systemd = systemd;
     }
 
-    /** Without self-fencing, a missing watchdog is no reason to serve nobody. */
+    /** Opens the device. Without self-fencing, a failure is logged and the daemon continues. */
     public void open() {
         Configuration configuration = context.configuration();
         if (configuration.quorum().selfFence()) {
@@ -81,13 +81,13 @@ public final class WatchdogManager {
         return watchdog.isPresent() || feeder.flatMap(WatchdogFeeder::watchdog).isPresent();
     }
 
-    /** After a reload: deadtime may be another one. */
+    /** Sets the timeout again after a reload, which may have changed deadtime. */
     public void changed() {
         timeoutDue = true;
         feed();
     }
 
-    /** It is not fed any more: this machine has to be reset. */
+    /** Stops feeding the device, so that it resets this host. */
     public void starve() {
         starved = true;
     }
@@ -123,11 +123,11 @@ public final class WatchdogManager {
                 }
             }
             case Watchdog.Limit.Unchanged(String why) -> {
-                reason = "with a time limit of its own: " + why;
+                reason = "uses its own timeout: " + why;
                 systemd.outlast(timing.deadtime());
                 context.say(
                         Level.WARN,
-                        "WDIOC_SETTIMEOUT: the watchdog %s keeps its own time limit: %s"
+                        "WDIOC_SETTIMEOUT: the watchdog %s keeps its own timeout: %s"
                                 .formatted(device, why));
             }
         }
@@ -193,9 +193,9 @@ public final class WatchdogManager {
         keptArmed = true;
     }
 
-    // ---- the end ----
+    // ---- shutdown ----
 
-    /** The daemon ends as planned. */
+    /** Closes the device at a clean exit, and disarms it unless {@link #keepArmed} was called. */
     public void disarm() {
         feeder.flatMap(WatchdogFeeder::watchdog)
                 .or(() -> watchdog)
@@ -211,7 +211,7 @@ public final class WatchdogManager {
     }
 
     /**
-     * For operators; empty when no watchdog is needed.
+     * The row for {@code ha status}; empty when no watchdog is needed.
      *
      * @param unarmed why the core does not accept the device for self-fencing
      */

@@ -30,20 +30,20 @@ final class AddressInterfaces {
     private final KnownInterfaces known;
     private final Predicate<String> emptyBridge;
 
-    /** Of addresses that name no interface, what was found; as large as haresources. */
+    /** The interface index found for each address that names none; bounded by haresources. */
     private final Map<AddressResource, Integer> places = new LinkedHashMap<>();
 
     /**
-     * No place is known yet.
+     * Starts with no interface known.
      *
-     * @param emptyBridge whether nothing is plugged into a bridge of that name
+     * @param emptyBridge whether the bridge of that name has no ports
      */
     AddressInterfaces(KnownInterfaces known, Predicate<String> emptyBridge) {
         this.known = known;
         this.emptyBridge = emptyBridge;
     }
 
-    /** Where these belong must be looked for. */
+    /** The addresses that name no interface, which must be looked up by route. */
     static List<AddressResource> placeless(List<Group> groups) {
         return groups.stream()
                 .flatMap(group -> addresses(group).stream())
@@ -60,8 +60,8 @@ final class AddressInterfaces {
     }
 
     /**
-     * An interface that is down has lost its routes, and those that are left lead past it: an
-     * address belongs there all the same.
+     * Records the lookup results. An address stays assigned to an interface without carrier,
+     * although the remaining routes may now point to another one.
      */
     void found(Collection<AddressResource> asked, Map<AddressResource, Integer> now) {
         places.keySet().retainAll(asked);
@@ -78,7 +78,7 @@ final class AddressInterfaces {
         return known.all().stream().filter(it -> index != null && index == it.index()).findFirst();
     }
 
-    /** One for each interface that is there, with the groups that have an address on it. */
+    /** One health check per existing interface, for the groups that have an address on it. */
     List<HealthConfig.Watch> watches(List<Group> groups, HealthConfig orders) {
         Map<String, Set<GroupName>> needed = new LinkedHashMap<>();
         for (Group group : orders.addressInterfaces() ? groups : List.<Group>of()) {
@@ -113,7 +113,7 @@ final class AddressInterfaces {
                 : known(places.get(address));
     }
 
-    /** As a line of ha.cf calls it, if there is one. */
+    /** The name that ha.cf uses for the interface, or else its primary name. */
     private static String calledSo(InterfaceState at, HealthConfig orders) {
         return orders.watches().stream()
                 .flatMap(watch -> name(watch.probe()).stream())
@@ -127,9 +127,8 @@ final class AddressInterfaces {
     }
 
     /**
-     * Nobody asked for that watch, so it must not be in the way of a group that gives its interface
-     * life itself: that sets it up with its address, opens the tunnel, or starts the machines that
-     * are plugged into the bridge.
+     * Relaxes an implicit check so that it does not block a group which activates the interface
+     * itself, by bringing it up, opening the tunnel or starting the guests on the bridge.
      */
     HealthProbe.Answer lenient(String name, HealthProbe.Answer seen) {
         boolean waits =

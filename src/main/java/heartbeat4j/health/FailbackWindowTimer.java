@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * periodically in case a report is lost.
  */
 final class FailbackWindowTimer {
-    /** So soon it is noticed that somebody has set the clock or the time zone. */
+    /** The longest sleep, so that a change of the clock or time zone is noticed. */
     static final Duration LOOK_MAX = Duration.ofSeconds(10);
 
     private final Supplier<LocalTime> clock;
@@ -22,16 +22,16 @@ final class FailbackWindowTimer {
     private Optional<Thread> teller = Optional.empty();
 
     /**
-     * Tells nothing yet.
+     * Creates a timer without a window.
      *
-     * @param listener called on a thread that may wait
+     * @param listener called on a thread that may block
      */
     FailbackWindowTimer(Supplier<LocalTime> clock, Consumer<Boolean> listener) {
         this.clock = clock;
         this.listener = listener;
     }
 
-    /** From now on these hours count; without any nothing is told. */
+    /** Replaces the window; without one nothing is reported. */
     void keep(Optional<Window> changed) {
         if (!changed.equals(window)) {
             end();
@@ -48,12 +48,12 @@ final class FailbackWindowTimer {
                 Thread.sleep(pause(hours, now));
             }
         } catch (InterruptedException _) {
-            // Other hours count now.
+            // The window was replaced, or the daemon is stopping.
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Until the hours begin or end, and no longer than the look at the clock may wait. */
+    /** The time until the window opens or closes, at most {@link #LOOK_MAX}. */
     static Duration pause(Window hours, LocalTime now) {
         LocalTime edge = hours.contains(now) ? hours.to() : hours.from();
         Duration left = Duration.between(now, edge);

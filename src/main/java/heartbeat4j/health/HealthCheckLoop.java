@@ -12,11 +12,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Repeats one health check on its own thread until it is stopped. One look is over before the next
- * begins: a late one delays it.
+ * Repeats one health check on its own thread until it is stopped. Runs never overlap: a slow one
+ * delays the next.
  */
 final class HealthCheckLoop {
-    /** Takes the answers, on any thread. */
+    /** Receives the results, on any thread. */
     @FunctionalInterface
     interface Listener {
         void answered(CheckName name, HealthProbe.Answer answer);
@@ -30,17 +30,17 @@ final class HealthCheckLoop {
     private final AtomicReference<List<CheckName>> names;
     private final AtomicReference<Optional<HealthProbe.Answer>> last =
             new AtomicReference<>(Optional.empty());
-    // By System.nanoTime, less the start; or that it is under way.
+    // When the next run is due, in nanoseconds since start; NOW while one is running.
     private final AtomicLong next = new AtomicLong(NOW);
     private final long start = System.nanoTime();
     private final Semaphore hurry = new Semaphore(0);
     private final Thread thread;
 
     /**
-     * Begins at once.
+     * Starts the first run immediately.
      *
-     * @param interval from the beginning of one look to that of the next
-     * @param names of the checks that go by it
+     * @param interval from the start of one run to the start of the next
+     * @param names the health checks that share this probe
      */
     HealthCheckLoop(HealthProbe look, Duration interval, List<CheckName> names, Listener listener) {
         this.look = look;
@@ -65,37 +65,37 @@ final class HealthCheckLoop {
                 hurry.drainPermits();
             }
         } catch (InterruptedException _) {
-            // It has been ended.
+            // Stopped by end().
             Thread.currentThread().interrupt();
         }
     }
 
-    /** A look that fails for a reason that nobody thought of does not end all later ones. */
+    /** An unexpected exception fails this run without ending the loop. */
     private HealthProbe.Answer answer() throws InterruptedException {
         try {
             return look.now();
         } catch (RuntimeException e) {
-            return new HealthProbe.Answer(false, "it cannot be looked at: " + e);
+            return new HealthProbe.Answer(false, "cannot run the health check: " + e);
         }
     }
 
-    /** Something has changed: the next look begins now, or when the present one is over. */
+    /** Triggers the next run now, or as soon as the current one ends. */
     void hurry() {
         hurry.release();
     }
 
-    /** From now on these checks go by it; a further one learns at once what was seen last. */
+    /** Replaces the checks that share this probe; new ones get the last result immediately. */
     void serve(List<CheckName> changed) {
         List<CheckName> before = names.getAndSet(List.copyOf(changed));
         repeat(changed.stream().filter(name -> !before.contains(name)).toList());
     }
 
-    /** All learn again what was seen last: they have forgotten. */
+    /** Reports the last result again for all checks, after the core has lost its state. */
     void repeat() {
         repeat(names.get());
     }
 
-    /** On a thread of its own, as the listener may wait. */
+    /** Uses a new thread, because the listener may block. */
     private void repeat(List<CheckName> forgetful) {
         last.get()
                 .filter(_ -> !forgetful.isEmpty())
@@ -115,7 +115,7 @@ final class HealthCheckLoop {
         return names.get().contains(name);
     }
 
-    /** Until the next look begins; absent while one is under way. */
+    /** The time until the next run; empty while one is running. */
     OptionalLong nextMillis() {
         long at = next.get();
         return at == NOW
@@ -123,7 +123,7 @@ final class HealthCheckLoop {
                 : OptionalLong.of(Math.max(0, (at - (System.nanoTime() - start)) / 1_000_000));
     }
 
-    /** What runs for it is killed; nothing more is told. */
+    /** Stops the loop and kills a running script. */
     void end() {
         thread.interrupt();
     }

@@ -20,24 +20,24 @@ import java.util.function.Function;
  */
 public final class HealthCheckScheduler {
     /**
-     * The state of an interface is told at once when it changes, and so often again: a row of
-     * answers grows with time, whoever gives them.
+     * An interface's state is reported when it changes and again at this interval, so that its
+     * consecutive results accumulate over time as those of other checks do.
      */
     static final Duration REPEAT = Duration.ofSeconds(1);
 
     private final OperatorCommands commands;
     private final Function<Probe.Interface, HealthProbe> interfaces;
     private final HealthCheckLoop.Listener listener;
-    // As large as ha.cf makes it.
+    // Bounded by ha.cf.
     private final Map<Probe, HealthCheckLoop> watchers = new LinkedHashMap<>();
     private final AtomicReference<Map<String, String>> environment =
             new AtomicReference<>(Map.of());
 
     /**
-     * Nothing is watched yet.
+     * Creates a scheduler without checks.
      *
-     * @param interfaces how one is looked at
-     * @param listener called on threads that may wait
+     * @param interfaces creates the probe for an interface
+     * @param listener called on threads that may block
      */
     HealthCheckScheduler(
             OperatorCommands commands,
@@ -49,7 +49,7 @@ public final class HealthCheckScheduler {
     }
 
     /**
-     * From now on these are watched. What was watched before goes on undisturbed.
+     * Replaces the set of checks; unchanged ones continue undisturbed.
      *
      * @param changed environment of the next scripts
      */
@@ -93,7 +93,7 @@ public final class HealthCheckScheduler {
         return new HealthCheckLoop(look, interval, names, listener);
     }
 
-    /** That interface is not as it was. */
+    /** Checks an interface immediately, because its state has changed. */
     void changed(String name) {
         HealthCheckLoop watcher = watchers.get(new Probe.Interface(name));
         if (watcher != null) {
@@ -101,12 +101,12 @@ public final class HealthCheckScheduler {
         }
     }
 
-    /** Tells again what was seen last. */
+    /** Reports the last results again. */
     void repeat() {
         watchers.values().forEach(HealthCheckLoop::repeat);
     }
 
-    /** Until that is looked at again; absent while that is under way. */
+    /** The time until the check's next run; empty while it is running. */
     public OptionalLong nextMillis(CheckName name) {
         return watchers.values().stream()
                 .filter(watcher -> watcher.serves(name))
@@ -115,7 +115,7 @@ public final class HealthCheckScheduler {
                 .orElse(OptionalLong.empty());
     }
 
-    /** Nothing is watched any more; its scripts are killed. */
+    /** Stops all checks and kills their scripts. */
     void end() {
         keep(List.of(), Map.of());
     }

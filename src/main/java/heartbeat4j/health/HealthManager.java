@@ -38,11 +38,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * Runs the health checks and notify commands of ha.cf, and reports check results to the core. It
- * judges nothing. Used on the event loop's thread.
+ * Runs the health checks and notify commands of ha.cf, and reports check results to the core, which
+ * evaluates them. Used on the event loop's thread.
  */
 public final class HealthManager implements AutoCloseable {
-    /** Of the first node of a group, as in keepalived; each further one has a point less. */
+    /** The keepalived-style priority of a group's first node; each further node has one less. */
     private static final int PRIORITY_MAX = 100;
 
     private final DaemonContext context;
@@ -55,7 +55,7 @@ public final class HealthManager implements AutoCloseable {
     private final NotifyRunner notifier;
     private List<HealthConfig.Watch> unordered = List.of();
 
-    /** Of haresources as it is now: their interface is found by their network. */
+    /** The virtual IPs that name no interface; it is found by their subnet. */
     private List<AddressResource> placeless = List.of();
 
     private boolean joined;
@@ -93,7 +93,7 @@ public final class HealthManager implements AutoCloseable {
         commands.endedAtStart().forEach(context::ended);
     }
 
-    /** On a watcher's thread, which waits; what is known of interfaces belongs to the loop. */
+    /** Blocks the check's thread, because the interface state belongs to the event loop. */
     private HealthProbe.Answer look(Probe.Interface card) throws InterruptedException {
         CompletableFuture<HealthProbe.Answer> answer = new CompletableFuture<>();
         context.loop().post(_ -> answer.complete(answer(card)));
@@ -109,7 +109,7 @@ public final class HealthManager implements AutoCloseable {
         return ordered(card) ? seen : places.lenient(card.name(), seen);
     }
 
-    /** By a line of ha.cf. */
+    /** Whether a directive of ha.cf configures this probe. */
     private boolean ordered(Probe probe) {
         return context.configuration().health().watches().stream()
                 .anyMatch(watch -> watch.probe().equals(probe));
@@ -131,7 +131,7 @@ public final class HealthManager implements AutoCloseable {
         return context.environment().forCommands(context.configuration().env());
     }
 
-    /** Interfaces only from when the kernel has told which there are. */
+    /** Updates the running checks; interface checks wait for the kernel's first interface list. */
     private void keep() {
         List<HealthConfig.Watch> ordered = context.configuration().health().watches();
         watches.keep(
@@ -146,9 +146,9 @@ public final class HealthManager implements AutoCloseable {
                 environment());
     }
 
-    // ---- the interfaces of addresses ----
+    // ---- the interfaces of virtual IPs ----
 
-    /** haresources is another one, or the network is: some addresses may belong elsewhere. */
+    /** Looks up the interfaces again after haresources or the network has changed. */
     private void watchAddresses() {
         lookForPlaces();
         arrange();
@@ -158,7 +158,7 @@ public final class HealthManager implements AutoCloseable {
         lookForPlaces(Duration.ZERO);
     }
 
-    /** Looks once for all that happens until it begins. */
+    /** Looks up the interfaces after a delay; calls during the delay are coalesced. */
     private void lookForPlaces(Duration pause) {
         List<AddressResource> asked = placeless;
         if (!asked.isEmpty() && looksForPlaces.compareAndSet(false, true)) {
@@ -185,7 +185,7 @@ public final class HealthManager implements AutoCloseable {
         } catch (IOException e) {
             context.say(
                     Notice.Level.WARN,
-                    "the interfaces of addresses that name none are not watched: " + e);
+                    "cannot look up the interfaces of virtual IPs to monitor them: " + e);
         }
     }
 
@@ -202,14 +202,14 @@ public final class HealthManager implements AutoCloseable {
                 places.watches(configuration.groups(), configuration.health());
         if (!next.equals(unordered)) {
             unordered = next;
-            // First: an answer about what the core does not know is lost.
+            // Register the checks first, because the core discards results of unknown checks.
             engine.watchInterfaces(
                     context.now(), next.stream().map(HealthConfig.Watch::check).toList());
             keep();
         }
     }
 
-    /** The kernel has told something of the network. */
+    /** Handles a network event from the kernel. */
     public void happened(NetworkEvent event) {
         switch (event) {
             case NetworkEvent.InterfaceAdded(InterfaceState state) -> {
@@ -230,7 +230,7 @@ public final class HealthManager implements AutoCloseable {
                 arrange();
             }
             case NetworkEvent.LookAgain(String _, var all, var _) -> look(all);
-            // It brings a route, by which others may find their place.
+            // The new address adds a route, which may determine the interface of a virtual IP.
             case NetworkEvent.AddressAdded _ -> lookForPlaces(VipManager.ADDED);
             case NetworkEvent.MacChanged _,
                     NetworkEvent.AddressChanged _,
@@ -264,7 +264,7 @@ public final class HealthManager implements AutoCloseable {
         }
     }
 
-    /** This node is a member; each later life of it has forgotten what was found. */
+    /** Called at each join; a new generation has no check results, so they are repeated. */
     public void joined() {
         if (joined) {
             watches.repeat();
@@ -276,7 +276,7 @@ public final class HealthManager implements AutoCloseable {
         notifier.tell(role);
     }
 
-    // ---- what operators see ----
+    // ---- status ----
 
     public HealthCheckScheduler watches() {
         return watches;
@@ -289,14 +289,14 @@ public final class HealthManager implements AutoCloseable {
                 .toList();
     }
 
-    /** This node was told to stop: what its groups still need is no question any more. */
+    /** Stops the health checks and the failback timer when the daemon begins to shut down. */
     public void leave() {
         leaving = true;
         watches.end();
         hours.end();
     }
 
-    /** Checks are killed; what commands are to be told last is awaited, within a bound. */
+    /** Kills the checks and waits a limited time for the final notify commands. */
     @Override
     public void close() {
         leave();

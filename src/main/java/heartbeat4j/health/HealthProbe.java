@@ -20,15 +20,15 @@ import java.util.function.Supplier;
 @FunctionalInterface
 interface HealthProbe {
     /**
-     * What was found.
+     * The result of one run.
      *
-     * @param words for people; may be empty
+     * @param words a description for operators; may be empty
      */
     record Answer(boolean good, String words) {}
 
     Answer now() throws InterruptedException;
 
-    /** A command of the operator's; exit code 0 is good. */
+    /** Runs the operator's command; exit code 0 is healthy. */
     static HealthProbe script(
             OperatorCommands commands,
             Probe.Script probe,
@@ -41,51 +41,52 @@ interface HealthProbe {
         };
     }
 
-    /** Processes of one name; so many are good. */
+    /** Counts the processes of one name; healthy if at least the configured number run. */
     static HealthProbe program(Probe.Program probe) {
         ProgramCount count = new ProgramCount(probe.name());
         return () -> {
             try {
                 int running = count.count(probe.quorum());
                 return running >= probe.quorum()
-                        ? new Answer(true, probe.name() + " runs")
+                        ? new Answer(true, probe.name() + " is running")
                         : new Answer(false, missing(probe, running));
             } catch (IOException e) {
-                return new Answer(false, "the processes cannot be looked at: " + e.getMessage());
+                return new Answer(false, "cannot list processes: " + e.getMessage());
             }
         };
     }
 
     private static String missing(Probe.Program probe, int running) {
         return running == 0
-                ? "no process " + probe.name() + " runs"
-                : "%d of %d processes %s run".formatted(running, probe.quorum(), probe.name());
+                ? "no process " + probe.name() + " is running"
+                : "only %d of %d %s processes are running"
+                        .formatted(running, probe.quorum(), probe.name());
     }
 
-    /** A file by which an operator says that something is wrong. */
+    /** Reads a file; healthy if it is missing, empty or contains 0. */
     static HealthProbe file(Probe.File probe) {
         Path file = Path.of(probe.path());
         return () -> {
             if (Files.exists(file) && !Files.isRegularFile(file)) {
                 // Reading a pipe would wait for a writer.
-                return new Answer(false, file + " is no regular file");
+                return new Answer(false, file + " is not a regular file");
             }
             try (InputStream stream = Files.newInputStream(file)) {
                 return said(file, new String(stream.readNBytes(TEXT_MAX), StandardCharsets.UTF_8));
             } catch (NoSuchFileException e) {
-                return new Answer(true, "there is no " + file);
+                return new Answer(true, file + " does not exist");
             } catch (IOException e) {
                 return new Answer(false, file + " cannot be read: " + e.getMessage());
             }
         };
     }
 
-    /** What follows is not shown, nor looked at. */
+    /** The number of bytes read from a tracked file; the rest is ignored. */
     int TEXT_MAX = 100;
 
     private static Answer said(Path file, String text) {
         String line = text.lines().findFirst().orElse("").strip();
         boolean good = text.isBlank() || text.strip().equals("0");
-        return new Answer(good, text.isBlank() ? file + " is empty" : file + " says " + line);
+        return new Answer(good, text.isBlank() ? file + " is empty" : file + " contains " + line);
     }
 }

@@ -10,34 +10,34 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Derives the health of network interfaces from the kernel's link events. A link that is lost is
- * bad at once; one that comes back is good when it has been there for a moment without a break, so
- * that one that flaps stays bad. Used on the event loop's thread.
+ * Derives the health of network interfaces from the kernel's link events. An interface is unhealthy
+ * as soon as it loses its carrier, and healthy again only after {@link #STEADY} with carrier, so
+ * that a flapping one stays unhealthy. Used on the event loop's thread.
  */
 final class InterfaceMonitor {
-    /** Longer than the pauses of a loose cable, shorter than anybody waits for. */
+    /** Longer than the flaps of a loose cable, yet short enough not to delay recovery. */
     static final Duration STEADY = Duration.ofSeconds(2);
 
-    // By its main name; as large as what the kernel has.
+    // By primary name; bounded by the number of interfaces.
     private final Map<String, Link> links = new TreeMap<>();
     private boolean looked;
 
     /**
      * An interface.
      *
-     * @param lost it has had a carrier, and has lost it since
-     * @param back when that came back; absent for one that was never lost
+     * @param lost it has lost its carrier at least once
+     * @param back when the carrier returned; empty if it was never lost
      */
     private record Link(InterfaceState state, boolean lost, Optional<Moment> back) {}
 
-    /** All that there are. */
+    /** Replaces all known interfaces. */
     void all(Moment now, List<InterfaceState> states) {
         links.keySet().retainAll(states.stream().map(InterfaceState::name).toList());
         states.forEach(state -> is(now, state));
         looked = true;
     }
 
-    /** There, in whatever state. */
+    /** Records the current state of an interface. */
     void is(Moment now, InterfaceState state) {
         Link before = links.get(state.name());
         boolean had = before != null && before.state().carrier();
@@ -46,7 +46,7 @@ final class InterfaceMonitor {
         links.put(state.name(), new Link(state, lost, back));
     }
 
-    /** Removed, or it has another name now, and another one may have its name already. */
+    /** Forgets a removed or renamed interface, unless another one has already taken its name. */
     void gone(InterfaceState state) {
         Link link = links.get(state.name());
         if (link != null && link.state().index() == state.index()) {
@@ -54,7 +54,7 @@ final class InterfaceMonitor {
         }
     }
 
-    /** The kernel has told what there is. */
+    /** Whether the kernel's first interface list has arrived. */
     boolean looked() {
         return looked;
     }
@@ -65,7 +65,7 @@ final class InterfaceMonitor {
                         .map(state -> links.get(state.name()))
                         .orElse(null);
         if (link == null) {
-            return new HealthProbe.Answer(false, "there is no interface " + name);
+            return new HealthProbe.Answer(false, "interface " + name + " does not exist");
         }
         if (!link.state().up()) {
             return new HealthProbe.Answer(false, name + " is set down");
@@ -75,10 +75,10 @@ final class InterfaceMonitor {
         }
         boolean steady = link.back().map(back -> now.reached(back.plus(STEADY))).orElse(true);
         return steady
-                ? new HealthProbe.Answer(true, name + " has its carrier")
+                ? new HealthProbe.Answer(true, name + " has carrier")
                 : new HealthProbe.Answer(
                         false,
-                        "%s has its carrier back, not yet for %d s"
+                        "%s regained carrier less than %d s ago"
                                 .formatted(name, STEADY.toSeconds()));
     }
 }

@@ -6,12 +6,12 @@ import heartbeat4j.core.step.Role;
 import java.util.Optional;
 
 /**
- * The role last reported to one group's notify commands, and the role to report next. Only one
- * change waits, the newest: of MASTER, BACKUP, MASTER, said while the commands for MASTER run,
- * nothing is left to tell.
+ * The role last reported to one group's notify commands, and the role to report next. Only the
+ * newest change is queued: if BACKUP and then MASTER arrive while the commands for MASTER run,
+ * nothing more is reported.
  *
- * @param before what they knew before
- * @param told what they know, or are learning now
+ * @param before the role reported before {@code told}
+ * @param told the role last reported, or being reported
  * @param busy commands run, or are about to
  * @param catchUp a reload has changed the commands, so some may not know {@code told}
  */
@@ -35,7 +35,7 @@ record NotificationState(
         return new NotificationState(before, told, waiting, true, true);
     }
 
-    /** The commands for {@code told} are over: those for the next change, added ones, or none. */
+    /** The state after the commands for {@code told}: the next change, a catch-up, or idle. */
     NotificationState next() {
         return waiting.isPresent()
                 ? new NotificationState(
@@ -48,7 +48,7 @@ record NotificationState(
         return waiting.or(() -> told).map(Action.TellRole::role).filter(it -> it != Role.STOP);
     }
 
-    /** The last word of a daemon that ends is still to be told, or being told. */
+    /** Whether the final STOP notification is queued or running. */
     boolean stopping() {
         return busy && waiting.or(() -> told).map(it -> it.role() == Role.STOP).orElse(false);
     }

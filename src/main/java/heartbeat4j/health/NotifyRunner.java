@@ -24,12 +24,12 @@ import java.util.function.Consumer;
 
 /**
  * Runs the notify commands when this node's role for a group changes: in sequence within a group,
- * in parallel across groups. Nobody waits for them, but the end of the daemon for its last word.
+ * in parallel across groups. Only the daemon's shutdown waits for them, to deliver STOP.
  */
 final class NotifyRunner implements AutoCloseable {
     /**
-     * The end of the daemon waits so long for what runs. Then that is killed, and what is left to
-     * be told has the same time once more.
+     * How long shutdown waits for running commands. They are then killed, and the remaining
+     * notifications get the same time again.
      */
     static final Duration STOP_MAX = Duration.ofSeconds(10);
 
@@ -46,7 +46,7 @@ final class NotifyRunner implements AutoCloseable {
             new ConcurrentHashMap<>();
     private final Map<GroupName, Told> last = new ConcurrentHashMap<>();
 
-    /** An entry is used only by the thread that has its group's turn. */
+    /** An entry is used only by the thread that currently runs its group's commands. */
     private final Map<GroupName, Delivery> deliveries = new ConcurrentHashMap<>();
 
     /** The last role of a group, and the lines that have been run for it. */
@@ -63,7 +63,7 @@ final class NotifyRunner implements AutoCloseable {
     }
 
     /**
-     * What ha.cf says.
+     * The notify configuration.
      *
      * @param environment of all commands
      * @param priorities by group, a number such as keepalived's scripts expect
@@ -86,7 +86,7 @@ final class NotifyRunner implements AutoCloseable {
         this.stopMax = stopMax;
     }
 
-    /** From now on these are told; added commands get the current role of each group. */
+    /** Replaces the configuration; added commands get the current role of each group. */
     void keep(Orders changed) {
         if (orders.getAndSet(changed).notifies().equals(changed.notifies())) {
             return;
@@ -161,7 +161,7 @@ final class NotifyRunner implements AutoCloseable {
         }
     }
 
-    /** Those for this role first, then those for all, each in the order of ha.cf. */
+    /** The commands for this role, then those for all roles, each in ha.cf order. */
     private static List<Notify> concerned(List<Notify> notifies, Action.TellRole change) {
         List<Notify> specific = new ArrayList<>();
         List<Notify> general = new ArrayList<>();
@@ -178,7 +178,7 @@ final class NotifyRunner implements AutoCloseable {
         return specific;
     }
 
-    /** As keepalived appends them to a command for all roles; one for a single role gets none. */
+    /** The arguments that keepalived appends to a command for all roles. */
     private static List<String> arguments(Action.TellRole change, int priority) {
         return List.of(
                 "INSTANCE",
@@ -212,7 +212,7 @@ final class NotifyRunner implements AutoCloseable {
                         System.nanoTime()));
     }
 
-    /** What was run last for that group. */
+    /** The last command run for that group. */
     Optional<NotifyStatus> last(GroupName group) {
         return Optional.ofNullable(last.get(group)).map(told -> view(group, told));
     }
@@ -229,15 +229,15 @@ final class NotifyRunner implements AutoCloseable {
                 runs ? OptionalLong.empty() : OptionalLong.of(ago));
     }
 
-    /** Returns when the last word of a daemon that ends has been told, or had its time. */
+    /** Returns when the STOP notifications have finished or timed out. */
     @Override
     public void close() {
         try {
             if (!awaitLastWord()) {
-                log.accept(late("they are killed"));
+                log.accept(late("killing them"));
                 commands.killAll();
                 if (!awaitLastWord()) {
-                    log.accept(late("what is left is not told"));
+                    log.accept(late("skipping the remaining ones"));
                 }
             }
         } catch (InterruptedException _) {
@@ -247,7 +247,7 @@ final class NotifyRunner implements AutoCloseable {
     }
 
     private Notice late(String then) {
-        String line = "notify commands still run after %d s while heartbeat stops; %s";
+        String line = "notify commands timed out after %d s during shutdown; %s";
         return new Notice(Notice.Level.WARN, line.formatted(stopMax.toSeconds(), then), "");
     }
 

@@ -16,10 +16,10 @@ import java.util.function.BiConsumer;
 
 /**
  * Writes to one log destination on its own thread, so that a blocked syslog or disk delays neither
- * the other destinations nor the daemon. What it cannot take is dropped and counted.
+ * the other destinations nor the daemon. Lines that overflow the queue are dropped and counted.
  */
 final class AsyncSink {
-    /** Lines that wait; beyond it, or beyond the characters, new ones are dropped. */
+    /** Queued lines; beyond this or {@link #CHARS_MAX}, new lines are dropped. */
     static final int LINES_MAX = 8_192;
 
     static final int CHARS_MAX = 2_000_000;
@@ -48,9 +48,9 @@ final class AsyncSink {
     private volatile long lost;
 
     /**
-     * Begins to write.
+     * Starts the writer thread.
      *
-     * @param trouble takes what the other places are to tell of this one
+     * @param trouble receives reports about this destination, to be logged to the others
      */
     AsyncSink(Sink sink, InstantSource clock, BiConsumer<AsyncSink, LogLine> trouble) {
         this.sink = sink;
@@ -60,7 +60,7 @@ final class AsyncSink {
         writer.start();
     }
 
-    /** Never waits. */
+    /** Queues a line without blocking. */
     void offer(LogLine line) {
         int chars = line.text().length();
         if (charsWaiting.get() + chars <= CHARS_MAX && queue.offer(new Entry.Line(line))) {
@@ -69,12 +69,12 @@ final class AsyncSink {
         }
         dropped.incrementAndGet();
         if (dropping.compareAndSet(false, true)) {
-            String text = sink.name() + " takes no lines for now; what it misses is counted";
+            String text = sink.name() + " is blocked; dropping and counting its lines";
             trouble.accept(this, LogLine.of(clock.instant(), Level.WARN, text));
         }
     }
 
-    /** Whether it is a file, as those are that fail together when a disk is full. */
+    /** Whether the destination is a file; files tend to fail together when a disk is full. */
     boolean isFile() {
         return sink instanceof FileSink;
     }
@@ -84,22 +84,22 @@ final class AsyncSink {
     }
 
     /**
-     * Counts down when everything offered so far is out; false when not even that can be asked for
-     * within the limit.
+     * Counts the latch down once all lines queued so far are written; returns false if the queue
+     * has no room for the request within the limit.
      */
     boolean flush(CountDownLatch done, Duration limit) throws InterruptedException {
         return queue.offer(new Entry.Flush(done), limit.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Has the place closed when what waits is written. */
+    /** Closes the destination after the queued lines are written. */
     void end() {
         while (!queue.offer(new Entry.End())) {
-            // It stands still, or is far behind: the last lines are not worth a late end.
+            // The writer is stalled or far behind; drop the queue rather than delay the exit.
             queue.clear();
         }
     }
 
-    /** Waits for that, but no longer than the limit. */
+    /** Waits for the destination to close, at most for the limit. */
     void awaitEnd(Duration limit) throws InterruptedException {
         writer.join(limit);
     }
@@ -137,7 +137,7 @@ final class AsyncSink {
 
     private List<Entry> nextBatch() throws InterruptedException {
         List<Entry> batch = new ArrayList<>();
-        // Once a second at least, to tell the counts of folded lines.
+        // Wake at least once a second to log the counts of suppressed lines.
         Entry first = queue.poll(1, TimeUnit.SECONDS);
         if (first != null) {
             batch.add(first);

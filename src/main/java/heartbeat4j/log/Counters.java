@@ -21,7 +21,7 @@ public final class Counters {
         counts.get(counter).increment();
     }
 
-    /** What has happened at all, in the words of the counters. */
+    /** The non-zero counters by label. */
     public SortedMap<String, Long> counted() {
         SortedMap<String, Long> counted = new TreeMap<>();
         counts.forEach(

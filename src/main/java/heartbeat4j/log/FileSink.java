@@ -21,11 +21,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Appends to a log file. It follows the name, not the file: once logrotate moved the file away, a
- * new one is made. A full disk costs lines, which are counted, and is tried again.
+ * Appends to a log file, and reopens it by name after logrotate has moved it. While writing fails,
+ * as on a full disk, lines are dropped and counted, and the file is retried.
  */
 final class FileSink implements Sink {
-    /** Looks at the name, and retries after a failure, no more often than this. */
+    /** The minimum interval between rotation checks, and between retries after a failure. */
     private static final long LOOK_MILLIS = 1_000;
 
     private final Path path;
@@ -79,7 +79,7 @@ final class FileSink implements Sink {
         }
     }
 
-    // A wall clock that was set back must not keep us from looking.
+    // Also due if the wall clock was set back.
     private boolean isLookDue(Instant now) {
         return !now.isBefore(nextLook) || now.plusMillis(LOOK_MILLIS).isBefore(nextLook);
     }
@@ -161,7 +161,7 @@ final class FileSink implements Sink {
             try {
                 old.close();
             } catch (IOException _) {
-                // The lines are written; there is nobody left to tell.
+                // The lines are written, and there is nowhere to report the error.
             }
         }
     }

@@ -14,18 +14,18 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The daemon's log: writes lines in Heartbeat's format to every configured destination. Each place
- * has a thread of its own: none delays another one, and none a heartbeat.
+ * The daemon's log: writes lines in Heartbeat's format to every configured destination. Each
+ * destination has its own thread, so that none delays another or a heartbeat.
  */
 public final class Journal implements AutoCloseable {
     static final int DEBUG_LEVEL_MAX = 255;
 
-    /** For all places together; what is still queued then is lost. */
+    /** The total time to close all destinations; lines still queued then are lost. */
     private static final Duration CLOSE_MAX = Duration.ofSeconds(3);
 
     private final InstantSource clock;
 
-    /** Complete before the first line comes. */
+    /** Assigned before the first line is written. */
     private final List<AsyncSink> outlets;
 
     private volatile int debugLevel;
@@ -80,8 +80,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Writes a line of which there may be many, each with another text that a stranger chose: of
-     * one kind only the first few in a minute are written, the others are counted.
+     * Writes a line whose text a remote sender can vary. Only the first few lines of each kind in a
+     * minute are written; the others are counted.
      */
     public void write(Notice notice, String kind) {
         enqueue(LogLine.of(clock.instant(), notice.level(), notice.line(), kind));
@@ -106,7 +106,7 @@ public final class Journal implements AutoCloseable {
         return Math.clamp(level, 0, DEBUG_LEVEL_MAX);
     }
 
-    /** Lines that a place did not receive, summed over all: its queue or its disk was full. */
+    /** The lines lost to a full queue or disk, summed over all destinations. */
     public long lostLines() {
         return outlets.stream().mapToLong(AsyncSink::lost).sum();
     }
@@ -141,7 +141,7 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /** A disk that is full or stands still has all the files. */
+    /** Reports a failing destination to the others; a file's failure is not sent to other files. */
     private void tellOthers(AsyncSink troubled, LogLine trouble) {
         outlets.stream()
                 .filter(other -> other != troubled && !(troubled.isFile() && other.isFile()))

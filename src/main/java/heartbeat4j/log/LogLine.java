@@ -10,7 +10,7 @@ import java.util.Locale;
 /**
  * One line of the log before it is written.
  *
- * @param kind lines of one kind and level are folded when there are many
+ * @param kind repeats are suppressed among lines of the same kind and level
  */
 record LogLine(Instant when, Level level, String text, String kind) {
     /** Longer texts, such as dumps of hostile packets, are cut off here. */
@@ -19,15 +19,13 @@ record LogLine(Instant when, Level level, String text, String kind) {
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("MMM dd HH:mm:ss", Locale.ENGLISH);
 
-    /** One line stays one line, whatever a peer put into it: nobody forges log lines. */
+    /** Escapes control characters, so that a peer's text cannot forge log lines. */
     static LogLine of(Instant when, Level level, String text) {
         String shown = shown(text);
         return new LogLine(when, level, shown, shown);
     }
 
-    /**
-     * A line whose text is somebody else's choice and differs each time, of a kind that is ours.
-     */
+    /** A line with variable text, whose repeats are recognised by a fixed kind. */
     static LogLine of(Instant when, Level level, String text, String kind) {
         return new LogLine(when, level, shown(text), kind);
     }

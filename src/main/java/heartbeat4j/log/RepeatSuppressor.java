@@ -18,7 +18,7 @@ final class RepeatSuppressor {
     static final int REPEATS_MAX = 10;
     static final Duration PERIOD = Duration.ofSeconds(60);
 
-    /** Distinct lines watched at a time; beyond it the oldest is told and forgotten. */
+    /** Distinct lines tracked; beyond this the oldest is summarised and forgotten. */
     static final int LINES_MAX = 512;
 
     private record Key(Level level, String kind) {}
@@ -35,7 +35,7 @@ final class RepeatSuppressor {
 
     private final Map<Key, Run> runs = new LinkedHashMap<>();
 
-    /** Takes a line and returns what is to be written: it, nothing, or a count before it. */
+    /** Returns the lines to write: any due summaries, then this line unless it is suppressed. */
     List<LogLine> take(LogLine line) {
         List<LogLine> out = new ArrayList<>(expired(line.when()));
         Run run = runs.get(new Key(line.level(), line.kind()));

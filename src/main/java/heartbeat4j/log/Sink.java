@@ -5,13 +5,13 @@ import java.util.Optional;
 
 /** One log destination; its failure never stops the daemon. */
 interface Sink extends AutoCloseable {
-    /** What operators call it, at the beginning of a sentence. */
+    /** The name for messages, capitalised to begin a sentence. */
     String name();
 
     /**
      * Writes the lines, or counts them as lost.
      *
-     * @return what the other sinks are to tell, when this one began to fail or works again
+     * @return a line for the other destinations, when this one begins to fail
      */
     Optional<LogLine> write(List<LogLine> lines);
 

@@ -6,7 +6,7 @@ package heartbeat4j.log;
 @FunctionalInterface
 public interface Syslog {
     /**
-     * May wait for a system log that stands still: nobody else does, and lines come in order.
+     * May block while the system log is stalled; one dedicated thread calls it, in line order.
      *
      * @param severity from 0 (emergency) to 7 (debug), without facility
      * @param text without time, host and program: {@code [pid]: info: text}

@@ -27,7 +27,7 @@ final class SyslogSink implements Sink {
             try {
                 syslog.log(severity(line.level()), line.inSyslog(identity));
             } catch (RuntimeException _) {
-                // Not our code: its failure must not silence the other sinks.
+                // A syslog failure must not end the writer thread.
                 lost++;
             }
         }

@@ -25,23 +25,23 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The configuration, clock, log and event loop that all components of the daemon share. It knows no
- * part.
+ * The configuration, clock, log and event loop that all components of the daemon share. It depends
+ * on none of those components.
  */
 public final class DaemonContext {
-    /** Below the configuration folder, as in Heartbeat. */
+    /** Searched for resource scripts after resource.d, as in Heartbeat. */
     public static final Path INIT_D = Path.of("/etc/init.d");
 
-    /** Where this program is installed, if it is. */
+    /** The installation directory, if the daemon runs from one. */
     public static final Optional<Path> HOME =
             Optional.ofNullable(System.getProperty("heartbeat.home")).map(Path::of);
 
-    /** Of realtime, without a line of ha.cf: it leaves one below for what is less urgent. */
+    /** The default realtime priority, which leaves one level below for less urgent threads. */
     private static final int PRIORITY = 2;
 
     /**
-     * Where scripts look for ResourceManager, mach_down and other helpers. Ours leave the groups to
-     * the daemon; Heartbeat's would start and stop them beside it.
+     * The directory in which scripts find ResourceManager, mach_down and other helpers. The bundled
+     * helpers leave groups to the daemon; Heartbeat's would start and stop them independently.
      */
     private static final Optional<String> TOOLS =
             HOME.map(home -> home.resolve("share", "heartbeat").toString());
@@ -76,37 +76,37 @@ public final class DaemonContext {
     }
 
     /**
-     * The realtime priority of all threads on which a heartbeat or an address depends. None
-     * inherits it: each asks for it itself. Changed by a restart only.
+     * The realtime priority of the threads that heartbeats or virtual IPs depend on. It is not
+     * inherited, so each thread requests it. Only a restart changes it.
      */
     public OptionalInt priority() {
         return priority;
     }
 
-    /** For the calling thread. Where it is refused, the event loop has said so. */
+    /** Gives the calling thread realtime priority; the event loop has already logged a refusal. */
     public void beUrgent() {
         priority.ifPresent(Libc::realtime);
     }
 
-    /** For all threads that nothing depends on but that those above may have to wait for them. */
+    /**
+     * Raises the priority of the other threads, which the realtime threads may have to wait for.
+     */
     public void othersBeUrgent() {
         priority.ifPresent(Libc::hurryOthers);
     }
 
     public void ended(ScriptRunner.Ended left) {
         String found =
-                "script %s (pid %d) was left running by a heartbeat that was killed"
+                "script %s (pid %d) was left running by a killed heartbeat daemon"
                         .formatted(left.script(), left.pid());
         if (left.gone()) {
-            say(Notice.Level.WARN, found + "; it has been ended");
+            say(Notice.Level.WARN, found + "; it has been terminated");
         } else {
-            say(
-                    Notice.Level.CRIT,
-                    found + " and does not die (see its state in ps: D = disk wait)");
+            say(Notice.Level.CRIT, found + " and cannot be killed (state D in ps: blocked on I/O)");
         }
     }
 
-    /** The addresses that haresources moves between the nodes. */
+    /** The virtual IPs of haresources. */
     private static Set<InetAddress> floating(Configuration configuration) {
         return configuration.groups().stream()
                 .flatMap(group -> group.resources().stream())
@@ -115,7 +115,7 @@ public final class DaemonContext {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** On any thread. */
+    /** Whether the address is a virtual IP; thread-safe. */
     public boolean floats(InetAddress address) {
         return floating.contains(address);
     }
@@ -140,7 +140,7 @@ public final class DaemonContext {
         return loop;
     }
 
-    /** On the loop's thread, when it has done what it does now. */
+    /** Runs the work on the event loop's thread, after the current event. */
     public void later(Runnable work) {
         loop.later(_ -> work.run());
     }

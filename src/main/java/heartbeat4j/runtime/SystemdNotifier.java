@@ -12,19 +12,19 @@ import java.util.function.Consumer;
 
 /**
  * Reports readiness, shutdown, start failures and event loop liveness to systemd, if systemd
- * started the daemon. One that hangs is started again.
+ * started the daemon. systemd restarts a daemon that hangs.
  */
 public final class SystemdNotifier {
-    /** Two words may be late before a third one is missed. */
+    /** Notifications per watchdog interval, so that two may be late without a timeout. */
     private static final int WORDS_IN_LIMIT = 3;
 
-    /** A machine that is busy starting things holds up a healthy daemon for less than this. */
+    /** Longer than a host that is busy starting resources delays a healthy daemon. */
     private static final Duration LIMIT_MIN = Duration.ofSeconds(2);
 
-    /** For the rest of a shutdown: status calls, the hand-over, notify commands. */
+    /** Time for the rest of a shutdown: status operations, handover and notify commands. */
     private static final Duration STOP_MARGIN = Duration.ofMinutes(5);
 
-    /** Takes one word for systemd. */
+    /** Sends one sd_notify message. */
     @FunctionalInterface
     interface Ear {
         Outcome tell(String word);
@@ -33,7 +33,7 @@ public final class SystemdNotifier {
     private final boolean present;
     private final Ear systemd;
 
-    /** How long the loop may stand still, by the unit; empty when nobody looks at that. */
+    /** The unit's WatchdogSec; empty if systemd does not monitor this process. */
     private final Optional<Duration> longest;
 
     private Duration limit;
@@ -49,7 +49,7 @@ public final class SystemdNotifier {
         this.limit = longest.orElse(Duration.ZERO);
     }
 
-    /** What systemd has said in the environment of this process. */
+    /** Reads systemd's settings from the environment of this process. */
     public static SystemdNotifier ofThisProcess() {
         String socket = System.getenv().getOrDefault("NOTIFY_SOCKET", "");
         long pid = ProcessHandle.current().pid();
@@ -57,9 +57,9 @@ public final class SystemdNotifier {
     }
 
     /**
-     * As the environment says it.
+     * Reads systemd's settings from the given environment.
      *
-     * @param pid this process; a limit that is meant for another one does not concern it
+     * @param pid of this process; a watchdog interval meant for another pid is ignored
      */
     static SystemdNotifier of(Map<String, String> environment, long pid, Ear systemd) {
         String meant = environment.getOrDefault("WATCHDOG_PID", "");
@@ -72,7 +72,7 @@ public final class SystemdNotifier {
                         .map(micros -> Duration.ofNanos(Long.parseLong(micros) * 1000)));
     }
 
-    /** Whether systemd has started this process and waits for its word. */
+    /** Whether systemd started this process and expects notifications. */
     public boolean present() {
         return present;
     }
@@ -81,7 +81,7 @@ public final class SystemdNotifier {
         return systemd.tell("READY=1");
     }
 
-    /** From now on systemd waits for the end, and for no signs of life. */
+    /** From now on systemd waits for the exit and expects no watchdog notifications. */
     public void stopping() {
         systemd.tell("STOPPING=1");
     }
@@ -104,8 +104,8 @@ public final class SystemdNotifier {
     }
 
     /**
-     * A daemon that hangs for deadtime has lost its groups to the others: it is started again by
-     * then, so that what runs here still is ended.
+     * Lowers systemd's watchdog interval to deadtime. A daemon that hangs for that long has lost
+     * its groups to the peers, and the restarted daemon stops what still runs here.
      */
     public void limit(Duration changedDeadtime) {
         deadtime = changedDeadtime;
@@ -141,16 +141,17 @@ public final class SystemdNotifier {
     }
 
     /**
-     * The event loop has come round; called by nobody else, since this is what proves it.
+     * Notifies systemd's watchdog. Only the event loop may call this, since the call proves that
+     * the loop is running.
      *
-     * @param complain takes why systemd does not hear it, once
+     * @param complain receives the error of the first in a series of failed notifications
      */
     public void turned(Moment now, Consumer<String> complain) {
         if (longest.isEmpty() || !now.reached(next)) {
             return;
         }
         if (systemd.tell("WATCHDOG=1") instanceof Outcome.Failed(String why)) {
-            // Tried again in the next turn.
+            // The next iteration retries.
             if (!deaf) {
                 complain.accept(why);
             }

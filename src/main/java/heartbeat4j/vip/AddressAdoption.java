@@ -13,17 +13,17 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * Adopts the virtual IPs that a previous daemon left on this host. A planned restart has given them
- * a long life; they lose what is beyond a usual lease before the new daemon promises no more than
- * that. Nothing is lengthened: that is for the first heartbeat.
+ * Adopts the virtual IPs that a previous daemon left on this host. A planned restart has extended
+ * their lifetime, so it is cut to the normal lease before the new daemon advertises that lease. No
+ * lifetime is extended until the first heartbeat.
  *
- * @param found addresses that are here
- * @param leased one of them has an end
- * @param complaints why the kernel would not
+ * @param found the addresses that are present
+ * @param leased at least one of them has a finite lifetime
+ * @param complaints the kernel's errors
  */
 record AddressAdoption(List<AddressResource> found, boolean leased, List<String> complaints) {
 
-    /** Of these addresses, those that are here. */
+    /** Adopts those of the addresses that are present. */
     static AddressAdoption of(List<AddressResource> left, OptionalInt lease) {
         List<AddressResource> found = new ArrayList<>();
         List<String> complaints = new ArrayList<>();
@@ -45,7 +45,8 @@ record AddressAdoption(List<AddressResource> found, boolean leased, List<String>
                 }
             }
         } catch (IOException e) {
-            complaints.add("addresses left here are not looked at: " + e.getMessage());
+            complaints.add(
+                    "cannot check for virtual IPs of the previous daemon: " + e.getMessage());
         }
         return new AddressAdoption(found.stream().distinct().toList(), leased, complaints);
     }

@@ -42,7 +42,7 @@ final class AddressProber implements AutoCloseable {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /** For other work that may wait for the kernel. */
+    /** The pool, for other work that may block in the kernel. */
     Executor threads() {
         return threads;
     }
@@ -112,26 +112,26 @@ final class AddressProber implements AutoCloseable {
             return switch (DuplicateDetection.await(address)) {
                 case DuplicateDetection.Verdict.Used _ -> Optional.empty();
                 case DuplicateDetection.Verdict.Open(String on) -> {
-                    String what =
-                            "address %s is not in use yet: the kernel still asks for it on %s";
+                    String what = "address %s is not in use yet: it is still tentative on %s";
                     context.say(Notice.Level.WARN, what.formatted(address, on));
                     yield Optional.empty();
                 }
                 case DuplicateDetection.Verdict.Duplicate(var place, String on) -> {
                     String found =
-                            "another host uses %s, as the kernel found out on %s"
+                            "another host uses %s on %s (duplicate address detection)"
                                     .formatted(address, on);
                     if (!force) {
-                        yield Optional.of(found + "; it is not taken");
+                        yield Optional.of(found + "; not acquiring it");
                     }
                     context.say(
                             Notice.Level.WARN,
-                            found + "; it is taken (ha.cf: address_conflict take)");
+                            found + "; acquiring it anyway (ha.cf: address_conflict take)");
                     yield DuplicateDetection.overrule(place);
                 }
             };
         } catch (IOException | RuntimeException e) {
-            context.say(Notice.Level.WARN, "whether %s is in use: %s".formatted(address, e));
+            context.say(
+                    Notice.Level.WARN, "cannot check %s for duplicates: %s".formatted(address, e));
             return Optional.empty();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

@@ -15,12 +15,12 @@ public final class AddressWorker implements AutoCloseable {
     /**
      * One batch.
      *
-     * @param then gets the answers, in the order of the tasks, on the desk's thread
+     * @param then receives the results, in task order, on the worker's thread
      */
     public record Order(
             List<AddressActions.Task> tasks, Consumer<List<AddressActions.Answer>> then) {}
 
-    /** As many as there are addresses at most: of each one thing at a time is wanted. */
+    /** Bounded by the number of addresses, since each has at most one pending operation. */
     private final BlockingQueue<Order> orders = new LinkedBlockingQueue<>();
 
     private final LeaseRenewer.Kernel kernel;
@@ -29,14 +29,14 @@ public final class AddressWorker implements AutoCloseable {
     private Optional<Thread> thread = Optional.empty();
 
     /**
-     * @param begins is called on the desk's thread, first of all
+     * @param begins runs first on the worker's thread
      */
     public AddressWorker(LeaseRenewer.Kernel kernel, Runnable begins) {
         this.kernel = kernel;
         this.begins = begins;
     }
 
-    /** Never waits. */
+    /** Queues a batch without blocking. */
     public void order(Order order) {
         orders.add(order);
         if (thread.isEmpty()) {
@@ -58,7 +58,7 @@ public final class AddressWorker implements AutoCloseable {
         }
     }
 
-    /** Whatever goes wrong, the scripts can find out what was done. */
+    /** After any failure the tasks fall back to the scripts, which determine the actual state. */
     private List<AddressActions.Answer> answers(List<AddressActions.Task> all) {
         try {
             if (socket.isEmpty()) {

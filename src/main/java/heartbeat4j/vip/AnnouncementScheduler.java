@@ -45,22 +45,22 @@ import java.util.stream.Collectors;
  * that neighbours follow; runs on its own thread.
  */
 final class AnnouncementScheduler implements AutoCloseable {
-    /** So long a neighbour may take to answer. */
+    /** How long to wait for a neighbour's reply. */
     private static final Duration ANSWER = Duration.ofMillis(200);
 
-    /** So long a rival may take to show itself. */
+    /** How long to wait for a conflicting host's reply. */
     private static final Duration RIVAL = Duration.ofMillis(150);
 
-    /** Before an announcement that was put off is tried again. */
+    /** The retry delay of a postponed announcement. */
     private static final Duration OFF = Duration.ofMillis(200);
 
-    /** Those that are due so soon are told along with the others: one look is enough for all. */
+    /** Announcements due within this time join the current round and share its netlink query. */
     private static final Duration ALONG = Duration.ofMillis(20);
 
-    /** Neighbours of one address that are asked; the gateway is the first. */
+    /** Neighbours checked per address, starting with the gateway. */
     private static final int NEIGHBOURS_MAX = 8;
 
-    /** Addresses whose neighbours are asked at the same time; each of the others waits its turn. */
+    /** Addresses whose neighbours are checked in parallel; the others queue. */
     private static final int QUESTIONS_MAX = 4;
 
     private final Surroundings surroundings;
@@ -73,13 +73,12 @@ final class AnnouncementScheduler implements AutoCloseable {
     private final Map<String, AnnouncementState.View> views = new ConcurrentSkipListMap<>();
 
     /**
-     * What it needs to know; asked on several threads.
+     * The scheduler's inputs; they must be thread-safe.
      *
-     * @param mayAnnounce false where this daemon may have been taken for dead: another host has the
-     *     address then
-     * @param refresh time between two announcements of an address that all know
-     * @param known hosts that may be asked where they are neighbours
-     * @param floats tells the addresses that move between the nodes
+     * @param mayAnnounce false if peers may have declared this node dead and taken its addresses
+     * @param refresh the interval between announcements after the initial rounds
+     * @param known hosts to check if they are on the address's subnet
+     * @param floats identifies virtual IPs
      */
     record Surroundings(
             Supplier<Moment> clock,
@@ -89,7 +88,7 @@ final class AnnouncementScheduler implements AutoCloseable {
             Predicate<InetAddress> floats,
             Logs log) {}
 
-    /** Where it says what an operator should know. */
+    /** The log. */
     interface Logs {
         void say(Notice.Level level, String line);
     }
@@ -109,12 +108,12 @@ final class AnnouncementScheduler implements AutoCloseable {
                 new ScheduledThreadPoolExecutor(
                         1, Thread.ofPlatform().daemon().name("announcements").factory());
         thread.setRemoveOnCancelPolicy(true);
-        // At the end of the daemon an answer may still come.
+        // A check may still complete during shutdown.
         thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** From now on they are announced, beginning at once and in one round. */
+    /** Starts announcing these addresses, immediately and in one round. */
     void begin(List<AddressResource> addresses) {
         later(
                 () -> {
@@ -126,7 +125,7 @@ final class AnnouncementScheduler implements AutoCloseable {
                 });
     }
 
-    /** Ends that, and does the rest when nothing is announced any more. */
+    /** Stops announcing these addresses, then runs the callback. */
     void end(List<AddressResource> addresses, Runnable then) {
         later(
                 () -> {
@@ -135,7 +134,7 @@ final class AnnouncementScheduler implements AutoCloseable {
                 });
     }
 
-    /** Ends it for all others. */
+    /** Stops announcing all other addresses. */
     void keep(Collection<AddressResource> wanted) {
         Set<String> keys =
                 wanted.stream().map(AnnouncementScheduler::key).collect(Collectors.toSet());
@@ -146,7 +145,7 @@ final class AnnouncementScheduler implements AutoCloseable {
                                 .forEach(this::forget));
     }
 
-    /** The network is another one, or others may have forgotten. */
+    /** Restarts the initial rounds, after a network change that may have reset ARP caches. */
     void beginAnew(Predicate<AddressResource> which) {
         later(
                 () ->
@@ -159,7 +158,7 @@ final class AnnouncementScheduler implements AutoCloseable {
                                         }));
     }
 
-    /** The host has got an address of its own: it must come before those that are announced. */
+    /** Reorders the virtual IPs behind a permanent address that the host has just received. */
     void putBehindOwn() {
         later(
                 () -> {
@@ -186,7 +185,7 @@ final class AnnouncementScheduler implements AutoCloseable {
         due.remove(key);
     }
 
-    /** A mistake of ours must be seen; the other addresses go on. */
+    /** Runs work on the scheduler's thread; an exception is logged and does not stop the thread. */
     private void later(Runnable work) {
         thread.execute(() -> guarded(work));
     }
@@ -195,11 +194,13 @@ final class AnnouncementScheduler implements AutoCloseable {
         try {
             work.run();
         } catch (RuntimeException e) {
-            surroundings.log().say(Notice.Level.ERROR, "announcements: " + e);
+            surroundings
+                    .log()
+                    .say(Notice.Level.ERROR, "internal error while announcing virtual IPs: " + e);
         }
     }
 
-    // --- on the thread ------------------------------------------------------------------------
+    // ---- on the scheduler's thread ----
 
     private void dueNow(AddressResource address) {
         Moment now = surroundings.clock().get();
@@ -207,7 +208,7 @@ final class AnnouncementScheduler implements AutoCloseable {
         plan(now);
     }
 
-    /** Behind what waits already, which may be hundreds that begin in the same moment. */
+    /** Schedules a round behind the queued work, which may add hundreds of addresses to it. */
     private void plan(Moment when) {
         if (when.compareTo(nextRound) >= 0) {
             return;
@@ -248,8 +249,8 @@ final class AnnouncementScheduler implements AutoCloseable {
     }
 
     /**
-     * The network as it is afterwards. On this thread, since nothing of an address is changed any
-     * more once its end was asked for.
+     * Reorders the addresses and returns the new network state. It runs on the scheduler's thread,
+     * so that no address is modified after {@link #end} has run for it.
      */
     private NetworkSnapshot putBehindOwn(
             Netlink netlink, NetworkSnapshot before, Collection<AnnouncementState> some)
@@ -282,10 +283,10 @@ final class AnnouncementScheduler implements AutoCloseable {
                 .log()
                 .say(
                         Notice.Level.WARN,
-                        "this host may speak from an address that moves between the nodes: " + why);
+                        "outgoing connections may use a virtual IP as their source: " + why);
     }
 
-    /** Whatever goes wrong, the next round is to come. */
+    /** Never throws, so that the next round is always scheduled. */
     private void announce(List<AnnouncementState> ready) {
         try (Netlink netlink = Netlink.open();
                 Announcer announcer = new Announcer()) {
@@ -295,7 +296,7 @@ final class AnnouncementScheduler implements AutoCloseable {
             for (AnnouncementState address : ready) {
                 announce(announcer, address, network, here.places(address.resource()), checks);
             }
-            // All are told before the first neighbour is asked what came of it.
+            // Announce all addresses before checking the first neighbour.
             checks.forEach(questions::execute);
         } catch (IOException | RuntimeException e) {
             ready.forEach(address -> address.failed(why(e)));
@@ -309,7 +310,7 @@ final class AnnouncementScheduler implements AutoCloseable {
             List<InterfaceAddress> places,
             List<Runnable> checks) {
         if (places.isEmpty()) {
-            address.failed("it is not on this host; see \"ip addr\"");
+            address.failed("the address is missing on this host; see \"ip addr\"");
         }
         try {
             for (InterfaceAddress place : places) {
@@ -324,7 +325,7 @@ final class AnnouncementScheduler implements AutoCloseable {
         return e.getMessage() == null ? e.toString() : e.getMessage();
     }
 
-    /** Returns the question to its neighbours, if one is due. */
+    /** Announces one address; returns the neighbour check if one is due. */
     private Optional<Runnable> announce(
             Announcer announcer,
             AnnouncementState address,
@@ -332,17 +333,17 @@ final class AnnouncementScheduler implements AutoCloseable {
             InterfaceAddress place) {
         Optional<InterfaceState> on = network.on(place);
         if (on.isEmpty()) {
-            address.failed("its interface has just gone");
+            address.failed("its interface was removed");
         } else if (!on.get().up()) {
             address.failed("%s is set down (ip link set %1$s up)".formatted(on.get()));
         } else if (place.duplicate()) {
-            String why = "another host on " + on.get() + " uses it, as the kernel found out";
+            String why = "the kernel detected a duplicate on " + on.get();
             if (address.duplicate(why)) {
                 String line = "address " + address.resource() + " is not in use here: " + why;
                 surroundings.log().say(Notice.Level.WARN, line);
             }
         } else if (place.tentative()) {
-            address.failed("the kernel is still asking for it on " + on.get());
+            address.failed("duplicate address detection is still running on " + on.get());
         } else if (announcer.announce(on.get(), place.address())
                 instanceof Outcome.Failed(String why)) {
             address.failed(why);
@@ -361,17 +362,16 @@ final class AnnouncementScheduler implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** In the log once, as the scripts of Heartbeat have it. */
+    /** Logs the first announcement only, as Heartbeat's scripts do. */
     private void told(InetAddress address, InterfaceState on) {
         String by = address instanceof Inet4Address ? "gratuitous ARP" : "neighbour advertisement";
         String line = "Sending %s: %s is on %s".formatted(by, AddressText.of(address), on);
         surroundings.log().say(Notice.Level.INFO, line);
     }
 
-    // --- on a thread for questions
-    // ----------------------------------------------------------------
+    // ---- on a neighbour check thread ----
 
-    /** A question that fails is over too: the next one may be asked. */
+    /** Completes the check even if it throws, so that the next one can start. */
     private void answered(AnnouncementState address, Moment asked, Runnable question) {
         try {
             question.run();
@@ -419,7 +419,7 @@ final class AnnouncementScheduler implements AutoCloseable {
                 });
     }
 
-    /** Where they cannot be read, no router is asked. */
+    /** If the routes cannot be read, no gateway is checked. */
     private static NetworkSnapshot withRoutes(NetworkSnapshot network, InterfaceAddress place) {
         try (Netlink netlink = Netlink.open()) {
             return network.withRoutes(netlink, List.of(place.address()));
@@ -442,7 +442,7 @@ final class AnnouncementScheduler implements AutoCloseable {
                     .log()
                     .say(
                             Notice.Level.WARN,
-                            "address %s is ours, and %s answers for it on %s too"
+                            "address conflict for %s: %s also answers for it on %s"
                                     .formatted(address.resource(), mac, on));
         }
     }

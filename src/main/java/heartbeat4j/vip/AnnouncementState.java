@@ -19,9 +19,7 @@ import java.util.Optional;
  * thread.
  */
 final class AnnouncementState {
-    /**
-     * Each so long after the one before: most neighbours heed the first, a busy switch the last.
-     */
+    /** The delay before each initial round; most neighbours need one, a busy switch several. */
     private static final List<Duration> FIRST_ROUNDS =
             List.of(
                     Duration.ZERO,
@@ -32,19 +30,19 @@ final class AnnouncementState {
                     Duration.ofSeconds(2),
                     Duration.ofSeconds(4));
 
-    /** Before anything has been told. */
-    static final View SOON = new View("", "starting", "its script runs", false);
+    /** The status before the first announcement. */
+    static final View SOON = new View("", "starting", "the address is being added", false);
 
     /**
-     * What an operator sees of it.
+     * The status of the address in {@code ha status}.
      *
      * @param on the interface; empty while it is on none
-     * @param attention an operator should look at it
+     * @param attention the status is a problem
      */
     record View(String on, String state, String reason, boolean attention) {
-        /** Its lease is not refreshed; nothing is more urgent to know of it. */
+        /** The status when lease renewal fails, which overrides any other. */
         View unkept(String why) {
-            return new View(on, "not kept", "its lease cannot be refreshed: " + why, true);
+            return new View(on, "not kept", "cannot renew the lease: " + why, true);
         }
 
         StatusDocument.Address row(
@@ -74,7 +72,7 @@ final class AnnouncementState {
         return resource;
     }
 
-    /** As after a take-over: the network is another one, or others may have forgotten. */
+    /** Restarts the initial rounds, as after a takeover. */
     void beginAnew() {
         round = 0;
         first = Moment.NEVER;
@@ -87,12 +85,12 @@ final class AnnouncementState {
         return round < FIRST_ROUNDS.size() ? Optional.of(FIRST_ROUNDS.get(round)) : refresh;
     }
 
-    /** A rival is looked for when those who hand over have had the time to let go. */
+    /** Conflict probes start with the last initial round, so the old owner has time to stop. */
     boolean looksForRival() {
         return round >= FIRST_ROUNDS.size() - 1;
     }
 
-    /** Tells whether it was the first time at all. */
+    /** Records an announcement; returns whether it was the very first. */
     boolean announced(Moment now, String interfaceName) {
         if (first.equals(Moment.NEVER)) {
             first = now;
@@ -105,14 +103,14 @@ final class AnnouncementState {
         return count == 1;
     }
 
-    /** It was not announced. */
+    /** Records a round in which the address could not be announced. */
     void failed(String why) {
         round++;
         trouble = why;
         duplicate = false;
     }
 
-    /** The kernel does not use it, because another host does; tells whether that is new. */
+    /** Records that the kernel detected a duplicate; returns whether that is new. */
     boolean duplicate(String why) {
         boolean news = !duplicate;
         failed(why);
@@ -120,7 +118,7 @@ final class AnnouncementState {
         return news;
     }
 
-    /** One question to the neighbours at a time: empty while another one is not answered. */
+    /** Begins a neighbour check; returns empty while the previous one is running. */
     Optional<Moment> beginCheck() {
         if (checking) {
             return Optional.empty();
@@ -130,7 +128,8 @@ final class AnnouncementState {
     }
 
     /**
-     * @param asked what {@link #beginCheck} gave: what was asked before all began anew is void
+     * @param asked the result of {@link #beginCheck}; a check from before a restart of the rounds
+     *     is discarded
      */
     void checked(Moment asked, Moment now, Map<InetAddress, NeighbourCheck.Answer> told) {
         checking = false;
@@ -148,7 +147,7 @@ final class AnnouncementState {
         }
     }
 
-    /** The hardware address that answers for it too, or nothing; tells whether that is new. */
+    /** Records the conflicting MAC address, empty for none; returns whether it is a new one. */
     boolean rival(String mac) {
         boolean news = !mac.isEmpty() && !mac.equals(rival);
         rival = mac;
@@ -160,12 +159,12 @@ final class AnnouncementState {
             return of(duplicate ? "conflict" : "not announced", trouble, true);
         }
         if (!rival.isEmpty()) {
-            return of("conflict", "%s answers for it too".formatted(rival), true);
+            return of("conflict", "%s also answers for it".formatted(rival), true);
         }
         String times = "announced %dx".formatted(count);
         Optional<String> elsewhere = names(NeighbourCheck.Answer.Misdirected.class);
         if (elsewhere.isPresent()) {
-            String what = "%s, not confirmed: %s sends elsewhere";
+            String what = "%s, not confirmed: %s sends to another host";
             return of("not confirmed", what.formatted(times, elsewhere.get()), true);
         }
         Optional<String> confirmed = names(NeighbourCheck.Answer.Confirmed.class);
@@ -185,7 +184,7 @@ final class AnnouncementState {
         }
         Optional<String> unproven = names(NeighbourCheck.Answer.Unproven.class);
         if (unproven.isPresent()) {
-            String what = "%s, not confirmed: %s answers no ping";
+            String what = "%s, not confirmed: %s does not answer pings";
             return of("not confirmed", what.formatted(times, unproven.get()), false);
         }
         for (NeighbourCheck.Answer answer : answers.values()) {
@@ -195,8 +194,8 @@ final class AnnouncementState {
         }
         String why =
                 checking
-                        ? ", the neighbours are being asked"
-                        : ", not confirmed: no gateway, ping node or live member in its network";
+                        ? ", checking the neighbours"
+                        : ", not confirmed: no gateway, ping node or live peer in its subnet";
         return of("announced", times + why, false);
     }
 

@@ -124,7 +124,7 @@ public final class KernelLeases {
         keeper.order(new LeaseRenewer.Order.Refresh(heartbeat, lifetime, all, held));
     }
 
-    /** On the keeper's thread, which must not wait for the loop's. */
+    /** Called on the renewer's thread, which must not block on the event loop. */
     private void renewed(LeaseRenewer.Kept kept) {
         Map<String, String> refused = new TreeMap<>();
         kept.refused().forEach((address, why) -> refused.put(VipManager.vip(address).id(), why));
@@ -143,7 +143,7 @@ public final class KernelLeases {
         return some.stream().map(VipManager::vip).toList();
     }
 
-    /** Waits for the kernel. */
+    /** Extends the leases for a planned restart; blocks until the kernel has done so. */
     public void extend(AddressAction.Extend command) {
         CompletableFuture<LeaseRenewer.Kept> done = new CompletableFuture<>();
         keeper.order(
@@ -153,7 +153,8 @@ public final class KernelLeases {
             kept.complaints().forEach(complaint -> context.say(WARN, complaint));
         } catch (ExecutionException | TimeoutException e) {
             context.say(
-                    WARN, "addresses may be missing until the next daemon has added them: " + e);
+                    WARN,
+                    "cannot extend the leases; virtual IPs may expire during the restart: " + e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -206,7 +207,7 @@ public final class KernelLeases {
         if (foreign) {
             context.say(
                     WARN,
-                    ("Address %s was added to %s, but not by this cluster; unless you know why:"
+                    ("Address %s was added to %s, but not by this cluster; if unintended, run:"
                                     + " ip addr del %s dev %s")
                             .formatted(address, to, address, to));
         }

@@ -12,12 +12,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The network interfaces of this host, as last reported by the kernel. One that was up in the
- * daemon's time and is not now was set down by somebody who wants it so. Used on the event loop's
- * thread.
+ * The network interfaces of this host, as last reported by the kernel. An interface that went from
+ * up to down while the daemon ran is taken to be down on purpose. Used on the event loop's thread.
  */
 public final class KnownInterfaces {
-    // As large as what the kernel has.
+    // Bounded by the number of interfaces.
     private final Map<Integer, InterfaceState> states = new TreeMap<>();
     private final Set<Integer> wereUp = new TreeSet<>();
 
@@ -33,7 +32,7 @@ public final class KnownInterfaces {
         wereUp.remove(state.index());
     }
 
-    /** These, and no others. */
+    /** Replaces all known interfaces. */
     public void are(List<InterfaceState> all) {
         states.clear();
         all.forEach(this::is);
@@ -50,14 +49,15 @@ public final class KnownInterfaces {
                 .orElse("an interface");
     }
 
-    /** In this daemon's time. */
+    /** Whether the interface has been up since the daemon started. */
     public boolean wasUp(InterfaceState state) {
         return wereUp.contains(state.index());
     }
 
     /**
-     * Why an address cannot be added now: a script would set its interface up. Where no interface
-     * is named, one that is down has no route that would lead there.
+     * Returns why the address must not be added now: its script would bring up an interface that
+     * was set down. An address that names no interface is safe, since a down interface has no
+     * routes.
      */
     public Optional<String> setDown(AddressResource address) {
         return address.interfaceName()

@@ -32,17 +32,17 @@ import java.util.function.Supplier;
  * daemon renews nothing, and a slow kernel delays no heartbeat.
  */
 public final class LeaseRenewer {
-    /** At the bound an order is dropped: the next heartbeat brings another one. */
+    /** Further requests are dropped; the next heartbeat submits a new one. */
     private static final int ORDERS_MAX = 4;
 
-    /** What to do now. */
+    /** A request to the renewer's thread. */
     sealed interface Order {
         List<AddressResource> addresses();
 
         /**
-         * Refresh them, counted from the heartbeat of that moment.
+         * Renews the leases, counted from the given heartbeat.
          *
-         * @param there those of them that have been added for sure
+         * @param there the addresses that are known to have been added
          */
         record Refresh(
                 Moment heartbeat,
@@ -52,24 +52,24 @@ public final class LeaseRenewer {
                 implements Order {}
 
         /**
-         * They live until then and not longer, for no further order may come.
+         * Sets a final expiry time, for a daemon that is about to exit.
          *
-         * @param done says when it is made so
+         * @param done completed when the kernel has applied it
          */
         record Leave(Moment until, List<AddressResource> addresses, CompletableFuture<Kept> done)
                 implements Order {}
 
-        /** Take them away. */
+        /** Removes the addresses. */
         record Drop(List<AddressResource> addresses) implements Order {}
     }
 
     /**
-     * What came of a refresh.
+     * The result of a renewal.
      *
-     * @param kept those that are there and live on
-     * @param missing those that had been there and are not any more
-     * @param refused those that will go when their lease is over, with what the kernel says
-     * @param complaints what else an operator should know
+     * @param kept the renewed addresses
+     * @param missing addresses that had been added and have disappeared
+     * @param refused addresses that will expire, each with the kernel's error
+     * @param complaints errors to log
      */
     record Kept(
             Moment at,
@@ -87,19 +87,19 @@ public final class LeaseRenewer {
     private Optional<Netlink> socket = Optional.empty();
     private Optional<Thread> thread = Optional.empty();
 
-    /** Until then all live that have a place; empty when that is not known. */
+    /** No located address expires before this moment; empty if unknown. */
     private Optional<Moment> assured = Optional.empty();
 
-    /** How to reach the kernel. */
+    /** Opens a netlink socket. */
     public interface Kernel {
         Netlink open() throws IOException;
     }
 
     /**
-     * Begins with the first order.
+     * Creates the renewer; its thread starts with the first request.
      *
-     * @param listener is called on the keeper's thread
-     * @param begins too, first of all
+     * @param listener receives the results on the renewer's thread
+     * @param begins runs first on that thread
      */
     LeaseRenewer(Consumer<Kept> listener, Kernel kernel, Runnable begins) {
         this.listener = listener;
@@ -107,7 +107,7 @@ public final class LeaseRenewer {
         this.begins = begins;
     }
 
-    /** Never waits. */
+    /** Queues a request without blocking. */
     void order(Order order) {
         if (thread.isEmpty()) {
             Thread started =
@@ -116,7 +116,7 @@ public final class LeaseRenewer {
             started.start();
         }
         if (!(order instanceof Order.Refresh)) {
-            // What waits is older, and would refresh what is to go.
+            // Queued renewals are older and would override this request.
             orders.clear();
         }
         orders.offer(order);
@@ -133,12 +133,12 @@ public final class LeaseRenewer {
                 carryOut(orders.take());
             }
         } catch (InterruptedException _) {
-            // The daemon ends; what its scripts have left ends with its lease.
+            // The daemon is exiting; any remaining address expires with its lease.
             socket.ifPresent(Netlink::close);
         }
     }
 
-    /** Whatever goes wrong with one order, the next one is carried out, by a new socket. */
+    /** A failure affects only this request; the next one opens a new socket. */
     private void carryOut(Order order) {
         try {
             if (socket.isEmpty()) {
@@ -164,7 +164,7 @@ public final class LeaseRenewer {
     private void failed(Order order, String why) {
         Map<AddressResource, String> refused = new LinkedHashMap<>();
         order.addresses().forEach(address -> refused.put(address, why));
-        List<String> complaints = List.of("addresses cannot be refreshed: " + why);
+        List<String> complaints = List.of("cannot renew the leases of virtual IPs: " + why);
         Kept kept = new Kept(BootClock.now(), Set.of(), Set.of(), refused, complaints);
         switch (order) {
             case Order.Leave leave -> leave.done().complete(kept);
@@ -190,26 +190,26 @@ public final class LeaseRenewer {
                         .filter(_ -> ends && kept.complaints().isEmpty())
                         .map(given -> begin.plus(Duration.ofSeconds(given.validSeconds())));
         if (!ends) {
-            // To the kernel they are others now, should they get an end again.
+            // Locate the addresses again if they get a finite lifetime later.
             places.clear();
         }
         return kept;
     }
 
-    /** Late is only what may have cost an address; the next heartbeat brings another order. */
+    /** Reports a late renewal only if an address may have expired; the next heartbeat retries. */
     private List<String> overdue(Order.Refresh order, Moment now) {
         if (assured.filter(now::reached).isEmpty()) {
             return List.of();
         }
         assured = Optional.empty();
         return List.of(
-                "addresses live %d s and were refreshed too late: %.1f s after the heartbeat"
+                "virtual IP lease of %d s was not renewed in time: %.1f s after the heartbeat"
                         .formatted(
                                 order.lifetime().validSeconds(),
                                 now.since(order.heartbeat()).toMillis() / 1000.0));
     }
 
-    /** What an order that comes late would give them is less than they have. */
+    /** Whether the addresses already outlast what this late renewal would give them. */
     private boolean lastsLonger(Order.Refresh order, Moment now) {
         Moment next =
                 lifetime(order, now)
@@ -220,7 +220,7 @@ public final class LeaseRenewer {
                 && assured.filter(until -> until.reached(next)).isPresent();
     }
 
-    /** The whole lease, or what is left of it when the heartbeat was a while ago. */
+    /** The full lease, or its remainder if the renewal runs late after its heartbeat. */
     private static Optional<Lifetime> lifetime(Order.Refresh order, Moment now) {
         Lifetime whole = order.lifetime();
         if (whole.forever() || !late(order, now)) {
@@ -243,7 +243,7 @@ public final class LeaseRenewer {
                         true,
                         () -> Lifetime.until(left(order.until())));
         if (kept.complaints().isEmpty() && !kept.kept().containsAll(places.keySet())) {
-            String late = "no time was left to keep them for the next daemon";
+            String late = "no time was left to extend the leases for the next daemon";
             return new Kept(kept.at(), kept.kept(), kept.missing(), Map.of(), List.of(late));
         }
         return kept;
@@ -255,9 +255,9 @@ public final class LeaseRenewer {
     }
 
     /**
-     * @param there those that have been added for sure: one that is not found has gone already
-     * @param ends they get an end
-     * @param lifetime asked for each: this thread may have stood still since the last one
+     * @param there addresses known to have been added, and so missing if they are not found
+     * @param ends the lifetime is finite
+     * @param lifetime evaluated for each address, because this thread may stall in between
      */
     private Kept refresh(
             Netlink netlink,
@@ -277,7 +277,8 @@ public final class LeaseRenewer {
             for (InterfaceAddress place : places.getOrDefault(address, List.of())) {
                 Optional<Lifetime> next = lifetime.get();
                 if (next.isEmpty()) {
-                    // They have what they had: the next order comes in time, or says so.
+                    // The rest keep their lifetime; the next request renews them or reports the
+                    // delay.
                     return new Kept(BootClock.now(), kept, missing, refused, complaints);
                 }
                 switch (netlink.refresh(place.withLifetime(next.get()))) {
@@ -293,7 +294,7 @@ public final class LeaseRenewer {
         return new Kept(BootClock.now(), kept, missing, refused, complaints);
     }
 
-    /** Finds those whose place is not known yet; returns why it could not. */
+    /** Locates the addresses whose interface is not known yet; returns the error, if any. */
     private Optional<String> look(Netlink netlink, List<AddressResource> addresses, boolean ends) {
         if (places.keySet().containsAll(addresses)) {
             return Optional.empty();
@@ -311,14 +312,14 @@ public final class LeaseRenewer {
             places.values().forEach(found -> keepOthers(netlink, found));
             return Optional.empty();
         }
-        return Optional.of("the kernel does not tell its addresses");
+        return Optional.of("cannot list the addresses through netlink");
     }
 
     private static List<InterfaceAddress> apart(Netlink netlink, List<InterfaceAddress> found) {
         return found.stream().map(netlink::apartFromNetwork).toList();
     }
 
-    /** Or the end of one lease would take along the other addresses of its network. */
+    /** Enables promote_secondaries, or an expiring address would remove others of its subnet. */
     private void keepOthers(Netlink netlink, List<InterfaceAddress> found) {
         for (InterfaceAddress place : found) {
             if (place.ipv4() && promoted.add(place.index())) {

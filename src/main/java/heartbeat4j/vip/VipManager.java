@@ -46,14 +46,14 @@ import java.util.function.Consumer;
  * machine asks for. Called on the event loop's thread.
  */
 public final class VipManager implements AutoCloseable {
-    /** This process may not open the sockets for it. */
+    /** The status when the daemon may not open raw sockets and leaves announcing to the script. */
     private static final AnnouncementState.View BY_SCRIPT =
-            new AnnouncementState.View("", "here", "its script tells the neighbours", false);
+            new AnnouncementState.View("", "here", "announced by its script", false);
 
-    /** Between two looks whether the scripts of addresses are still ours. */
+    /** The interval for checking whether the address scripts are still unmodified. */
     private static final Duration LOOK = Duration.ofSeconds(1);
 
-    /** A takeover adds hundreds of addresses in less: what they change is looked at once. */
+    /** A takeover adds hundreds of addresses within this time; their events are handled once. */
     public static final Duration ADDED = Duration.ofMillis(200);
 
     private final DaemonContext context;
@@ -87,12 +87,12 @@ public final class VipManager implements AutoCloseable {
         this.announces = Announcer.allowed() instanceof Outcome.Done;
     }
 
-    /** This process may tell the neighbours itself. */
+    /** Whether this process may send announcements itself. */
     public boolean announces() {
         return announces;
     }
 
-    /** The configuration is another one, or the first one. */
+    /** Applies the configuration, at startup and after a reload. */
     public void changed() {
         configuration = context.configuration();
         read.clear();
@@ -108,7 +108,7 @@ public final class VipManager implements AutoCloseable {
         lookForMacs(Duration.ZERO);
     }
 
-    /** Looks once for all that happens until it begins. */
+    /** Rereads the MAC addresses after a delay; calls during the delay are coalesced. */
     private void lookForMacs(Duration pause) {
         if (!configured.isEmpty() && looksForMacs.compareAndSet(false, true)) {
             CompletableFuture.delayedExecutor(
@@ -121,7 +121,7 @@ public final class VipManager implements AutoCloseable {
         }
     }
 
-    /** What {@code NetworkEventDispatcher} has seen. */
+    /** Handles an event from {@code NetworkEventDispatcher}. */
     public void happened(NetworkEvent event) {
         switch (event) {
             case NetworkEvent.LookAgain _,
@@ -149,7 +149,7 @@ public final class VipManager implements AutoCloseable {
         }
     }
 
-    /** A takeover brings hundreds in a moment. */
+    /** Handles added addresses in one batch, since a takeover adds hundreds. */
     private void lookAtAdded() {
         Set<InetAddress> all = Set.copyOf(added);
         added.clear();
@@ -165,7 +165,7 @@ public final class VipManager implements AutoCloseable {
         return group.resources().stream().flatMap(r -> of(r).stream()).toList();
     }
 
-    /** Asked for all resources whenever one has started: each text is read once. */
+    /** Parses a resource as an address; cached, because each start queries all resources. */
     public Optional<AddressResource> of(Resource resource) {
         return read.computeIfAbsent(resource.text(), _ -> AddressResource.of(resource));
     }
@@ -194,7 +194,7 @@ public final class VipManager implements AutoCloseable {
             try {
                 parsed.add(InetAddress.ofLiteral(source));
             } catch (IllegalArgumentException _) {
-                // Nothing can be sent there any more.
+                // Its interface is gone, so the address is unreachable.
             }
         }
         return parsed;
@@ -204,7 +204,9 @@ public final class VipManager implements AutoCloseable {
         prober.probe(probe, of(probe.vips()));
     }
 
-    /** What the script of an address is told beside what all scripts are told. */
+    /**
+     * The script environment, which disables the script's announcements if the daemon sends them.
+     */
     public Map<String, String> environment(
             Optional<AddressResource> address, Map<String, String> usual) {
         if (!announces || address.isEmpty()) {
@@ -236,14 +238,14 @@ public final class VipManager implements AutoCloseable {
         }
     }
 
-    /** The neighbours are told at once. On any thread. */
+    /** Starts announcing the addresses; thread-safe. */
     public void added(List<AddressResource> some) {
         if (announces && !some.isEmpty()) {
             announcements.begin(some);
         }
     }
 
-    /** Before the stop of these. */
+    /** Stops announcing the addresses, then runs the callback on the event loop's thread. */
     public void stopping(List<Resource> resources, Runnable then) {
         List<AddressResource> addresses = resources.stream().flatMap(r -> of(r).stream()).toList();
         announcements.end(addresses, () -> context.loop().post(_ -> then.run()));
@@ -258,9 +260,9 @@ public final class VipManager implements AutoCloseable {
         }
     }
 
-    // --- what others know ---------------------------------------------------------------------
+    // ---- heartbeats and peers ----
 
-    /** A heartbeat has gone out. */
+    /** Called after each heartbeat of this node. */
     public void beat() {
         lastBeat = context.now();
         if (lastBeat.reached(nextLook)) {
@@ -282,7 +284,7 @@ public final class VipManager implements AutoCloseable {
         livePeers = sources;
     }
 
-    /** What an operator has written or changed runs in the order of haresources. */
+    /** Reports the unmodified scripts to the core; all others run in haresources order. */
     private void tellBuiltIn() {
         BuiltInAddresses now = new BuiltInAddresses(shipped(false), shipped(true));
         if (!now.equals(builtIn)) {
@@ -303,8 +305,8 @@ public final class VipManager implements AutoCloseable {
     }
 
     /**
-     * No other node can have taken us for dead. After a pause of this process it may be otherwise,
-     * and what the kernel still has here is another's.
+     * Whether the last heartbeat is so recent that no peer can have declared this node dead. After
+     * a stall, an address that is still configured here may belong to another node.
      */
     private boolean believedAlive() {
         Moment last = lastBeat;
@@ -312,7 +314,7 @@ public final class VipManager implements AutoCloseable {
         return !last.equals(Moment.NEVER) && !context.now().reached(last.plus(half));
     }
 
-    /** On any thread. */
+    /** The ping nodes and live peers, which may confirm an announcement; thread-safe. */
     private Collection<InetAddress> known() {
         Configuration now = configuration;
         Set<InetAddress> all = new LinkedHashSet<>();
@@ -333,14 +335,14 @@ public final class VipManager implements AutoCloseable {
         return all;
     }
 
-    /** What our heartbeats say of us. */
+    /** The heartbeat fields that advertise this node's MAC addresses. */
     public List<Message.Text> introduction() {
         return macs;
     }
 
-    // --- what operators see -------------------------------------------------------------------
+    // ---- status ----
 
-    /** What this host has or is about to add, in the order of haresources. */
+    /** The virtual IPs that this host has or is adding, in haresources order. */
     public List<StatusDocument.Address> view(Engine engine) {
         List<StatusDocument.Address> rows = new ArrayList<>();
         for (Group group : configuration.groups()) {
@@ -367,7 +369,7 @@ public final class VipManager implements AutoCloseable {
     }
 
     private static AnnouncementState.View skipped(String why) {
-        return new AnnouncementState.View("", "missing", "its group runs without: " + why, true);
+        return new AnnouncementState.View("", "missing", "its group runs without it: " + why, true);
     }
 
     private StatusDocument.Lease lease(AddressStatus status) {

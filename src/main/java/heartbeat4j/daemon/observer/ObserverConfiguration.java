@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * Reads the cluster's configuration for an observer; on a host outside the cluster it is validated
  * as if on the first node.
  *
- * @param guest this host is no node of the cluster
+ * @param guest this host is not a cluster node
  */
 record ObserverConfiguration(ConfigResult checked, boolean guest) {
     private static final Pattern NODE =
@@ -46,7 +46,7 @@ record ObserverConfiguration(ConfigResult checked, boolean guest) {
         }
     }
 
-    /** Nobody sends to a third host by unicast. */
+    /** Whether all links are unicast, whose packets never reach a host outside the cluster. */
     static boolean onlyUnicast(Configuration configuration) {
         return ConfigMapper.media(configuration).stream().allMatch(Medium.Ucast.class::isInstance);
     }

@@ -62,7 +62,7 @@ final class ObserverControlHandler implements ControlHandler {
                     ControlRequest.Parameter _,
                     ControlRequest.Debug _ ->
                     reply.accept(
-                            new ControlAnswer.Refused("an observer takes no part in the cluster"));
+                            new ControlAnswer.Refused("an observer accepts no cluster commands"));
         }
     }
 

@@ -74,12 +74,12 @@ public final class ObserverDaemon implements TapListener {
         Configuration configuration = accepted(files);
         process.claim(
                 options.paths().observerPidFile(),
-                "an observer runs already",
+                "an observer is already running",
                 "heartbeat --observe -k");
         process.logTo(LogSetup.forObserver(options, configuration));
         say(
                 INFO,
-                "heartbeat %s observes the cluster of %s and takes no part in it"
+                "heartbeat %s is observing the cluster of %s passively"
                         .formatted(Version.text(), configuration.nodes()));
         warn(configuration, files.guest());
         TapSet taps =
@@ -105,7 +105,7 @@ public final class ObserverDaemon implements TapListener {
                 new ObserverEngine(BootClock.now(), setup, process.journal()::write, this::dropped),
                 () -> {},
                 () -> {});
-        say(INFO, "The observer has ended.");
+        say(INFO, "Observer stopped.");
         return 0;
     }
 
@@ -118,13 +118,13 @@ public final class ObserverDaemon implements TapListener {
                     throw new StartRefusal(
                             Daemon.EXIT_CONFIGURATION,
                             ERROR,
-                            "Configuration error, nothing is observed.");
+                            "Configuration error, observer not started.");
             case ConfigResult.Accepted(Configuration configuration, _) -> {
                 if (configuration.nodes().size() != 2) {
                     throw new StartRefusal(
                             Daemon.EXIT_CONFIGURATION,
                             ERROR,
-                            "clusters of two nodes can be observed; ha.cf names "
+                            "only two-node clusters can be observed; ha.cf lists "
                                     + configuration.nodes());
                 }
                 yield configuration;
@@ -132,19 +132,19 @@ public final class ObserverDaemon implements TapListener {
         };
     }
 
-    /** What it will not be able to tell. */
+    /** Warns of configurations that limit what can be observed. */
     private void warn(Configuration configuration, boolean guest) {
         if (guest && ObserverConfiguration.onlyUnicast(configuration)) {
             say(
                     WARN,
-                    "This host is no node, and ucast links can be heard on the nodes only;"
-                            + " run the observer there.");
+                    "This host is not a cluster node and receives no ucast heartbeats;"
+                            + " run the observer on a node.");
         }
         if (configuration.failback() == Failback.LEGACY) {
             say(
                     WARN,
-                    "auto_failback is legacy: Heartbeat does not tell what it holds then, so only"
-                            + " starts and deaths can be compared.");
+                    "auto_failback is legacy: Heartbeat does not report its resources, so only"
+                            + " node starts and failures can be compared.");
         }
     }
 
@@ -181,7 +181,7 @@ public final class ObserverDaemon implements TapListener {
         process.say(level, line);
     }
 
-    // ---- what the taps tell, on their threads ----
+    // ---- calls from the taps, on their threads ----
 
     @Override
     public void packet(Datagram packet) {
@@ -193,7 +193,7 @@ public final class ObserverDaemon implements TapListener {
                         engine -> engine.packetArrived(BootClock.now(), packet.bytes(), link));
         if (!waits) {
             String from = packet.sender().getHostAddress();
-            dropped(DropReason.FLOODED, from + " sends more than can be looked at");
+            dropped(DropReason.FLOODED, from + " exceeds its share of the receive queue");
         }
     }
 

@@ -60,28 +60,28 @@ import java.util.stream.Stream;
  * server health is known at a takeover, and are started and stopped as resources.
  */
 public final class DirectorManager implements AutoCloseable {
-    /** Of a resource's call, beside the limit that it has itself. */
+    /** The timeout of a resource operation, in addition to the operation's own timeout. */
     private static final Duration ANSWER_MAX = Duration.ofSeconds(60);
 
     private static final Duration VIEW_MAX = Duration.ofSeconds(4);
 
-    private static final String NONE = "no load balancer runs here";
+    private static final String NONE = "no load balancer is running on this node";
 
-    /** Where a status says so, the resource is there. */
+    /** The status output of an active resource. */
     private static final String RUNNING = "running";
 
     private static final int STOPPED = 3;
 
-    /** Of a message, and of its field with {@link Director}'s words. */
+    /** The type of the message that carries weight overrides, and the name of its field. */
     private static final String ORDERS = "h4j_servers";
 
-    /** In one message. */
+    /** Weight overrides per message. */
     private static final int ORDERS_MAX = 15;
 
-    /** For each server, while a file is read anew. */
+    /** The heap needed per real server while a file is being reloaded. */
     private static final long SERVER_BYTES = 4000;
 
-    /** For all that a daemon does besides. */
+    /** The heap needed by the rest of the daemon. */
     private static final long OTHER_BYTES = 12_000_000;
 
     private final DaemonContext context;
@@ -90,8 +90,8 @@ public final class DirectorManager implements AutoCloseable {
     private final Path state;
 
     /**
-     * Reads files one after the other, and may wait for a disk or a name server. What needs none of
-     * them does not come here once the load balancer runs.
+     * Reads the files one at a time, and may block on disk or DNS. Once the load balancer runs,
+     * operations that need neither bypass this thread.
      */
     private final ExecutorService desk =
             Executors.newSingleThreadExecutor(
@@ -108,18 +108,18 @@ public final class DirectorManager implements AutoCloseable {
     private volatile Optional<Director> running = Optional.empty();
     private Optional<OperatorCommands> commands = Optional.empty();
 
-    /** Those that are used, and when each was read. */
+    /** The files in use. */
     private final Map<Path, DirectorFile> files = new LinkedHashMap<>();
 
     private final Map<Path, ServiceCache> known = new HashMap<>();
     private final Map<Path, Optional<FileTime>> readAt = new ConcurrentHashMap<>();
 
-    /** Those of them that the load balancer knows already; read on other threads. */
+    /** The files that the running load balancer has received; read on other threads. */
     private volatile Set<Path> used = Set.of();
 
     private volatile boolean leaves;
 
-    /** Nodes that understand more than Heartbeat 3. */
+    /** The peers that run heartbeat4j and so understand weight overrides. */
     private final Set<String> listeners = ConcurrentHashMap.newKeySet();
 
     private boolean begun;
@@ -131,12 +131,12 @@ public final class DirectorManager implements AutoCloseable {
         this.state = state;
     }
 
-    // --- which one -----------------------------------------------------------------------------
+    // ---- configuration ----
 
-    /** The configuration has been read; on the loop's thread. */
+    /** Applies the configuration, at startup and after a reload; on the event loop's thread. */
     public void changed() {
         List<Path> wanted = files(context.configuration().groups());
-        // These run here since the life of a former daemon.
+        // A previous daemon left these load balancers active.
         List<Path> left = begun ? List.of() : files(marks.all(context.configuration().groups()));
         begun = true;
         if (!wanted.isEmpty() || running.isPresent()) {
@@ -153,17 +153,17 @@ public final class DirectorManager implements AutoCloseable {
                 .toList();
     }
 
-    /** Another node is about to give groups to this one, or may be dead. */
+    /** Prepares for a start: a peer is about to hand groups over, or may be dead. */
     public void expect() {
         tell(Director::expect);
     }
 
-    /** At once where it runs already. */
+    /** Calls the load balancer directly if it runs, otherwise after pending files are read. */
     private void tell(Consumer<Director> word) {
         running.ifPresentOrElse(word, () -> desk.execute(() -> running.ifPresent(word)));
     }
 
-    /** An ldirectord that is installed goes on as it did. */
+    /** Whether the built-in load balancer handles the resource; an installed ldirectord wins. */
     boolean takes(Resource resource) {
         return resource.script().equals("director")
                 || (resource.script().equals("ldirectord")
@@ -188,7 +188,7 @@ public final class DirectorManager implements AutoCloseable {
         used = Set.copyOf(files.keySet());
     }
 
-    /** Reads the file; a wrong one changes nothing. */
+    /** Loads a file; an invalid one changes nothing. */
     private void take(Path file) {
         readAt.put(file, changedAt(file));
         DirectorFile.Read read = read(file);
@@ -200,9 +200,7 @@ public final class DirectorManager implements AutoCloseable {
         }
     }
 
-    /**
-     * The launcher gives the daemon so much for each server in its files, and the usual besides.
-     */
+    /** How many real servers fit into the heap, which the launcher sizes by the same figures. */
     static long serversMax(long memory) {
         return (memory - OTHER_BYTES) / SERVER_BYTES;
     }
@@ -219,20 +217,19 @@ public final class DirectorManager implements AutoCloseable {
                                 .mapToInt(other -> other.getValue().servers())
                                 .sum();
         if (servers > serversMax(Runtime.getRuntime().maxMemory())) {
-            return Optional.of(
-                    servers + " servers need more memory than this daemon has: ha restart");
+            return Optional.of(servers + " real servers need a larger heap; run ha restart");
         }
         return files.entrySet().stream()
                 .filter(other -> !other.getKey().equals(file))
                 .flatMap(
                         other ->
                                 good.common(other.getValue()).stream()
-                                        .map(it -> it + " is a service of " + other.getKey()))
+                                        .map(it -> it + " is already defined in " + other.getKey()))
                 .findFirst();
     }
 
     /**
-     * All at once: tables of a former daemon have the services of all.
+     * Applies all files together, because the tables of a previous daemon hold the services of all.
      *
      * @param adopted the files that were active under that daemon
      */
@@ -268,7 +265,7 @@ public final class DirectorManager implements AutoCloseable {
                                         + finding.line()
                                         + ": "
                                         + ConfigText.visible(finding.text()))
-                .orElse("it has mistakes");
+                .orElse("the file has errors");
     }
 
     private Director director(Map<String, DirectorFile> all, List<Path> adopted) {
@@ -308,7 +305,7 @@ public final class DirectorManager implements AutoCloseable {
         };
     }
 
-    /** For autoreload. */
+    /** Reloads a file whose modification time has changed ({@code autoreload}). */
     private void reread(String name) {
         Path file = Path.of(name);
         Optional<FileTime> now = changedAt(file);
@@ -351,7 +348,7 @@ public final class DirectorManager implements AutoCloseable {
 
     // --- as a resource -------------------------------------------------------------------------
 
-    /** Returns at once. No takeover waits for files that are read meanwhile. */
+    /** Returns immediately. A start from a loaded file does not wait for other files being read. */
     void run(Action.RunScript job, Consumer<ScriptResult> then) {
         if (job.verb() != Verb.STATUS) {
             context.say(Notice.Level.INFO, "director: " + job.verb().word() + " " + job.resource());
@@ -370,7 +367,7 @@ public final class DirectorManager implements AutoCloseable {
         }
     }
 
-    /** Says what keeps the file from being used. */
+    /** Loads the file if necessary; returns why it cannot be used. */
     private Optional<String> prepared(Path file) {
         if (!files.containsKey(file)) {
             take(file);
@@ -422,7 +419,7 @@ public final class DirectorManager implements AutoCloseable {
         return new ScriptResult(problem.isEmpty() ? 0 : 1, false, "", problem);
     }
 
-    /** No thread waits for it. */
+    /** Adds a timeout without blocking a thread. */
     private static <T> CompletableFuture<T> within(
             Duration limit, CompletableFuture<T> answer, Function<Throwable, T> otherwise) {
         return answer.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).exceptionally(otherwise);
@@ -450,7 +447,7 @@ public final class DirectorManager implements AutoCloseable {
     }
 
     public void view(Consumer<ControlAnswer> reply) {
-        // Thousands of servers make a long text, which nobody else waits for.
+        // Serialising thousands of servers is slow, so it gets its own thread.
         reply(
                 reply,
                 director ->
@@ -477,9 +474,9 @@ public final class DirectorManager implements AutoCloseable {
                                         meant ->
                                                 meant.isEmpty()
                                                         ? new ControlAnswer.Refused(
-                                                                "no server "
+                                                                "no real server "
                                                                         + order.server()
-                                                                        + " here")
+                                                                        + " is configured")
                                                         : new ControlAnswer.Ok(meant)));
     }
 
@@ -496,7 +493,7 @@ public final class DirectorManager implements AutoCloseable {
 
     // --- other nodes ---------------------------------------------------------------------------
 
-    /** A message or a change of state, as scripts hear of it; on the loop's thread. */
+    /** Receives the same messages and status changes as rc.d hooks; on the event loop's thread. */
     public void heard(String type, Map<String, String> texts) {
         String node = texts.getOrDefault("src", "");
         if (node.equals(context.configuration().self().text())) {
@@ -506,7 +503,7 @@ public final class DirectorManager implements AutoCloseable {
             List<String> orders = List.of(texts.getOrDefault(ORDERS, "").split(","));
             tell(it -> it.hearOrders(node, orders));
         } else if (type.equals("status")) {
-            // One of Heartbeat 3 is told nothing that it does not know.
+            // A Heartbeat 3 peer gets no message types that it does not know.
             boolean listens = texts.keySet().stream().anyMatch(name -> name.startsWith("h4j_"));
             if (!listens || "dead".equals(texts.get("st"))) {
                 listeners.remove(node);
@@ -517,7 +514,7 @@ public final class DirectorManager implements AutoCloseable {
         }
     }
 
-    /** Few in each message: a packet is to arrive as a whole. */
+    /** Sends weight overrides to the peers, in batches small enough to avoid fragmentation. */
     private void tellOthers(List<String> orders) {
         for (String node : listeners) {
             for (int i = 0; i < orders.size(); i += ORDERS_MAX) {
@@ -532,9 +529,9 @@ public final class DirectorManager implements AutoCloseable {
         }
     }
 
-    // --- the end -------------------------------------------------------------------------------
+    // ---- shutdown ----
 
-    /** What the kernel does goes on without us, until the next daemon. */
+    /** Leaves the kernel's forwarding rules in place for the next daemon. */
     public void leave() {
         leaves = true;
     }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * even if their status is inconclusive; a reboot clears the records.
  */
 public final class GroupMarkerFiles {
-    /** No node has that name: a group of it belongs to another one. */
+    /** The placeholder for the preferred node of a group that haresources no longer has. */
     private static final NodeName NOBODY = NodeName.of("nobody");
 
     private final Path folder;
@@ -31,9 +31,9 @@ public final class GroupMarkerFiles {
     }
 
     /**
-     * What may be running, by group.
+     * Returns the groups that may be running, each with the resources that may be.
      *
-     * @param known the lines of haresources now: an older daemon has left the names only
+     * @param known the current groups of haresources, for the empty markers of an older daemon
      */
     public List<Group> all(List<Group> known) {
         try (Stream<Path> files = Files.list(folder)) {
@@ -61,7 +61,7 @@ public final class GroupMarkerFiles {
         }
     }
 
-    /** Of that group these resources may be running; returns why that cannot be kept, if so. */
+    /** Records that these resources of the group may be running; returns the error, if any. */
     public Optional<String> set(Group group) {
         try {
             // For an existing directory the JDK throws and catches an exception, once per group.
@@ -79,7 +79,7 @@ public final class GroupMarkerFiles {
         try {
             Files.deleteIfExists(file(group));
         } catch (IOException _) {
-            // It costs one needless claim at the next start.
+            // A stale marker costs one unnecessary claim at the next start.
         }
     }
 

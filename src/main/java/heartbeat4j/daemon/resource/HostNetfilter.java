@@ -46,7 +46,7 @@ final class HostNetfilter implements Netfilter {
         try {
             return TrackedConnections.count(mark, mask);
         } catch (IOException e) {
-            warnings.accept("connections cannot be counted: " + e.getMessage());
+            warnings.accept("cannot count connections: " + e.getMessage());
             return Map.of();
         }
     }
@@ -56,7 +56,7 @@ final class HostNetfilter implements Netfilter {
         try {
             return Optional.of(ConnectionMonitor.start(mark, mask, listener::heard, round)::close);
         } catch (IOException e) {
-            warnings.accept("connections cannot be watched: " + e.getMessage());
+            warnings.accept("cannot monitor connections: " + e.getMessage());
             return Optional.empty();
         }
     }

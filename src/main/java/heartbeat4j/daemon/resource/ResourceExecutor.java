@@ -52,7 +52,7 @@ public final class ResourceExecutor implements AutoCloseable {
     private final ScriptCache scripts;
     private final ResourceAdapters adapters;
 
-    /** Built-in calls under way that were not aborted, and so may fall back to their script. */
+    /** Running built-in operations that were not aborted, and so may fall back to their script. */
     private final Set<JobId> mayFallBack = new TreeSet<>();
 
     private boolean toldRefusal;
@@ -78,7 +78,7 @@ public final class ResourceExecutor implements AutoCloseable {
         this.desk = new AddressWorker(Netlink::open, context::beUrgent);
     }
 
-    /** For a resource that is not an address; its end comes back to the engine. */
+    /** Runs an operation on a resource other than a virtual IP; the result goes to the engine. */
     public void run(Action.RunScript job) {
         if (director.takes(job.resource())) {
             director.run(job, result -> ended(job, result));
@@ -230,7 +230,7 @@ public final class ResourceExecutor implements AutoCloseable {
         desk.order(new AddressWorker.Order(tasks, answers -> answered(calls, answers)));
     }
 
-    /** On the desk's thread, so that the announcements do not wait for the event loop. */
+    /** On the worker's thread, so that the announcements do not wait for the event loop. */
     private void answered(List<Call> calls, List<AddressActions.Answer> answers) {
         List<AddressResource> added = new ArrayList<>();
         for (int i = 0; i < calls.size(); i++) {
@@ -270,7 +270,7 @@ public final class ResourceExecutor implements AutoCloseable {
     private void tellOnce(String refusal) {
         if (!refusal.isEmpty() && !toldRefusal) {
             toldRefusal = true;
-            String what = "addresses are left to their scripts where this is refused: ";
+            String what = "falling back to the address scripts, because netlink failed: ";
             context.say(Notice.Level.WARN, what + refusal);
         }
     }

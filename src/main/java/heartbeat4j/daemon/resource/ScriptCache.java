@@ -16,7 +16,7 @@ import java.util.function.Function;
  * on the event loop's thread.
  */
 final class ScriptCache {
-    /** What there is to know of the file beyond its place is asked when it is needed. */
+    /** A located script; its contents are examined on first use. */
     static final class Script {
         private final ScriptLocator.Located located;
         private Optional<Boolean> heeds = Optional.empty();
@@ -30,7 +30,7 @@ final class ScriptCache {
             return located;
         }
 
-        /** It is one of ours for addresses, changed by the operator or not. */
+        /** Whether it is a bundled address script, possibly edited, and so supports leases. */
         boolean heeds() {
             if (heeds.isEmpty()) {
                 heeds = Optional.of(file().filter(AddressResource::heeds).isPresent());
@@ -38,7 +38,7 @@ final class ScriptCache {
             return heeds.get();
         }
 
-        /** The daemon can do the same by itself. */
+        /** Whether it is unmodified, so that the built-in implementation can replace it. */
         boolean asShipped(boolean v6) {
             return shipped.computeIfAbsent(
                     v6, _ -> file().filter(f -> AddressScripts.asShipped(f, v6)).isPresent());
@@ -56,9 +56,9 @@ final class ScriptCache {
     private final Map<String, Script> found = new TreeMap<>();
 
     /**
-     * Nothing is known yet.
+     * Creates an empty cache.
      *
-     * @param later runs something when the turn is over
+     * @param later runs a task after the current event loop iteration
      */
     ScriptCache(Function<String, ScriptLocator.Located> locator, Consumer<Runnable> later) {
         this.locator = locator;
