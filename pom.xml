@@ -36,7 +36,6 @@
     <jedis.version>7.5.3</jedis.version>
     <jqwik.version>1.9.3</jqwik.version>
     <junit.version>5.13.4</junit.version>
-    <logback.version>1.5.20</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.17</slf4j.version>
     <subethasmtp.version>7.2.2</subethasmtp.version>
@@ -91,12 +90,7 @@
       <artifactId>slf4j-api</artifactId>
       <version>${slf4j.version}</version>
     </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-      <version>${logback.version}</version>
-    </dependency>
-    <!-- By these the load balancer asks servers; each is loaded when a service needs it. -->
+    <!-- Clients for the health checks of real servers; each is loaded when a service needs it. -->
     <dependency>
       <groupId>dnsjava</groupId>
       <artifactId>dnsjava</artifactId>
@@ -117,7 +111,7 @@
       <artifactId>jedis</artifactId>
       <version>${jedis.version}</version>
       <exclusions>
-        <!-- For pools, documents and logins by cloud accounts. -->
+        <!-- Only needed for connection pools and JSON documents. -->
         <exclusion>
           <groupId>org.apache.commons</groupId>
           <artifactId>commons-pool2</artifactId>
@@ -493,7 +487,7 @@
                     <data>
                       <src>${project.build.directory}/heartbeat</src>
                       <type>directory</type>
-                      <excludes>bin/**,libexec/**,lib/make-archives,share/heartbeat/**,share/lab/hosts.sh,share/heartbeat.init,etc/ha.d/resource.d/**,lib/*.aot*,lib/heartbeat4j-*.jar,share/lab/**,etc/ha.d/*,etc/ha.d/rc.d/**,share/doc/**,share/man/**,share/bash-completion/**,share/zsh/**</excludes>
+                      <excludes>bin/**,libexec/**,lib/make-archives,share/heartbeat/**,share/lab/hosts.sh,share/heartbeat.init,etc/ha.d/resource.d/**,lib/*.aot*,lib/heartbeat4j-*.jar,lib/logback-*.jar,share/lab/**,etc/ha.d/*,etc/ha.d/rc.d/**,share/doc/**,share/man/**,share/bash-completion/**,share/zsh/**</excludes>
                       <mapper>
                         <type>perm</type>
                         <prefix>/usr/lib/heartbeat4j</prefix>

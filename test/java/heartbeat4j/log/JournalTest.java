@@ -353,7 +353,7 @@ class JournalTest {
     void linesOfLibrariesGoThroughTheJournalWithTheirCause() throws Exception {
         Exception thrown = new IOException("disk gone");
         try (Journal journal = journal(logfile(), debugfile(), 1)) {
-            JournalAppender.install(journal);
+            JournalProvider.install(journal);
             LoggerFactory.getLogger("library").warn("cannot read {}", "x", thrown);
             LoggerFactory.getLogger("library").trace("never");
         }
@@ -365,5 +365,58 @@ class JournalTest {
         assertTrue(debug.contains("debug: stack of java.io.IOException: disk gone"), debug);
         assertTrue(debug.contains("JournalTest.linesOfLibrariesGoThrough"), debug);
         assertFalse(debug.contains("never"), debug);
+    }
+
+    @Test
+    void noticesKeepLevelReasonAndBracesThroughSlf4j() throws IOException {
+        try (Journal journal = journal(logfile(), debugfile(), 0)) {
+            JournalProvider.install(journal);
+            Log.write(new Notice(Level.CRIT, "a {} \\{}", "b {}"));
+            Log.write(notice(Level.ERROR, "c"));
+            Log.write(notice(Level.WARN, "d"));
+            Log.write(notice(Level.INFO, "e"));
+            Log.write(notice(Level.DEBUG, "unseen"));
+            journal.debugLevel(1);
+            Log.write(notice(Level.DEBUG, "f"));
+        }
+
+        assertEquals(
+                List.of(
+                        "CRIT: a {} \\{}",
+                        "info: why: b {}",
+                        "ERROR: c",
+                        "WARN: d",
+                        "info: e",
+                        "debug: f"),
+                Files.readAllLines(debugfile()).stream().map(it -> it.replace(STAMP, "")).toList());
+    }
+
+    @Test
+    void noticesOfOneKindAreSuppressedThroughSlf4j() throws IOException {
+        try (Journal journal = journal(logfile(), debugfile(), 0)) {
+            JournalProvider.install(journal);
+            for (int i = 0; i < RepeatSuppressor.REPEATS_MAX + 3; i++) {
+                Log.write(notice(Level.WARN, "packet " + i), "bad packets");
+            }
+        }
+
+        List<String> lines = Files.readAllLines(logfile());
+        assertEquals(RepeatSuppressor.REPEATS_MAX + 1, lines.size());
+        assertEquals(
+                STAMP + "WARN: repeated 3 more times, not logged: bad packets", lines.getLast());
+    }
+
+    @Test
+    void existingLoggerFollowsANewlyInstalledJournal() throws IOException {
+        var logger = LoggerFactory.getLogger("library");
+        for (String name : List.of("first", "second")) {
+            try (Journal journal = journal(folder.resolve(name), debugfile(), 0)) {
+                JournalProvider.install(journal);
+                logger.info("to {}", name);
+            }
+
+            assertEquals(
+                    List.of(STAMP + "info: to " + name), Files.readAllLines(folder.resolve(name)));
+        }
     }
 }

@@ -28,10 +28,7 @@ final class ClassPreloader {
                     "org/bouncycastle/crypto/digests/SHA512Digest",
                     "org/bouncycastle/crypto/macs/HMac",
                     "org/bouncycastle/crypto/params/KeyParameter",
-                    "org/slf4j/",
-                    "ch/qos/logback/classic/spi/",
-                    "ch/qos/logback/core/spi/",
-                    "ch/qos/logback/core/status/");
+                    "org/slf4j/");
 
     /** Packages of commands that always run in their own JVM, never inside the daemon. */
     static final List<String> UNWANTED = List.of("heartbeat4j/cli/demo/", "heartbeat4j/migrate/");

@@ -22,6 +22,7 @@ import heartbeat4j.engine.Engine;
 import heartbeat4j.host.Libc;
 import heartbeat4j.host.NativeSyslog;
 import heartbeat4j.host.PeerCredentials;
+import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
 import heartbeat4j.wire.Encoding;
 import heartbeat4j.wire.Field;
@@ -258,6 +259,6 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
 
     @Override
     public void announce(Notice notice) {
-        context.journal().write(notice);
+        Log.write(notice);
     }
 }

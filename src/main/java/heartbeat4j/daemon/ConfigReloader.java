@@ -12,6 +12,7 @@ import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.diagnostics.Severity;
 import heartbeat4j.engine.Engine;
 import heartbeat4j.link.LinkSet;
+import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
 
 import java.util.List;
@@ -80,12 +81,11 @@ final class ConfigReloader {
     }
 
     private ControlAnswer keepOld(String reason) {
-        context.journal()
-                .write(
-                        new Notice(
-                                Notice.Level.ERROR,
-                                "Configuration not reloaded; the previous one remains in effect",
-                                reason));
+        Log.write(
+                new Notice(
+                        Notice.Level.ERROR,
+                        "Configuration not reloaded; the previous one remains in effect",
+                        reason));
         return new ControlAnswer.Refused(reason);
     }
 

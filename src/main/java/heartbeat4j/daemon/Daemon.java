@@ -166,7 +166,7 @@ public final class Daemon {
         try {
             context.loop().run(engine, components.helpers().guard()::feed, () -> turned(context));
         } catch (RuntimeException e) {
-            LogSetup.crashed(process.journal(), e);
+            LogSetup.crashed(e);
             return EXIT_BROKEN;
         }
         components.helpers().guard().disarm();

@@ -26,6 +26,7 @@ import heartbeat4j.link.LinkFailure;
 import heartbeat4j.link.LinkListener;
 import heartbeat4j.link.LinkSet;
 import heartbeat4j.log.Counters;
+import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
 import heartbeat4j.runtime.SystemdNotifier;
 import heartbeat4j.vip.KernelLeases;
@@ -124,8 +125,7 @@ final class DaemonComponents implements LinkListener {
     }
 
     PingLinks pingsOf(Configuration changed) {
-        return new PingLinks(
-                ConfigMapper.pings(changed), context.loop(), context::now, context.journal());
+        return new PingLinks(ConfigMapper.pings(changed), context.loop(), context::now);
     }
 
     ScriptRunner runner() {
@@ -252,12 +252,11 @@ final class DaemonComponents implements LinkListener {
 
     @Override
     public void failed(Link link, LinkFailure failure) {
-        context.journal()
-                .write(
-                        new Notice(
-                                Notice.Level.ERROR,
-                                "Link %s cannot be used: %s".formatted(link, failure.cause()),
-                                failure.fix()));
+        Log.write(
+                new Notice(
+                        Notice.Level.ERROR,
+                        "Link %s cannot be used: %s".formatted(link, failure.cause()),
+                        failure.fix()));
     }
 
     /** On any thread. */
@@ -266,7 +265,7 @@ final class DaemonComponents implements LinkListener {
         if (context.configuration().logging().badPackets()) {
             String line = "packet from %s dropped: %s".formatted(link, text);
             String kind = "packets dropped: " + reason.counter().words();
-            context.journal().write(new Notice(Notice.Level.WARN, line, ""), kind);
+            Log.write(new Notice(Notice.Level.WARN, line, ""), kind);
         }
     }
 

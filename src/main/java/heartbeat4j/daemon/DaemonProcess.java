@@ -12,6 +12,8 @@ import heartbeat4j.host.Outcome;
 import heartbeat4j.host.Signals;
 import heartbeat4j.host.state.PidFile;
 import heartbeat4j.log.Journal;
+import heartbeat4j.log.JournalProvider;
+import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonOptions;
 import heartbeat4j.runtime.SystemdNotifier;
 
@@ -30,6 +32,7 @@ public final class DaemonProcess {
     private DaemonProcess(DaemonOptions options) {
         this.options = options;
         journal = LogSetup.beforeConfiguration(options);
+        JournalProvider.install(journal);
     }
 
     /** The body of the process, run between opening the log and closing the resources. */
@@ -44,14 +47,14 @@ public final class DaemonProcess {
         DaemonProcess process = new DaemonProcess(options);
         // Log any thread that dies; the event loop reports its own failure.
         Thread.setDefaultUncaughtExceptionHandler(
-                (thread, e) -> LogSetup.crashed(process.journal, thread.getName(), e));
+                (thread, e) -> LogSetup.crashed(thread.getName(), e));
         if (Signals.heedIgnored() instanceof Outcome.Failed(String reason)) {
             process.say(WARN, reason);
         }
         try {
             return work.run(process);
         } catch (StartRefusal refusal) {
-            process.journal.write(refusal.notice());
+            Log.write(refusal.notice());
             process.systemd.refused(refusal.notice().line());
             return refusal.exitCode();
         } catch (InterruptedException _) {
@@ -74,10 +77,11 @@ public final class DaemonProcess {
     public void logTo(Journal configured) {
         journal.close();
         journal = configured;
+        JournalProvider.install(journal);
     }
 
     public void say(Notice.Level level, String line) {
-        journal.write(LogSetup.notice(level, line));
+        Log.write(LogSetup.notice(level, line));
     }
 
     /**

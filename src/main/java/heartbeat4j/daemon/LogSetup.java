@@ -6,8 +6,8 @@ import heartbeat4j.daemon.config.HostName;
 import heartbeat4j.host.JournalStream;
 import heartbeat4j.host.NativeSyslog;
 import heartbeat4j.log.Journal;
-import heartbeat4j.log.JournalAppender;
 import heartbeat4j.log.JournalSettings;
+import heartbeat4j.log.Log;
 import heartbeat4j.log.LogIdentity;
 import heartbeat4j.log.Syslog;
 import heartbeat4j.runtime.DaemonOptions;
@@ -42,18 +42,15 @@ public final class LogSetup {
     static Journal asConfigured(DaemonOptions options, Configuration configuration) {
         Configuration.Logging logging = configuration.logging();
         Optional<Syslog> syslog = syslog(logging, DAEMON);
-        Journal journal =
-                new Journal(
-                        new JournalSettings(
-                                identity(DAEMON),
-                                logging.logfile().map(Path::of),
-                                logging.debugfile().map(Path::of),
-                                syslog,
-                                syslog.isEmpty() || !JournalStream.duplicatesSyslog(),
-                                Math.max(logging.debug(), options.debug())),
-                        InstantSource.system());
-        JournalAppender.install(journal);
-        return journal;
+        return new Journal(
+                new JournalSettings(
+                        identity(DAEMON),
+                        logging.logfile().map(Path::of),
+                        logging.debugfile().map(Path::of),
+                        syslog,
+                        syslog.isEmpty() || !JournalStream.duplicatesSyslog(),
+                        Math.max(logging.debug(), options.debug())),
+                InstantSource.system());
     }
 
     /**
@@ -63,18 +60,15 @@ public final class LogSetup {
     public static Journal forObserver(DaemonOptions options, Configuration configuration) {
         Configuration.Logging logging = configuration.logging();
         LogIdentity identity = identity(OBSERVER);
-        Journal journal =
-                new Journal(
-                        new JournalSettings(
-                                identity,
-                                logging.logfile().map(file -> Path.of(file + "-observe")),
-                                Optional.empty(),
-                                syslog(logging, OBSERVER),
-                                true,
-                                Math.max(logging.debug(), options.debug())),
-                        InstantSource.system());
-        JournalAppender.install(journal);
-        return journal;
+        return new Journal(
+                new JournalSettings(
+                        identity,
+                        logging.logfile().map(file -> Path.of(file + "-observe")),
+                        Optional.empty(),
+                        syslog(logging, OBSERVER),
+                        true,
+                        Math.max(logging.debug(), options.debug())),
+                InstantSource.system());
     }
 
     /** Uses the facility of ha.cf, or {@code daemon} without any log directive, as logd does. */
@@ -108,19 +102,19 @@ public final class LogSetup {
     }
 
     /** Logs a thread that died of an internal error; the daemon continues without it. */
-    static void crashed(Journal journal, String thread, Throwable e) {
-        journal.write(
+    static void crashed(String thread, Throwable e) {
+        Log.write(
                 notice(
                         Notice.Level.CRIT,
                         "thread \"%s\" died of an internal error".formatted(thread)));
-        crashed(journal, e);
+        crashed(e);
     }
 
-    static void crashed(Journal journal, Throwable e) {
+    static void crashed(Throwable e) {
         StringWriter text = new StringWriter();
         e.printStackTrace(new PrintWriter(text));
         for (String line : text.toString().split("\n")) {
-            journal.write(notice(Notice.Level.CRIT, line.stripTrailing().replace('\t', ' ')));
+            Log.write(notice(Notice.Level.CRIT, line.stripTrailing().replace('\t', ' ')));
         }
     }
 }

@@ -12,7 +12,7 @@ import heartbeat4j.link.LinkFailure;
 import heartbeat4j.link.PingLink;
 import heartbeat4j.link.PingListener;
 import heartbeat4j.link.PingTarget;
-import heartbeat4j.log.Journal;
+import heartbeat4j.log.Log;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,17 +29,11 @@ import java.util.function.Supplier;
 final class PingLinks implements AutoCloseable, PingListener {
     private final EventLoop<Engine> loop;
     private final Supplier<Moment> clock;
-    private final Journal journal;
     private final Map<NodeName, PingLink> links = new LinkedHashMap<>();
 
-    PingLinks(
-            List<PingTarget> targets,
-            EventLoop<Engine> loop,
-            Supplier<Moment> clock,
-            Journal journal) {
+    PingLinks(List<PingTarget> targets, EventLoop<Engine> loop, Supplier<Moment> clock) {
         this.loop = loop;
         this.clock = clock;
-        this.journal = journal;
         long identifier = ProcessHandle.current().pid();
         for (PingTarget target : targets) {
             PingLink link =
@@ -101,7 +95,7 @@ final class PingLinks implements AutoCloseable, PingListener {
                         packet.length,
                         engine -> engine.pingAnswered(clock.get(), node, packet));
         if (!room) {
-            journal.write(
+            Log.write(
                     new Notice(
                             Notice.Level.WARN,
                             "queue full: dropped a ping reply from " + node,
@@ -111,12 +105,12 @@ final class PingLinks implements AutoCloseable, PingListener {
 
     @Override
     public void opened(PingLink link) {
-        journal.write(new Notice(Notice.Level.INFO, "ping heartbeat started (" + link + ")", ""));
+        Log.write(new Notice(Notice.Level.INFO, "ping heartbeat started (" + link + ")", ""));
     }
 
     @Override
     public void failed(PingLink link, LinkFailure failure) {
-        journal.write(new Notice(Notice.Level.ERROR, failure.cause(), failure.fix()));
+        Log.write(new Notice(Notice.Level.ERROR, failure.cause(), failure.fix()));
     }
 
     @Override

@@ -32,6 +32,7 @@ import heartbeat4j.host.state.AdminStateFile;
 import heartbeat4j.host.state.GenerationFile;
 import heartbeat4j.host.state.PeerGenerationsFile;
 import heartbeat4j.host.state.TakeoverWaitFile;
+import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
 import heartbeat4j.wire.Field;
 
@@ -302,7 +303,7 @@ final class RealEffects implements Effects {
 
     @Override
     public void announce(Notice notice) {
-        context.journal().write(notice);
+        Log.write(notice);
     }
 
     @Override

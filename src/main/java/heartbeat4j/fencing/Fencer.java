@@ -14,6 +14,7 @@ import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.core.step.FenceResult.Verdict;
+import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
 
 import java.nio.file.Path;
@@ -202,8 +203,7 @@ public final class Fencer implements AutoCloseable {
     private void checked(FenceMethod means, FenceResult result) {
         complaint.set(result.reason());
         if (result.verdict() != Verdict.OK) {
-            context.journal()
-                    .write(new Notice(Notice.Level.ERROR, complaintAbout(means), result.reason()));
+            Log.write(new Notice(Notice.Level.ERROR, complaintAbout(means), result.reason()));
         }
     }
 

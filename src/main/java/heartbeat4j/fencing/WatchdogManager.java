@@ -9,6 +9,7 @@ import heartbeat4j.core.policy.Timing;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.host.Outcome;
+import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
 import heartbeat4j.runtime.SystemdNotifier;
 
@@ -71,7 +72,7 @@ public final class WatchdogManager {
     }
 
     private void unguarded(String line, String why) {
-        context.journal().write(new Notice(Level.ERROR, line, why));
+        Log.write(new Notice(Level.ERROR, line, why));
         watchdog = Optional.empty();
         reason = why;
         systemd.outlast(Duration.ZERO);

@@ -20,6 +20,7 @@ import heartbeat4j.host.netlink.Bridge;
 import heartbeat4j.host.netlink.InterfaceState;
 import heartbeat4j.host.netlink.NetworkEvent;
 import heartbeat4j.host.process.OperatorCommands;
+import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
 import heartbeat4j.vip.KnownInterfaces;
 import heartbeat4j.vip.VipManager;
@@ -88,7 +89,7 @@ public final class HealthManager implements AutoCloseable {
                                                         engine.failbackWindow(
                                                                 context.now(), open)));
         OperatorCommands commands = new OperatorCommands(state, run.resolve("notify"));
-        notifier = new NotifyRunner(commands, context.journal()::write, NotifyRunner.STOP_MAX);
+        notifier = new NotifyRunner(commands, Log::write, NotifyRunner.STOP_MAX);
         checks.endedAtStart().forEach(context::ended);
         commands.endedAtStart().forEach(context::ended);
     }

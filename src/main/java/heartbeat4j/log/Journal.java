@@ -79,11 +79,8 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /**
-     * Writes a line whose text a remote sender can vary. Only the first few lines of each kind in a
-     * minute are written; the others are counted.
-     */
-    public void write(Notice notice, String kind) {
+    /** Writes a line whose repeats are recognised by their kind instead of their text. */
+    void write(Notice notice, String kind) {
         enqueue(LogLine.of(clock.instant(), notice.level(), notice.line(), kind));
     }
 

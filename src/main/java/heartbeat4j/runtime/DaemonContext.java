@@ -13,6 +13,7 @@ import heartbeat4j.host.address.ScriptLocator;
 import heartbeat4j.host.process.ScriptEnvironment;
 import heartbeat4j.host.process.ScriptRunner;
 import heartbeat4j.log.Journal;
+import heartbeat4j.log.Log;
 
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -128,12 +129,13 @@ public final class DaemonContext {
         return options;
     }
 
+    /** For the debug level; lines are written through {@link Log}. */
     public Journal journal() {
         return journal;
     }
 
     public void say(Notice.Level level, String line) {
-        journal.write(new Notice(level, line, ""));
+        Log.write(new Notice(level, line, ""));
     }
 
     public EventLoop<Engine> loop() {

@@ -35,6 +35,7 @@ import heartbeat4j.link.TapListener;
 import heartbeat4j.link.TapSet;
 import heartbeat4j.link.TapSocket;
 import heartbeat4j.log.Counters;
+import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonOptions;
 
 import java.io.IOException;
@@ -102,7 +103,7 @@ public final class ObserverDaemon implements TapListener {
         process.ready();
         EngineConfig setup = ConfigMapper.setup(configuration, NodeUuid.UNKNOWN, true);
         loop.run(
-                new ObserverEngine(BootClock.now(), setup, process.journal()::write, this::dropped),
+                new ObserverEngine(BootClock.now(), setup, Log::write, this::dropped),
                 () -> {},
                 () -> {});
         say(INFO, "Observer stopped.");
@@ -201,7 +202,7 @@ public final class ObserverDaemon implements TapListener {
     private void dropped(DropReason reason, String line) {
         counters.count(reason.counter());
         String kind = "packets dropped: " + reason.counter().words();
-        process.journal().write(new Notice(WARN, line, ""), kind);
+        Log.write(new Notice(WARN, line, ""), kind);
     }
 
     @Override

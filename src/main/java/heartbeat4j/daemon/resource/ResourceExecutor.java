@@ -18,6 +18,7 @@ import heartbeat4j.host.address.AddressResource;
 import heartbeat4j.host.address.ScriptLocator;
 import heartbeat4j.host.netlink.Netlink;
 import heartbeat4j.host.process.ScriptRunner;
+import heartbeat4j.log.Log;
 import heartbeat4j.runtime.DaemonContext;
 import heartbeat4j.runtime.SystemdNotifier;
 import heartbeat4j.vip.AddressWorker;
@@ -155,7 +156,7 @@ public final class ResourceExecutor implements AutoCloseable {
                         .map(it -> "wrong number of arguments; write " + it.usage())
                         .orElse(missing);
         String line = "Cannot locate resource script " + name;
-        context.journal().write(new Notice(Notice.Level.ERROR, line, reason));
+        Log.write(new Notice(Notice.Level.ERROR, line, reason));
         ended(job, new ScriptResult(ScriptResult.NOT_FOUND, false, "", reason));
     }
 
