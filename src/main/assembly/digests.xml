@@ -1,8 +1,8 @@
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0"
           xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
           xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 http://maven.apache.org/xsd/assembly-2.2.0.xsd">
-  <!-- Of Bouncy Castle only the digests and HMac are used. The whole jar is sixteen times larger, and its signature, which Java
-       checks at each start and which keeps its classes out of a start-up archive, costs the daemon 11 MB of memory. -->
+  <!-- The trimmed Bouncy Castle jar: only the digests and HMac are used. The upstream jar is sixteen times larger, and its
+       signature, which the JVM verifies at each start and which keeps its classes out of the AOT cache, costs the daemon 11 MB of memory. -->
   <id>digests</id>
   <formats>
     <format>jar</format>

@@ -18,7 +18,7 @@
       </excludes>
       <fileMode>0755</fileMode>
     </fileSet>
-    <!-- What the launchers share; it is read, not run. -->
+    <!-- Shared by the launchers; sourced, not executed. -->
     <fileSet>
       <directory>src/main/launcher</directory>
       <outputDirectory>lib</outputDirectory>
@@ -41,7 +41,7 @@
       <outputDirectory>libexec</outputDirectory>
       <fileMode>0755</fileMode>
     </fileSet>
-    <!-- What scripts find by HA_NOARCHBIN, which is /usr/share/heartbeat for Heartbeat. -->
+    <!-- The helpers that scripts find through HA_NOARCHBIN, which is /usr/share/heartbeat for Heartbeat. -->
     <fileSet>
       <directory>src/main/scripts</directory>
       <outputDirectory>share/heartbeat</outputDirectory>
@@ -86,7 +86,7 @@
       <outputDirectory>share/lab</outputDirectory>
       <fileMode>0755</fileMode>
     </fileSet>
-    <!-- What starts it at boot; both expect the command as /usr/sbin/heartbeat. -->
+    <!-- The systemd unit and the init script; both expect the command as /usr/sbin/heartbeat. -->
     <fileSet>
       <directory>src/main/deb</directory>
       <outputDirectory>share</outputDirectory>
@@ -113,9 +113,9 @@
     <file>
       <source>${project.build.directory}/digests.jar</source>
       <outputDirectory>lib</outputDirectory>
-      <destName>bcprov-jdk18on-${bouncycastle.version}.jar</destName>
+      <destName>bcprov-jdk18on-${bouncycastle.version}-trimmed.jar</destName>
     </file>
-    <!-- One file does what all of them do; its name says which one it is. -->
+    <!-- One launcher serves all commands; its file name selects the command. -->
     <file>
       <source>src/main/launcher/command</source>
       <outputDirectory>bin</outputDirectory>
