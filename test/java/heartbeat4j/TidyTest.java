@@ -108,11 +108,11 @@ class TidyTest {
                                 migrate.*
             runtime             core.* config.model control.* engine host.* log
             vip                 core.* config.model control.* engine host.* runtime
-            fencing             core.* config.model control.* host.* runtime
-            health              core.* config.model control.* engine host.* runtime vip
+            fencing             core.* config.model control.* host.* log runtime
+            health              core.* config.model control.* engine host.* log runtime vip
             daemon.config       core.* diagnostics auth config.* director.* engine host.* link log \
                                 wire
-            daemon.resource     core.* config.* control.* director.* engine host.* runtime vip \
+            daemon.resource     core.* config.* control.* director.* engine host.* log runtime vip \
                                 daemon.config
             daemon              core.* config.* control.* engine fencing health host.* link log \
                                 runtime vip wire diagnostics daemon.*
@@ -146,7 +146,7 @@ class TidyTest {
                             "java\\.(io|nio|net)\\..*|jdk\\.net\\..*|com\\.google\\.gson\\..*"),
                     Map.entry(
                             "log",
-                            "org\\.slf4j\\..*|ch\\.qos\\.logback\\..*|java\\.(io|nio|net)\\..*"),
+                            "org\\.slf4j\\..*|java\\.(io|nio|net)\\..*"),
                     Map.entry(
                             "director",
                             "java\\.(io|nio|net|sql)\\..*|javax\\.(naming|net)\\..*"
@@ -162,7 +162,7 @@ class TidyTest {
                     Map.entry("migrate", "java\\.nio\\.charset\\..*|java\\.net\\..*"),
                     Map.entry(
                             "daemon",
-                            "java\\.(io|nio|net)\\..*|org\\.slf4j\\..*|com\\.google\\.gson\\..*"
+                            "java\\.(io|nio|net)\\..*|com\\.google\\.gson\\..*"
                                     + "|javax\\.xml\\.stream\\..*"),
                     Map.entry(
                             "cli",

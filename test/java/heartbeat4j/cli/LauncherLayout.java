@@ -52,7 +52,7 @@ abstract class LauncherLayout {
         }
         Files.writeString(lib.resolve("heartbeat4j-1.jar"), "");
         Files.writeString(lib.resolve("gson-2.jar"), "");
-        Files.writeString(lib.resolve("logback-1.jar"), "");
+        Files.writeString(lib.resolve("picocli-1.jar"), "");
         environment.put("HEARTBEAT_JVM_DIR", folder.resolve("jvm").toString());
         environment.put("JAVA_HOME", "");
         environment.put("HA_RUN_DIR", Files.createDirectories(folder.resolve("run")).toString());

@@ -32,8 +32,8 @@ class LauncherTest extends LauncherLayout {
                 java.subList(java.size() - 3, java.size()));
         String ours = folder.resolve("home/lib/heartbeat4j-1.jar").toString();
         String gson = folder.resolve("home/lib/gson-2.jar").toString();
-        String logback = folder.resolve("home/lib/logback-1.jar").toString();
-        assertTrue(java.contains(String.join(":", ours, gson, ours, logback)), java.toString());
+        String picocli = folder.resolve("home/lib/picocli-1.jar").toString();
+        assertTrue(java.contains(String.join(":", ours, gson, ours, picocli)), java.toString());
     }
 
     @Test
@@ -46,6 +46,20 @@ class LauncherTest extends LauncherLayout {
 
         environment.put("JAVA_HOME", chosen.toString());
         assertEquals(chosen + "/bin/java", run("ha").java().getFirst());
+    }
+
+    @Test
+    void librariesThatEarlierReleasesLeftBehindAreNotOnTheClassPath() throws Exception {
+        installPrintingJava("jvm/new", "25");
+        for (String jar : List.of("logback-core-1", "bcprov-1.82", "bcprov-1.82-trimmed")) {
+            Files.writeString(folder.resolve("home/lib/" + jar + ".jar"), "");
+        }
+
+        String output = run("ha").output();
+
+        assertTrue(output.contains("bcprov-1.82-trimmed.jar"), output);
+        assertFalse(output.contains("bcprov-1.82.jar"), output);
+        assertFalse(output.contains("logback"), output);
     }
 
     @Test

@@ -91,7 +91,7 @@ class AddressConflictIT {
             assertTrue(log(cluster.primary).contains(said), cluster.lab::diagnostics);
             cluster.lab.await(
                     "the conflict is shown",
-                    () -> status(cluster.primary).matches("(?s).* answers for it too.*"));
+                    () -> status(cluster.primary).matches("(?s).* also answers for it.*"));
         }
     }
 
@@ -119,17 +119,17 @@ class AddressConflictIT {
             cluster.primary.startDaemon();
             cluster.secondary.startDaemon();
 
-            String found = "another host uses " + V6 + ", as the kernel found out on eth0; it is ";
+            String found = "another host uses " + V6 + " on eth0 (duplicate address detection); ";
             if (conflict.equals("take")) {
                 cluster.awaitOwner("p", cluster.primary);
-                assertTrue(log(cluster.primary).contains(found + "taken"));
+                assertTrue(log(cluster.primary).contains(found + "acquiring it anyway"));
                 String shown = cluster.primary.run("ip", "-6", "addr").text();
                 assertTrue(shown.contains(V6) && !shown.contains("dadfailed"), shown);
             } else {
                 cluster.lab.await(
                         "the group has failed on both",
-                        () -> status(cluster.secondary).contains(found + "not taken"));
-                assertTrue(log(cluster.primary).contains(found + "not taken"));
+                        () -> status(cluster.secondary).contains(found + "not acquiring it"));
+                assertTrue(log(cluster.primary).contains(found + "not acquiring it"));
                 Safety.check(
                         () ->
                                 assertFalse(

@@ -153,7 +153,7 @@ class FenceAgentIT {
 
             String answer = cluster.secondary.command("ha", "fence", "--dry-run", "primary").text();
 
-            assertTrue(answer.contains("the device  answers"), answer);
+            assertTrue(answer.contains("device      responds"), answer);
             assertEquals(List.of(), requests(cluster));
         }
     }

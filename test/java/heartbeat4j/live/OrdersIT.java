@@ -52,7 +52,7 @@ class OrdersIT {
 
             sandbox.signal("HUP");
 
-            sandbox.awaitLog("Configuration not reloaded; the old one stays in force");
+            sandbox.awaitLog("Configuration not reloaded; the previous one remains in effect");
             sandbox.awaitLog("keepalive \"soon\" is not a time");
             Shell.Output reload = sandbox.heartbeat("-r");
             assertEquals(1, reload.exit());
@@ -167,7 +167,7 @@ class OrdersIT {
             sandbox.start();
 
             sandbox.awaitLog(
-                    "Web start (pid %s) was left running by a heartbeat that was killed"
+                    "Web start (pid %s) was left running by a killed heartbeat daemon"
                             .formatted(script));
             assertFalse(runs(script));
             Await.until(

@@ -103,23 +103,23 @@ class WatchesIT {
     @Test
     void anInterfaceIsWatchedThroughAllThatCanBecomeOfIt() {
         try (Cluster cluster = Cluster.build(Pair.JJ, "off", 2, "track_interface eth1").started()) {
-            awaitCheck(cluster, "eth1", true, "eth1 has its carrier");
+            awaitCheck(cluster, "eth1", true, "eth1 has carrier");
 
             cluster.primary.run("ip", "link", "set", "eth1", "down").mustSucceed();
             awaitCheck(cluster, "eth1", false, "eth1 is set down");
 
             cluster.primary.run("ip", "link", "set", "eth1", "name", "wan0").mustSucceed();
-            awaitCheck(cluster, "eth1", false, "there is no interface eth1");
+            awaitCheck(cluster, "eth1", false, "interface eth1 does not exist");
 
             cluster.primary.run("ip", "link", "set", "wan0", "name", "eth1").mustSucceed();
             cluster.primary.run("ip", "link", "set", "eth1", "up").mustSucceed();
-            awaitCheck(cluster, "eth1", true, "eth1 has its carrier");
+            awaitCheck(cluster, "eth1", true, "eth1 has carrier");
 
             cluster.primary.cut("eth1", "both");
             awaitCheck(cluster, "eth1", false, "eth1 has no carrier");
 
             cluster.primary.removeCard("eth1");
-            awaitCheck(cluster, "eth1", false, "there is no interface eth1");
+            awaitCheck(cluster, "eth1", false, "interface eth1 does not exist");
         }
     }
 

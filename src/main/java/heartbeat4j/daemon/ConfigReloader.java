@@ -50,7 +50,7 @@ final class ConfigReloader {
     }
 
     private ControlAnswer apply(Engine engine, ConfigResult checked) {
-        checked.problems().forEach(problem -> ConfigProblemLog.say(context.journal(), problem));
+        checked.problems().forEach(problem -> ConfigProblemLog.say(problem));
         return switch (checked) {
             case ConfigResult.Rejected(List<Problem> problems) -> keepOld(first(problems));
             case ConfigResult.Accepted(Configuration changed, List<Problem> problems) ->

@@ -88,7 +88,7 @@ public final class Daemon {
         Configuration configuration = files.configuration();
         process.claim(options.paths().pidFile(), "heartbeat: already running", "ha restart --stop");
         process.logTo(LogSetup.asConfigured(options, configuration));
-        ConfigProblemLog.say(process.journal(), files);
+        ConfigProblemLog.say(files);
         process.say(INFO, "Configuration validated. Starting heartbeat " + Version.text());
         process.say(INFO, "heartbeat: version " + Version.text());
         if (options.verbose()) {
@@ -198,7 +198,7 @@ public final class Daemon {
         ConfigResult checked = ConfigReader.read(options.paths().configuration(), Optional.empty());
         return switch (checked) {
             case ConfigResult.Rejected(List<Problem> problems) -> {
-                problems.forEach(problem -> ConfigProblemLog.say(process.journal(), problem));
+                problems.forEach(problem -> ConfigProblemLog.say(problem));
                 throw new StartRefusal(
                         EXIT_CONFIGURATION, ERROR, "Configuration error, heartbeat not started.");
             }

@@ -66,7 +66,7 @@ public final class Journal implements AutoCloseable {
      * Writes the notice in Heartbeat's wording. The reason follows on a line of its own, so that
      * monitoring which matches Heartbeat's lines finds them unchanged.
      */
-    public void write(Notice notice) {
+    void write(Notice notice) {
         boolean debug = notice.level() == Level.DEBUG;
         if (debug && debugLevel == 0) {
             return;

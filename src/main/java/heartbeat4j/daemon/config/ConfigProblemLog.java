@@ -4,28 +4,28 @@ import heartbeat4j.config.ConfigResult;
 import heartbeat4j.core.Notice;
 import heartbeat4j.core.policy.Failback;
 import heartbeat4j.diagnostics.Problem;
-import heartbeat4j.log.Journal;
+import heartbeat4j.log.Log;
 
 /** Writes the problems of a configuration to the log. */
 public final class ConfigProblemLog {
     private ConfigProblemLog() {}
 
     /** Logs the warnings and notes of a valid configuration, and Heartbeat's legacy warning. */
-    public static void say(Journal journal, ConfigResult.Accepted files) {
+    public static void say(ConfigResult.Accepted files) {
         if (files.configuration().policy().failback() == Failback.LEGACY) {
             String line = "Deprecated 'legacy' auto_failback option selected.";
-            journal.write(new Notice(Notice.Level.WARN, line, ""));
+            Log.write(new Notice(Notice.Level.WARN, line, ""));
         }
-        files.problems().forEach(problem -> say(journal, problem));
+        files.problems().forEach(problem -> say(problem));
     }
 
-    public static void say(Journal journal, Problem problem) {
+    public static void say(Problem problem) {
         Notice.Level level =
                 switch (problem.severity()) {
                     case ERROR -> Notice.Level.ERROR;
                     case WARNING -> Notice.Level.WARN;
                     case NOTE -> Notice.Level.INFO;
                 };
-        journal.write(new Notice(level, problem.toString(), ""));
+        Log.write(new Notice(level, problem.toString(), ""));
     }
 }

@@ -113,7 +113,7 @@ public final class ObserverDaemon implements TapListener {
     private Configuration accepted(ObserverConfiguration files) throws StartRefusal {
         files.checked()
                 .problems()
-                .forEach(problem -> ConfigProblemLog.say(process.journal(), problem));
+                .forEach(problem -> ConfigProblemLog.say(problem));
         return switch (files.checked()) {
             case ConfigResult.Rejected(List<Problem> _) ->
                     throw new StartRefusal(
