@@ -47,7 +47,8 @@ class ResourceScriptsTest {
     @Test
     void shippedScriptsAreCleanForShellcheck() throws Exception {
         needs(hasCommand("shellcheck"), "shellcheck");
-        List<String> command = new ArrayList<>(List.of("shellcheck", "-s", "sh"));
+        List<String> command = new ArrayList<>(List.of("shellcheck", "-x", "-s", "sh"));
+        command.add("resources.d/" + AddressScripts.FUNCTIONS);
         command.addAll(scripts().map(Path::toString).toList());
         command.add("test/lab/lsb-test.sh");
         command.add("src/main/scripts/systemd-resource");
@@ -72,7 +73,7 @@ class ResourceScriptsTest {
     private static Stream<Path> scripts() throws IOException {
         try (Stream<Path> files = Files.list(ScriptCall.RESOURCES)) {
             List<Path> scripts =
-                    files.filter(f -> !f.toString().endsWith(".conf")).sorted().toList();
+                    files.filter(f -> !f.toString().matches(".*\\.(conf|sh)")).sorted().toList();
             assertEquals(8, scripts.size());
             return scripts.stream();
         }

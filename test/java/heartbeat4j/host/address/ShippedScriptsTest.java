@@ -20,6 +20,9 @@ class ShippedScriptsTest {
 
     @BeforeEach
     void install() throws IOException {
+        Files.copy(
+                ScriptCall.RESOURCES.resolve(AddressScripts.FUNCTIONS),
+                folder.resolve(AddressScripts.FUNCTIONS));
         for (String name : SCRIPTS) {
             Files.copy(
                     ScriptCall.RESOURCES.resolve(name),
@@ -54,6 +57,16 @@ class ShippedScriptsTest {
         change("IPaddr2", "start() {", "start() {\n    logger taken");
 
         assertEquals(List.of(false, false, true), asShipped(false));
+    }
+
+    @Test
+    void modifiedSharedFunctionsDisableTheBuiltInImplementation() throws Exception {
+        change(AddressScripts.FUNCTIONS, "say() {", "# A comment.\nsay() {");
+        assertEquals(List.of(true, true, true), asShipped(true));
+
+        change(AddressScripts.FUNCTIONS, "say() {", "say() {\n    logger taken");
+
+        assertEquals(List.of(false, false, false), asShipped(false));
     }
 
     @Test

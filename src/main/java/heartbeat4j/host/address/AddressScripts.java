@@ -1,5 +1,6 @@
 package heartbeat4j.host.address;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -8,19 +9,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Substitutes the bundled address scripts for those of Heartbeat's package or of an earlier
- * release. Heartbeat's take the same arguments, but know of no lease: with them an address would
- * stay on a host whose daemon has died. A script that an operator has written or changed is his,
- * and runs.
+ * Recognises unmodified address scripts, and substitutes the bundled ones for those without lease
+ * support. Heartbeat 3's scripts take the same arguments, but would leave the address on a host
+ * whose daemon has died. A script that an operator has written or modified always runs.
  *
- * @param ours the folder of scripts that came with this program
+ * @param ours the directory of the bundled scripts
  */
 public record AddressScripts(Optional<Path> ours) {
+    /** The file that the bundled IPaddr2 and IPv6addr source. */
+    static final String FUNCTIONS = "address-functions.sh";
+
     /**
-     * What Heartbeat 3 brings, and what the first release of this program brought: upgrades leave
-     * it.
+     * Fingerprints of the scripts of Heartbeat 3 and of release 18442bc, which upgrades may keep.
      */
     private static final Map<String, Set<String>> FORMER =
             Map.of(
@@ -37,8 +40,19 @@ public record AddressScripts(Optional<Path> ours) {
                             "8456d06206b995e6cfd5082da995ffcd7b01b712ccb1c8b79a6ed577fd7a772a",
                             "dc3c4763770476ed563119ac820e7be5b7e8e98a3a1dfa82df31362f9e7f1f65"));
 
+    /**
+     * Fingerprints of the scripts of release 8a47d4b, which behave like the bundled ones but source
+     * no file. They are not substituted, because that would bypass a modified script next to them
+     * to which they delegate.
+     */
+    private static final Map<String, String> SELF_CONTAINED =
+            Map.of(
+                    "IPaddr", "d19f198aef6bfc35931cee0ea284a2ecbe6e57d42c10bc9a4a802116ae5991e7",
+                    "IPaddr2", "aa387bc2ed55d31dd0a5073bc977b66366b9a057e630301161ae7420f2d20a8c",
+                    "IPv6addr", "a6a90c1a1cc044dee269f8e6acca33e6796e27db2706a41ad61c7f2febd454d0");
+
     private static final Map<String, String> SHIPPED =
-            FORMER.keySet().stream()
+            Stream.concat(FORMER.keySet().stream(), Stream.of(FUNCTIONS))
                     .collect(
                             Collectors.toUnmodifiableMap(
                                     name -> name,
@@ -67,10 +81,14 @@ public record AddressScripts(Optional<Path> ours) {
     }
 
     /**
-     * Whether a script does for an address what it did when it came with this program: then the
-     * daemon may do the same by itself. That goes for those beside it too, to which it hands over.
+     * Returns whether the built-in implementation may replace a script: it is unmodified, and so
+     * are the scripts to which it delegates and the functions that they source.
      */
     public static boolean asShipped(Path script, boolean v6) {
+        return installed().isUnmodified(script, v6);
+    }
+
+    boolean isUnmodified(Path script, boolean v6) {
         String name = script.getFileName().toString();
         Set<String> names = new TreeSet<>(Set.of(name));
         if (name.equals("IPaddr")) {
@@ -79,13 +97,35 @@ public record AddressScripts(Optional<Path> ours) {
         if (v6) {
             names.add("IPv6addr");
         }
-        return names.stream().allMatch(each -> asShipped(script.resolveSibling(each)));
+        return names.stream().allMatch(each -> isUnmodified(script.resolveSibling(each)));
     }
 
-    private static boolean asShipped(Path script) {
-        String shipped = SHIPPED.getOrDefault(script.getFileName().toString(), "");
-        return !shipped.isEmpty()
-                && Files.isExecutable(script)
-                && shipped.equals(ScriptFingerprint.of(script).fingerprint());
+    private boolean isUnmodified(Path script) {
+        String name = script.getFileName().toString();
+        if (!FORMER.containsKey(name) || !Files.isExecutable(script)) {
+            return false;
+        }
+        if (ScriptFingerprint.of(script).fingerprint().equals(SELF_CONTAINED.get(name))) {
+            return true;
+        }
+        return matches(script, name)
+                && (name.equals("IPaddr")
+                        || functionsOf(script).filter(it -> matches(it, FUNCTIONS)).isPresent());
+    }
+
+    private static boolean matches(Path file, String name) {
+        String shipped = SHIPPED.getOrDefault(name, "");
+        return !shipped.isEmpty() && shipped.equals(ScriptFingerprint.of(file).fingerprint());
+    }
+
+    /** Finds the file that a bundled script sources, in the same order as the script does. */
+    private Optional<Path> functionsOf(Path script) {
+        try {
+            return Optional.of(script.toRealPath().resolveSibling(FUNCTIONS))
+                    .filter(Files::exists)
+                    .or(() -> ours.map(folder -> folder.resolve(FUNCTIONS)));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
     }
 }
