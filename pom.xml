@@ -9,7 +9,7 @@
   <version>4.1.0</version>
   <packaging>jar</packaging>
   <name>heartbeat4j</name>
-  <description>Keeps an IP address and its services alive on two machines; drop-in successor of Linux-HA Heartbeat</description>
+  <description>High-availability cluster manager with virtual IP and service failover; drop-in successor of Linux-HA Heartbeat</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -161,6 +161,7 @@
           <include>IPaddr</include>
           <include>IPaddr2</include>
           <include>IPv6addr</include>
+          <include>address-functions.sh</include>
         </includes>
       </resource>
     </resources>
@@ -478,6 +479,7 @@
                       <src>${project.build.directory}/heartbeat</src>
                       <type>directory</type>
                       <includes>bin/**,libexec/**,lib/make-archives,share/heartbeat/**,share/lab/hosts.sh,share/heartbeat.init,etc/ha.d/resource.d/**</includes>
+                      <excludes>etc/ha.d/resource.d/address-functions.sh</excludes>
                       <mapper>
                         <type>perm</type>
                         <prefix>/usr/lib/heartbeat4j</prefix>
@@ -491,6 +493,15 @@
                       <mapper>
                         <type>perm</type>
                         <prefix>/usr/lib/heartbeat4j</prefix>
+                        <filemode>644</filemode>
+                      </mapper>
+                    </data>
+                    <data>
+                      <src>${project.build.directory}/heartbeat/etc/ha.d/resource.d/address-functions.sh</src>
+                      <type>file</type>
+                      <dst>/usr/lib/heartbeat4j/etc/ha.d/resource.d/address-functions.sh</dst>
+                      <mapper>
+                        <type>perm</type>
                         <filemode>644</filemode>
                       </mapper>
                     </data>
@@ -528,11 +539,22 @@
                     <data>
                       <src>${project.build.directory}/heartbeat/etc/ha.d/resource.d</src>
                       <type>directory</type>
+                      <excludes>address-functions.sh</excludes>
                       <conffile>true</conffile>
                       <mapper>
                         <type>perm</type>
                         <prefix>/etc/ha.d/resource.d</prefix>
                         <filemode>755</filemode>
+                      </mapper>
+                    </data>
+                    <data>
+                      <src>${project.build.directory}/heartbeat/etc/ha.d/resource.d/address-functions.sh</src>
+                      <type>file</type>
+                      <dst>/etc/ha.d/resource.d/address-functions.sh</dst>
+                      <conffile>true</conffile>
+                      <mapper>
+                        <type>perm</type>
+                        <filemode>644</filemode>
                       </mapper>
                     </data>
                     <data>

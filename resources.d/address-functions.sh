@@ -28,7 +28,7 @@ refuse() {
 }
 
 require_ip() {
-    command -v ip >/dev/null 2>&1 || { say "no \"ip\" command: install iproute2"; exit 5; }
+    command -v ip >/dev/null 2>&1 || { say "command \"ip\" not found; install iproute2"; exit 5; }
 }
 
 # haresources may use an alternative interface name (altname); "ip" reports only the primary name.
@@ -53,7 +53,7 @@ fill_in() {
     if [ -z "$interface" ]; then
         interface=${3:-}
         if [ -z "$interface" ]; then
-            say "no interface has a route to $address; name one: $address/$2/eth0"
+            say "no interface has a route to $address; specify the interface: $address/$2/eth0"
             exit 1
         fi
     fi
@@ -86,7 +86,7 @@ remaining_lease() {
         least=100
         [ "$HA_ADDRESS_LEASE" -gt 1 ] || least=25
         if [ "$left" -lt "$least" ]; then
-            say "heartbeat has been silent for too long to add $address now"
+            say "not adding $address: no recent heartbeat has renewed its lease"
             exit 75
         fi
         life=$((left / 100))
@@ -115,12 +115,12 @@ announce() {
 
 # An address on an interface that is down is unreachable.
 bring_up() {
-    ip link set dev "$interface" up || say "cannot set $interface up"
+    ip link set dev "$interface" up || say "cannot bring $interface up"
 }
 
 verify_removed() {
     if [ -n "$(places)" ]; then
-        say "$address is still here; remove it with \"ip addr del\", then clear the resource"
+        say "$address is still configured; remove it with \"ip addr del\", then clear the resource"
         exit 1
     fi
 }

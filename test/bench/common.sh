@@ -67,7 +67,7 @@ node primary secondary
 TEXT
         (umask 077 && printf 'auth 1\n1 sha1 only-a-benchmark\n' >"$disk/authkeys")
         echo "primary $floating/24/eth0" >"$disk/haresources"
-        install -m 755 "$project"/resources.d/IPaddr{,2} "$disk/resource.d/"
+        install -m 755 "$project"/resources.d/{IPaddr,IPaddr2,address-functions.sh} "$disk/resource.d/"
     done
 }
 

@@ -50,7 +50,7 @@ node primary secondary
 TEXT
         (umask 077 && printf 'auth 1\n1 sha1 only-a-benchmark\n' >"$disk/ha.d/authkeys")
         printf '%s\n' "primary $floating/24/eth0" "secondary $another/24/eth0" >"$disk/ha.d/haresources"
-        install -m 755 "$project"/resources.d/IPaddr{,2} "$disk/ha.d/resource.d/"
+        install -m 755 "$project"/resources.d/{IPaddr,IPaddr2,address-functions.sh} "$disk/ha.d/resource.d/"
     done
 }
 

@@ -70,6 +70,7 @@
       <outputDirectory>etc/ha.d/resource.d</outputDirectory>
       <excludes>
         <exclude>*.conf</exclude>
+        <exclude>address-functions.sh</exclude>
         <exclude>README.md</exclude>
       </excludes>
       <fileMode>0755</fileMode>
@@ -144,6 +145,12 @@
       <source>etc-ha.d/authkeys</source>
       <outputDirectory>etc/ha.d</outputDirectory>
       <fileMode>0600</fileMode>
+    </file>
+    <!-- Sourced by the address scripts. It is not executable, so it is no resource. -->
+    <file>
+      <source>resources.d/address-functions.sh</source>
+      <outputDirectory>etc/ha.d/resource.d</outputDirectory>
+      <fileMode>0644</fileMode>
     </file>
   </files>
   <dependencySets>

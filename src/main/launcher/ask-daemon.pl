@@ -1,13 +1,14 @@
-# Has the running daemon carry out a command, says what it says and ends with its exit code. Returns when the daemon
-# leaves the work to the caller. $file is the command's own file; @ARGV is the command as it was called.
+# Runs a command inside the running daemon, prints its output and exits with its exit code. Returns
+# if the caller has to run the command instead. $file is the launcher's resolved path; @ARGV is the
+# original command line.
 #
-# Modules would take longer to load than the daemon to answer: so there are none here.
+# No modules are used, because loading them takes longer than the daemon's reply.
 our $file;
 my ($called, @arguments) = @ARGV;
 my ($name) = $file =~ m{([^/]*)$};
 my $who = $name eq 'ha' ? $name : $called;
 
-# Who needs no daemon must not wait for one that stands still.
+# Commands that need no daemon must not wait for a stalled one.
 my $first = $arguments[0] // '';
 return if grep { $_ eq '--help' } @arguments;
 return if $name eq 'cl_status' && $first !~ /^\w/;
@@ -46,15 +47,15 @@ alarm 0;
 return if !$runs || $answer =~ /^(refused|error): /;
 
 if ($answer !~ /^ok\n(\d+)\n(.*)\n\z/s) {
-    # It has just ended. A question may be asked again, an order may not.
+    # The daemon has just exited. A query is safe to repeat; a command that changes state is not.
     return if $name eq 'cl_status' || $first eq 'status';
     print STDERR "$who: the daemon closed the connection without a response\n";
     exit 1;
 }
 my ($code, $lines) = ($1, $2);
 $lines =~ s/[\xc0-\xff][\x80-\xbf]*/?/g unless $unicode;
-# As the lines come, for a caller who reads both streams as one.
+# Preserve the line order for a caller that merges both streams.
 $| = $lines =~ /^2/m;
 print { $1 == 1 ? *STDOUT : *STDERR } "$2\n" while $lines =~ /^([12])(.*)$/mg;
-close STDOUT; # Perl would complain of a reader who has gone.
+close STDOUT; # Perl would warn about a closed pipe.
 exit $code;

@@ -1,12 +1,12 @@
 # shellcheck shell=sh
-# Shared by the launchers, which set "home" (the folder above bin) and read this file.
-# Finds Java 25 or newer without starting one, and runs a class of heartbeat4j with it.
+# Sourced by the launchers, which set "home" to the parent of bin. Finds Java 25 or newer without
+# starting a JVM, and runs a heartbeat4j class with it.
 
 java_wanted=25
 : "${home:?}"
 
-# Sets java_major to the version of the Java in folder $1, or 0 where there is none. The file
-# "release" of every JDK and JRE says it; asking bin/java would cost a start of its own.
+# Sets java_major to the version of the JDK or JRE in directory $1, or to 0 if there is none.
+# Reading its "release" file avoids starting a JVM.
 read_java_major() {
     java_major=0
     [ -x "$1/bin/java" ] && [ -r "$1/release" ] || return 0
@@ -37,20 +37,20 @@ find_java() {
     exit 1
 }
 
-# Makes what a tool prints independent of settings meant for other Java programs.
+# Keeps settings meant for other Java programs from changing a command's output.
 forget_java_settings() {
     unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS CLASSPATH
 }
 
-# Sets class_path to all jars, ours first since it is searched most. It is the same for everything, as an archive fits
-# no other one.
+# Sets class_path to all jars, with heartbeat4j's first because it is searched most. All commands
+# use the same class path, because an AOT cache is valid for only one.
 set_class_path() {
     class_path=
     for jar in "$home"/lib/heartbeat4j-*.jar; do
         class_path=$jar
     done
     if [ ! -r "$class_path" ]; then
-        echo "${0##*/}: no heartbeat4j jar in $home/lib; the installation is not complete." >&2
+        echo "${0##*/}: no heartbeat4j jar in $home/lib; the installation is incomplete." >&2
         exit 1
     fi
     own_jar=$class_path
@@ -63,10 +63,11 @@ set_class_path() {
     done
 }
 
-# Sets archive to the option for archive $1, which makes a start much cheaper: the daemon has one, the
-# commands share one. It belongs to one Java and one set of jars: lib/make-archives writes it after an
-# installation. Without one, or with one that does not fit, the program is only slower. A damaged one crashes
-# the JVM, even with -XX:+VerifySharedSpaces, so it is used only if it matches the checksum that was written last.
+# Sets archive to the JVM option for AOT cache $1, which speeds up startup. The daemon has one
+# cache, and the commands share another. lib/make-archives builds them for one JVM and one set of
+# jars. A missing or mismatched cache only slows the start. A damaged one crashes the JVM, even with
+# -XX:+VerifySharedSpaces, so a cache is used only if it matches its checksum, which is written
+# last.
 set_archive() {
     archive=-Xshare:auto
     if [ -n "${HEARTBEAT_MAKE_ARCHIVE:-}" ]; then
@@ -76,13 +77,14 @@ set_archive() {
     fi
 }
 
-# By default an archive holds machine code for the CPU that wrote it, which kills the JVM on an older one.
+# By default an AOT cache holds machine code for the CPU that built it, which crashes on an older
+# one.
 portable_archive="-XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching"
 
-# What the JVM itself may say, on standard error: errors, but nothing of class archives.
+# The JVM logs errors to standard error, except those about CDS and AOT caches.
 jvm_log="-Xlog:all=error,cds*=off,aot*=off:stderr"
 
-# run_tool CLASS ARGUMENT...: becomes a short-lived command.
+# run_tool CLASS ARGUMENT...: execs a short-lived command.
 run_tool() {
     find_java
     forget_java_settings

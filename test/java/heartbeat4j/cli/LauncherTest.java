@@ -185,7 +185,7 @@ class LauncherTest extends LauncherLayout {
         Outcome outcome = run("cl_status");
 
         assertEquals(1, outcome.code());
-        assertTrue(outcome.output().contains("not complete"), outcome.output());
+        assertTrue(outcome.output().contains("incomplete"), outcome.output());
     }
 
     @Test

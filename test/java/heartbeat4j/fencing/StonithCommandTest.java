@@ -110,7 +110,7 @@ class StonithCommandTest {
         FenceResult result = reset(device, Duration.ofMillis(200));
 
         assertEquals(Verdict.BAD, result.verdict());
-        assertTrue(result.reason().contains("not finished within 200 ms"), result.reason());
+        assertTrue(result.reason().contains("timed out after 200 ms"), result.reason());
     }
 
     @Test

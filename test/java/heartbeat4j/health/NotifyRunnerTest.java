@@ -187,7 +187,7 @@ class NotifyRunnerTest {
                         new Notice(
                                 Notice.Level.WARN,
                                 hangs + " (192.0.2.10 is MASTER) failed",
-                                "killed: not finished within 2 s; its last words: no route")),
+                                "killed: timed out after 2 s; last error output: no route")),
                 log.toString());
     }
 

@@ -263,7 +263,7 @@ class FloatipTest {
         assertEquals(1, call.exitCode());
         assertTrue(call.output().contains("attempt 3 of 3"), call.output());
         assertFalse(call.output().contains("attempt 4"), call.output());
-        assertTrue(call.output().contains("is still at " + OTHER_ID), call.output());
+        assertTrue(call.output().contains("is still assigned to " + OTHER_ID), call.output());
     }
 
     @ParameterizedTest
@@ -350,7 +350,7 @@ class FloatipTest {
         ScriptCall call = floatip("stop");
 
         assertEquals(1, call.exitCode());
-        assertTrue(call.output().contains("is still here"), call.output());
+        assertTrue(call.output().contains("is still assigned to this server"), call.output());
     }
 
     @Test

@@ -101,7 +101,7 @@ class MachineTest {
     void realtimePriorityOutOfRangeIsAValueNotAnException() {
         var failed = assertInstanceOf(Outcome.Failed.class, Libc.realtime(1000));
 
-        assertTrue(failed.reason().startsWith("cannot get realtime priority 1000: "));
+        assertTrue(failed.reason().startsWith("cannot set realtime priority 1000: "));
     }
 
     @Test

@@ -206,7 +206,7 @@ class AddressConflictIT {
 
     /** Beside a Heartbeat 3 its scripts are in use, whose addresses nobody puts back. */
     private static void ownScripts(LabHost host) {
-        for (String script : List.of("IPaddr", "IPaddr2")) {
+        for (String script : List.of("IPaddr", "IPaddr2", "address-functions.sh")) {
             Path file = Program.JAVA.etc().resolve("resource.d").resolve(script);
             try {
                 host.write("ha.d/resource.d/" + script, "rwxr-xr-x", Files.readString(file));

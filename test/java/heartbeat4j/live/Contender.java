@@ -86,7 +86,7 @@ enum Contender {
 
     /** As heartbeat4j has them: Debian's need packages that only some machines have. */
     private static void writeScripts(LabHost host) {
-        for (String script : List.of("IPaddr", "IPaddr2")) {
+        for (String script : List.of("IPaddr", "IPaddr2", "address-functions.sh")) {
             host.write("ha.d/resource.d/" + script, "rwxr-xr-x", script(script));
         }
     }

@@ -244,7 +244,7 @@ class NetworkMonitorIT {
             NetworkEvent.LookAgain look =
                     await(
                             NetworkEvent.LookAgain.class,
-                            e -> e.reason().startsWith("the network changed faster"));
+                            e -> e.reason().startsWith("network events were lost"));
 
             assertTrue(look.addresses().stream().anyMatch(a -> is(a, "203.0.113.9")));
             ip("addr", "del", "203.0.113.9/32", "dev", "eth0");

@@ -2,7 +2,7 @@ package heartbeat4j.host;
 
 import heartbeat4j.core.Moment;
 
-/** Reads the clock that decides: CLOCK_BOOTTIME. */
+/** Reads CLOCK_BOOTTIME, the clock on which all protocol decisions are based. */
 public final class BootClock {
     private BootClock() {}
 

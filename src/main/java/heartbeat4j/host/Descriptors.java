@@ -5,7 +5,7 @@ import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Method;
 import java.nio.channels.Channel;
 
-/** Finds the file descriptor of a socket of java.nio, which keeps it to itself. */
+/** Extracts the file descriptor of a java.nio socket, for which the JDK has no public API. */
 public final class Descriptors {
     private Descriptors() {}
 
@@ -16,7 +16,7 @@ public final class Descriptors {
             return (int) method.invoke(socket);
         } catch (ReflectiveOperationException | InaccessibleObjectException e) {
             throw new IOException(
-                    "this Java does not give out socket descriptors; start it with"
+                    "the JVM denies access to socket descriptors; start it with"
                             + " --add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
                     e);
         }

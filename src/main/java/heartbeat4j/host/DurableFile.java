@@ -12,11 +12,11 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 
-/** Replaces a small file so that a power cut leaves either the old content or the new one. */
+/** Replaces a small file atomically: a power failure leaves either the old or the new content. */
 public final class DurableFile {
     private DurableFile() {}
 
-    /** On return the content is on the disk, and so is the name. */
+    /** Returns after both the content and the directory entry are on disk. */
     public static void replace(Path file, byte[] content) throws IOException {
         Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
         Files.createDirectories(folder);
@@ -45,7 +45,7 @@ public final class DurableFile {
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
-            // Whatever the umask: 0644, as Heartbeat creates these files.
+            // Mode 0644 regardless of the umask, as in Heartbeat.
             Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rw-r--r--"));
             channel.force(true);
         }
@@ -55,17 +55,17 @@ public final class DurableFile {
         try {
             Files.deleteIfExists(fresh);
         } catch (IOException e) {
-            // The failure that led here is the one to tell.
+            // The caller reports the original failure.
             return;
         }
     }
 
-    /** Beside the file, so that the rename stays within one file system. */
+    /** Returns a path in the same directory, so that the rename stays within one file system. */
     public static Path temporary(Path file) {
         return file.resolveSibling(file.getFileName() + ".new");
     }
 
-    /** Cause and fix of a failed write, for the log. */
+    /** Describes the cause and remedy of a failed write, for the log. */
     public static String explain(Path file, IOException failure) {
         String cause = String.valueOf(failure.getMessage());
         if (failure instanceof AccessDeniedException) {
@@ -80,9 +80,9 @@ public final class DurableFile {
         return switch (cause) {
             case "permission denied", "Operation not permitted" -> "start heartbeat as root";
             case "No space left on device", "Disk quota exceeded" ->
-                    "make room there (see: df -h " + file.getParent() + ")";
+                    "free disk space (see: df -h " + file.getParent() + ")";
             case "Read-only file system" -> "mount it read-write";
-            default -> "make room there, mount it read-write, or start as root";
+            default -> "check free space, mount options and permissions";
         };
     }
 }

@@ -9,7 +9,7 @@ import java.util.Map;
 public final class JournalStream {
     private JournalStream() {}
 
-    /** A line that is written to both would appear there twice. */
+    /** If true, a line written to both would appear twice in the journal. */
     public static boolean duplicatesSyslog() {
         return duplicatesSyslog(
                 System.getenv().getOrDefault("JOURNAL_STREAM", ""),

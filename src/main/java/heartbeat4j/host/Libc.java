@@ -18,7 +18,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What the daemon asks of the kernel that Java has no method for. Linux on any 64-bit machine. */
+/** Wraps the system calls for which Java has no API. Supports Linux on any 64-bit CPU. */
 public final class Libc {
     public static final int SIGNAL_NONE = 0;
     public static final int SIGTERM = 15;
@@ -63,7 +63,7 @@ public final class Libc {
 
     private Libc() {}
 
-    /** The effective user; 0 is root. */
+    /** Returns the effective user ID; 0 is root. */
     public static int userId() {
         try {
             return (int) GETEUID.invokeExact();
@@ -72,7 +72,7 @@ public final class Libc {
         }
     }
 
-    /** Sets the mask for new files of this process and returns the one before. */
+    /** Sets the file mode creation mask of this process and returns the previous one. */
     public static int umask(int mask) {
         try {
             return (int) UMASK.invokeExact(mask);
@@ -82,9 +82,9 @@ public final class Libc {
     }
 
     /**
-     * Lets a socket send and receive on one interface only.
+     * Restricts a socket to one interface.
      *
-     * @throws IOException with cause and fix
+     * @throws IOException with cause and remedy
      */
     public static void bindToDevice(DatagramChannel socket, String device) throws IOException {
         int bytes = device.getBytes(StandardCharsets.UTF_8).length;
@@ -92,7 +92,7 @@ public final class Libc {
             throw new IOException(
                     "\""
                             + device
-                            + "\" cannot be an interface name (1 to "
+                            + "\" is not a valid interface name (1 to "
                             + INTERFACE_NAME_BYTES_MAX
                             + " characters); correct it in ha.cf");
         }
@@ -110,7 +110,7 @@ public final class Libc {
     private static String fix(NativeCallException cause) {
         return switch (cause.errno()) {
             case NativeCallException.ENODEV ->
-                    "; no such interface here, see \"ip link\" and correct ha.cf";
+                    "; check \"ip link\" and correct the interface name in ha.cf";
             case NativeCallException.EPERM -> "; start heartbeat as root";
             default -> "";
         };
@@ -123,7 +123,7 @@ public final class Libc {
                     errno -> (int) MLOCKALL.invokeExact(errno, MCL_CURRENT_FUTURE_ONFAULT));
             return new Outcome.Done();
         } catch (NativeCallException e) {
-            return refused("lock the memory", "LimitMEMLOCK=infinity", e);
+            return refused("lock memory", "LimitMEMLOCK=infinity", e);
         }
     }
 
@@ -133,16 +133,15 @@ public final class Libc {
     }
 
     /**
-     * Puts the other threads that this process has now before those of other programs, but for
-     * those that have asked for more themselves. All of them stand still while Java collects
-     * garbage, after each has come to a stop; on a busy machine one that is not urgent is waited
-     * for until it gets a processor.
+     * Raises the priority of all existing threads that still have the default scheduling policy.
+     * Garbage collection pauses the process until every thread has reached a safepoint, so on a
+     * busy host one thread that waits for a CPU would prolong the pause.
      *
-     * <p>They get no realtime priority: Java's maps wait for each other in a loop, in which urgent
-     * threads would keep a less urgent one from a processor for ever. The kernel leaves some time
-     * to those without such a priority.
+     * <p>Only the collector thread gets a realtime priority. The JDK's concurrent maps spin while
+     * they wait, so realtime threads could starve a lower-priority one forever; the kernel reserves
+     * CPU time only for threads without a realtime priority.
      *
-     * @param priority of the thread that collects
+     * @param priority the realtime priority of the collector thread
      */
     public static Outcome hurryOthers(int priority) {
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/self/task"))) {
@@ -157,7 +156,7 @@ public final class Libc {
             }
             return new Outcome.Done();
         } catch (IOException | DirectoryIteratorException e) {
-            return new Outcome.Failed("cannot see the threads of this process: " + e);
+            return new Outcome.Failed("cannot list the threads of this process: " + e);
         }
     }
 
@@ -173,7 +172,7 @@ public final class Libc {
         try {
             return Files.readString(thread.resolve("comm")).strip().equals("VM Thread");
         } catch (IOException _) {
-            // It has just ended.
+            // The thread has just exited.
             return false;
         }
     }
@@ -183,7 +182,7 @@ public final class Libc {
             schedule(thread, SCHED_ROUND_ROBIN, priority);
             return new Outcome.Done();
         } catch (NativeCallException e) {
-            return refused("get realtime priority " + priority, "LimitRTPRIO=99", e);
+            return refused("set realtime priority " + priority, "LimitRTPRIO=99", e);
         }
     }
 
@@ -197,7 +196,7 @@ public final class Libc {
                                             errno, PRIO_PROCESS, thread, MOST_URGENT));
             return new Outcome.Done();
         } catch (NativeCallException e) {
-            return refused("be more urgent than other programs", "LimitNICE=-20", e);
+            return refused("raise thread priority", "LimitNICE=-20", e);
         }
     }
 
@@ -220,13 +219,13 @@ public final class Libc {
         return new Outcome.Failed("cannot " + what + ": " + cause.getMessage() + fix);
     }
 
-    /** Sends a signal to one process; it may have ended meanwhile. */
+    /** Sends a signal to one process, which may have exited already. */
     public static void signal(long process, int signal) {
         check(process > 1, "signal %d to process %d", signal, process);
         try {
             kill(process, signal);
         } catch (NativeCallException _) {
-            // It has ended, or is another user's by now: not the one that was meant.
+            // The process has exited, or its pid now belongs to another user.
         }
     }
 
@@ -239,7 +238,7 @@ public final class Libc {
         NativeCalls.checked(errno -> (int) CLOSE.invokeExact(errno, descriptor));
     }
 
-    /** CLOCK_BOOTTIME: monotonic, and runs on while the machine is suspended. */
+    /** Reads CLOCK_BOOTTIME, which is monotonic and includes time spent in suspend. */
     public static long bootTimeNanos() {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment time = arena.allocate(JAVA_LONG, 2);
@@ -255,9 +254,9 @@ public final class Libc {
         }
     }
 
-    /** Sends a signal to a process group; false when the group has no process (any more). */
+    /** Sends a signal to a process group; returns false if the group is empty. */
     public static boolean signalGroup(long group, int signal) {
-        // 0 and 1 would mean "my own group" and "every process there is".
+        // 0 and 1 would address the caller's own group and all processes.
         if (group <= 1) {
             throw new IllegalArgumentException("process group " + group);
         }
@@ -265,7 +264,7 @@ public final class Libc {
             kill(-group, signal);
             return true;
         } catch (NativeCallException e) {
-            // There is a process, but it has changed its user.
+            // EPERM means that a process exists but has changed its user.
             return e.errno() == NativeCallException.EPERM;
         }
     }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The first line of /proc/loadavg, for the "ld" field of our messages. */
+/** Reads /proc/loadavg for the "ld" field of outgoing messages. */
 public final class LoadAverage {
     private static final String NOT_AVAILABLE = "n/a";
 

@@ -6,7 +6,7 @@ import java.time.DateTimeException;
 import java.time.LocalTime;
 import java.time.ZoneId;
 
-/** The time of day on this host, by its time zone as it is set now. */
+/** Provides the local time of day in the host's current time zone. */
 public final class LocalHours {
     private static final Path ZONE = Path.of("/etc/localtime");
     private static final String ZONES = "/zoneinfo/";
@@ -17,7 +17,7 @@ public final class LocalHours {
         return LocalTime.now(System.getenv("TZ") == null ? zone(ZONE) : ZoneId.systemDefault());
     }
 
-    /** Java looks once in its life; an operator may set another zone while the daemon runs. */
+    /** The JVM reads the zone only once, but an operator may change it while the daemon runs. */
     static ZoneId zone(Path link) {
         try {
             String file = link.toRealPath().toString();
@@ -26,7 +26,7 @@ public final class LocalHours {
                     ? ZoneId.systemDefault()
                     : ZoneId.of(file.substring(name + ZONES.length()));
         } catch (IOException | DateTimeException e) {
-            // A machine without such a file keeps universal time, as Java then does.
+            // Without that file the host uses UTC, and so does the JVM's default.
             return ZoneId.systemDefault();
         }
     }

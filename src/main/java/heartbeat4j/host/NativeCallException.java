@@ -2,7 +2,7 @@ package heartbeat4j.host;
 
 import java.io.IOException;
 
-/** A function of the C library failed; the message is the system's own words. */
+/** Signals that a C library function failed; the message comes from strerror(3). */
 public final class NativeCallException extends IOException {
     public static final int EPERM = 1;
     public static final int ENOENT = 2;

@@ -13,7 +13,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 
-/** Binds functions of the C library; the only place where Java signatures meet C's. */
+/** Binds C library functions through the foreign function API. */
 public final class NativeCalls {
     private static final Linker LINKER = Linker.nativeLinker();
     private static final VarHandle ERRNO =
@@ -27,13 +27,13 @@ public final class NativeCalls {
 
     private NativeCalls() {}
 
-    /** One call that leaves its error number in the given segment. */
+    /** A native call that stores errno in the given segment. */
     @FunctionalInterface
     public interface Call {
         long result(MemorySegment errno) throws Throwable;
     }
 
-    /** Makes a call that answers with a negative number when it fails. */
+    /** Makes a call that returns a negative value on failure. */
     public static long checked(Call call) throws NativeCallException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment capture = arena.allocate(Linker.Option.captureStateLayout());
@@ -49,7 +49,7 @@ public final class NativeCalls {
         }
     }
 
-    /** A function for {@link #checked}; takes the segment for errno as first argument. */
+    /** Binds a function for {@link #checked}; the handle's first argument receives errno. */
     public static MethodHandle capturing(
             String name, FunctionDescriptor signature, Linker.Option... options) {
         Linker.Option[] all = Arrays.copyOf(options, options.length + 1);
@@ -61,7 +61,7 @@ public final class NativeCalls {
         return LINKER.downcallHandle(LINKER.defaultLookup().findOrThrow(name), signature, options);
     }
 
-    /** Its address, for the kernel to call. */
+    /** Returns the address of a C function, for use as a callback. */
     static MemorySegment function(String name) {
         return LINKER.defaultLookup().findOrThrow(name);
     }
@@ -80,12 +80,12 @@ public final class NativeCalls {
         return new AssertionError("a native call threw", thrown);
     }
 
-    /** The common case: int f(int, int). */
+    /** Describes the signature {@code int f(int, int)}. */
     static FunctionDescriptor intOfTwoInts() {
         return FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT);
     }
 
-    /** For functions that return a size. */
+    /** Describes a function that returns a size. */
     public static FunctionDescriptor longOf(MemoryLayout... arguments) {
         return FunctionDescriptor.of(JAVA_LONG, arguments);
     }

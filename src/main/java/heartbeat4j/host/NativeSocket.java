@@ -14,15 +14,15 @@ import java.time.Duration;
 import java.util.OptionalInt;
 
 /**
- * A socket of a family that java.nio does not know. One thread may send while another receives;
- * {@link #close} comes after both. Scripts do not inherit it.
+ * A socket of an address family that java.nio does not support. One thread may send while another
+ * receives; call {@link #close} after both have finished. Child processes do not inherit it.
  */
 public final class NativeSocket implements AutoCloseable {
     public static final int DATAGRAM = 2;
     public static final int RAW = 3;
     public static final int SOL_SOCKET = 1;
 
-    /** Where there is no room, the message is refused. */
+    /** MSG_DONTWAIT: sending fails if the buffer is full. */
     public static final int DO_NOT_WAIT = 0x40;
 
     private static final int CLOEXEC = 0x80000;
@@ -61,7 +61,7 @@ public final class NativeSocket implements AutoCloseable {
         this.descriptor = descriptor;
     }
 
-    /** Opens one; numbers as in the C library's headers. */
+    /** Opens a socket with the arguments of socket(2). */
     public static NativeSocket open(int family, int type, int protocol) throws NativeCallException {
         long descriptor =
                 NativeCalls.checked(
@@ -78,7 +78,7 @@ public final class NativeSocket implements AutoCloseable {
         set(descriptor, level, option, value);
     }
 
-    /** For a socket that another library has opened. */
+    /** Sets an option on a socket that was opened elsewhere. */
     public static void set(int descriptor, int level, int option, MemorySegment value)
             throws NativeCallException {
         int bytes = (int) value.byteSize();
@@ -89,7 +89,7 @@ public final class NativeSocket implements AutoCloseable {
                                         errno, descriptor, level, option, value, bytes));
     }
 
-    /** How long {@link #receive} waits at most. */
+    /** Sets the timeout of {@link #receive}. */
     public void setReceiveLimit(Duration limit) throws NativeCallException {
         try (Arena arena = Arena.ofConfined()) {
             long micros = limit.toNanosPart() / 1000;
@@ -98,8 +98,8 @@ public final class NativeSocket implements AutoCloseable {
     }
 
     /**
-     * Waits until there is something to receive; false when nothing came in time. This is exact,
-     * while a receive limit goes by the kernel's ticks and makes 12 ms of 5.
+     * Waits until the socket is readable; returns false on timeout. Unlike the receive timeout,
+     * which is rounded to kernel ticks (5 ms become 12 ms), this timeout is precise.
      */
     public boolean await(Duration limit) throws NativeCallException {
         try (Arena arena = Arena.ofConfined()) {
@@ -122,9 +122,9 @@ public final class NativeSocket implements AutoCloseable {
     }
 
     /**
-     * Sends all of a message.
+     * Sends one message.
      *
-     * @param to the address as the family has it
+     * @param to the destination, as the family's sockaddr structure
      */
     public void send(byte[] message, int flags, MemorySegment to) throws NativeCallException {
         int addressBytes = (int) to.byteSize();
@@ -144,15 +144,15 @@ public final class NativeSocket implements AutoCloseable {
         }
     }
 
-    /** Waits for a message; empty when none came in time. What does not fit is cut off. */
+    /** Receives a message, truncated to the buffer; returns empty on timeout. */
     public OptionalInt receive(MemorySegment message) throws NativeCallException {
         return receive(message, MemorySegment.NULL, MemorySegment.NULL);
     }
 
     /**
-     * Waits for a message; empty when none came in time. What does not fit is cut off.
+     * Receives a message, truncated to the buffer; returns empty on timeout.
      *
-     * @param from for the sender's address as the family has it
+     * @param from receives the sender's sockaddr structure
      */
     public OptionalInt receive(MemorySegment message, MemorySegment from)
             throws NativeCallException {
@@ -191,7 +191,7 @@ public final class NativeSocket implements AutoCloseable {
         try {
             Libc.close(descriptor);
         } catch (NativeCallException _) {
-            // The descriptor is gone all the same, and nothing was still to be sent.
+            // The descriptor is released even on failure, and no data was pending.
         }
     }
 }

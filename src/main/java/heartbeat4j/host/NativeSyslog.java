@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /** Sends lines to the system log, by syslog(3). */
 public final class NativeSyslog implements AutoCloseable {
-    /** How urgent a line is. */
+    /** The syslog severity levels in use. */
     public enum Severity {
         CRITICAL(2),
         ERROR(3),
@@ -64,7 +64,7 @@ public final class NativeSyslog implements AutoCloseable {
         this.facility = facility;
     }
 
-    /** The number of a facility's name as ha.cf's logfacility has it; empty for an unknown one. */
+    /** Returns the code of a logfacility name from ha.cf; empty if the name is unknown. */
     public static Optional<Integer> facility(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
         if (lower.matches("local[0-7]")) {
@@ -74,7 +74,7 @@ public final class NativeSyslog implements AutoCloseable {
         return number < 0 ? Optional.empty() : Optional.of(number);
     }
 
-    /** Opens the log for the process; a second call changes name and facility for all. */
+    /** Opens the log for the whole process; a second call changes its name and facility. */
     public static NativeSyslog open(String programName, int facility) {
         try {
             // openlog keeps the pointer, so the name must outlive every call.

@@ -1,14 +1,14 @@
 package heartbeat4j.host;
 
-/** What came of asking the machine for something that it may refuse. */
+/** The result of an operating system request that may fail. */
 public sealed interface Outcome {
-    /** It was done. */
+    /** The request succeeded. */
     record Done() implements Outcome {}
 
     /**
-     * It was not done.
+     * The request failed.
      *
-     * @param reason cause and fix, ready for the log
+     * @param reason cause and remedy, for the log
      */
     record Failed(String reason) implements Outcome {}
 }

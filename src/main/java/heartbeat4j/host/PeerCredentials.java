@@ -10,7 +10,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.channels.SocketChannel;
 
-/** Who is at the other end of a local socket: process, user and primary group, as numbers. */
+/** The process ID, user ID and primary group ID of the peer of a Unix domain socket. */
 public record PeerCredentials(int pid, int uid, int gid) {
     private static final int SO_PEERCRED = 17;
     private static final int BYTES = 3 * Integer.BYTES;
@@ -21,7 +21,7 @@ public record PeerCredentials(int pid, int uid, int gid) {
                     FunctionDescriptor.of(
                             JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
 
-    /** Asks the kernel; Java itself tells neither the process nor the numbers. */
+    /** Reads SO_PEERCRED; the JDK exposes neither the process ID nor numeric IDs. */
     public static PeerCredentials of(SocketChannel socket) throws IOException {
         int descriptor = Descriptors.of(socket);
         try (Arena arena = Arena.ofConfined()) {

@@ -12,13 +12,13 @@ public final class SdNotify {
     private static final int AF_UNIX = 1;
     private static final int FAMILY_BYTES = 2;
     private static final int PATH_BYTES_MAX = 107;
-    // A full receive queue must not stop the daemon; the notice is then lost.
+    // A full receive queue must not block the daemon; the notification is dropped instead.
     private static final int DO_NOT_WAIT_NO_SIGNAL = NativeSocket.DO_NOT_WAIT | 0x4000;
 
     private final String socketPath;
 
     /**
-     * Talks to one socket.
+     * Creates a notifier for one socket.
      *
      * @param socketPath the value of the environment variable NOTIFY_SOCKET; empty without systemd
      */
@@ -26,7 +26,7 @@ public final class SdNotify {
         this.socketPath = socketPath;
     }
 
-    /** Done also when no service manager asked to be told. */
+    /** Sends a notification; succeeds without sending if there is no socket. */
     public Outcome tell(String state) {
         byte[] path = socketPath.getBytes(StandardCharsets.UTF_8);
         if (path.length == 0) {

@@ -15,15 +15,15 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Calls back on TERM, HUP, INT, USR1 and USR2, on a thread of the JVM's own; the callback should
- * only put an event into the loop's queue.
+ * Installs handlers for TERM, HUP, INT, USR1 and USR2. A handler runs on a JVM thread and should
+ * only enqueue an event for the event loop.
  *
- * <p>USR1 is free on HotSpot. USR2 is the one HotSpot uses to suspend threads (flight recorder);
- * the launcher moves that away with {@code _JAVA_SR_SIGNUM=60} in the environment before the JVM
- * starts. {@code -Xrs} must not be given: it would leave TERM, HUP and INT to the kernel's default.
+ * <p>HotSpot does not use USR1. It uses USR2 to suspend threads (flight recorder), so the launcher
+ * selects another signal with {@code _JAVA_SR_SIGNUM=60}. The JVM must not run with {@code -Xrs},
+ * which leaves TERM, HUP and INT at their default actions.
  */
 public final class Signals {
-    /** The signals of Heartbeat's daemon. */
+    /** The signals that Heartbeat's daemon handles. */
     public enum Name {
         TERM,
         HUP,
@@ -32,7 +32,7 @@ public final class Signals {
         USR2
     }
 
-    /** Without a terminal they mean nothing, and a daemon that has one must not stop at it. */
+    /** TSTP, TTIN and TTOU stay ignored, so that job control cannot stop the daemon. */
     private static final List<Integer> OF_TERMINALS = List.of(20, 21, 22);
 
     private static final int NUMBER_MAX = 64;
@@ -40,15 +40,15 @@ public final class Signals {
     private Signals() {}
 
     /**
-     * Makes those signals count again that were ignored when this process was started, as nohup and
-     * a shell's "&amp;" have it: Java would install no handler for them, and every script would
-     * inherit that, and with it a service that is stopped by such a signal. To be called before
-     * {@link #handle}; a signal without a handler still does nothing here.
+     * Resets signals that were ignored when this process started, as under nohup or a shell's
+     * "&amp;". The JVM installs no handler for an ignored signal, and scripts and their services
+     * would inherit the disposition and could not be stopped by it. Call this before {@link
+     * #handle}; a reset signal without a handler still has no effect on this process.
      */
     public static Outcome heedIgnored() {
         try {
             long ignored = ignored();
-            // A handler, unlike "ignored", is not inherited. This one answers a number, no more.
+            // A handler, unlike SIG_IGN, does not survive exec. abs() serves as a no-op.
             MemorySegment nothing = NativeCalls.function("abs");
             MethodHandle signal =
                     NativeCalls.plain("signal", FunctionDescriptor.of(ADDRESS, JAVA_INT, ADDRESS));
@@ -59,13 +59,13 @@ public final class Signals {
             }
             return new Outcome.Done();
         } catch (IOException e) {
-            return new Outcome.Failed("cannot see which signals are ignored: " + e.getMessage());
+            return new Outcome.Failed("cannot read the signal mask: " + e.getMessage());
         } catch (Throwable e) {
             throw NativeCalls.impossible(e);
         }
     }
 
-    /** A bit for each signal, the lowest for number 1. */
+    /** Returns the mask of ignored signals; bit 0 is signal 1. */
     private static long ignored() throws IOException {
         String name = "SigIgn:";
         return Files.readAllLines(Path.of("/proc/self/status")).stream()
@@ -76,11 +76,11 @@ public final class Signals {
                 .orElse(0);
     }
 
-    /** Replaces what the signal did before. */
+    /** Replaces the signal's previous handler. */
     public static Outcome handle(Name name, Runnable callback) {
         try {
-            // By reflection: javac warns of sun.misc.Signal in a way that cannot be switched off,
-            // and Java has no other access to signals.
+            // Reflection avoids javac's warning about sun.misc.Signal, which cannot be suppressed.
+            // Java has no other signal API.
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
             InvocationHandler call =
@@ -106,10 +106,10 @@ public final class Signals {
                             + name
                             + ": "
                             + e.getCause().getMessage()
-                            + "; start Java without -Xrs");
+                            + "; start the JVM without -Xrs");
         } catch (ReflectiveOperationException e) {
             return new Outcome.Failed(
-                    "cannot handle SIG" + name + ": this Java has no module jdk.unsupported");
+                    "cannot handle SIG" + name + ": the JVM lacks the module jdk.unsupported");
         }
     }
 }

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** The numeric user id and group ids of a local user, which Java offers only as names. */
+/** The numeric user and group IDs of a user, which the JDK exposes only as names. */
 public record UnixUser(int userId, Set<Integer> groupIds) {
-    /** A directory server that does not answer must not keep a node from starting. */
+    /** An unresponsive directory server must not block the start of a node. */
     private static final int SECONDS_MAX = 5;
 
     private static final String NUMBERS = "id -u -- \"$1\" && id -G -- \"$1\"";
@@ -19,7 +19,7 @@ public record UnixUser(int userId, Set<Integer> groupIds) {
         groupIds = Set.copyOf(groupIds);
     }
 
-    /** Wherever the machine knows its users from; empty when there is none of that name. */
+    /** Resolves a user through id(1), and so through NSS; empty if the lookup fails. */
     public static Optional<UnixUser> named(String name) {
         if (name.equals("root")) {
             return Optional.of(new UnixUser(0, Set.of(0)));

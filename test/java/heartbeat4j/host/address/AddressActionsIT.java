@@ -213,8 +213,8 @@ class AddressActionsIT extends ScriptNetwork {
                                 75,
                                 false,
                                 "",
-                                "heartbeat has been silent for too long to add 198.51.100.10/24"
-                                        + " now")),
+                                "not adding 198.51.100.10/24: no recent heartbeat has renewed"
+                                        + " its lease")),
                 answers.getFirst());
         assertTrue(!shown("-4").contains("198.51.100.10/"), shown("-4"));
     }

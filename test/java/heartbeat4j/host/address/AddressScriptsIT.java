@@ -125,7 +125,9 @@ class AddressScriptsIT extends ScriptNetwork {
         ScriptCall call = script("IPaddr2", "203.0.113.1", "start");
 
         assertEquals(1, call.exitCode());
-        assertTrue(call.output().contains("name one: 203.0.113.1/24/eth0"), call.output());
+        assertTrue(
+                call.output().contains("specify the interface: 203.0.113.1/24/eth0"),
+                call.output());
     }
 
     @ParameterizedTest

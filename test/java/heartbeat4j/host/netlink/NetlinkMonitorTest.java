@@ -33,7 +33,7 @@ class NetlinkMonitorTest {
             NetworkEvent next = heard.poll(SECONDS_MAX, TimeUnit.SECONDS);
 
             assertEquals(
-                    "a change of the network could not be handled:"
+                    "cannot handle a network event:"
                             + " java.lang.IllegalStateException: a mistake",
                     assertInstanceOf(NetworkEvent.LookAgain.class, next).reason());
         }

@@ -133,7 +133,7 @@ class OperatorCommandsTest {
 
         assertTrue(result.timedOut());
         assertEquals(
-                "killed: not finished within 2 s; its last words: waiting for nothing",
+                "killed: timed out after 2 s; last error output: waiting for nothing",
                 OperatorCommands.words(result));
         assertFalse(lives(pid("inside")));
         await("the child with a session of its own is gone", () -> !lives(pid("outside")));

@@ -151,7 +151,7 @@ public class ScriptRunnerTest {
 
         ScriptResult result = next();
         assertTrue(result.timedOut());
-        assertTrue(result.complaint().startsWith("killed: not finished within 2 s"));
+        assertTrue(result.complaint().startsWith("killed: timed out after 2 s"));
         assertAllDead(pids);
     }
 
@@ -370,7 +370,7 @@ public class ScriptRunnerTest {
 
         start(script("exit 0"), List.of(), Map.of(), LONG);
 
-        assertEquals("not run: 1 scripts are running or waiting already", next().complaint());
+        assertEquals("not run: 1 scripts are already running or queued", next().complaint());
         runner.killAll();
         next();
     }

@@ -21,7 +21,7 @@ class UnkillableCommandsTest {
             undying.remember("/bin/look", List.of(held.pid()));
 
             String why = undying.against("/bin/look").orElseThrow();
-            assertTrue(why.startsWith("not run: the last run (pid " + held.pid() + ")"), why);
+            assertTrue(why.startsWith("not run: the previous run (pid " + held.pid() + ")"), why);
             assertEquals(Optional.empty(), undying.against("/bin/other"));
         } finally {
             held.destroyForcibly().waitFor();

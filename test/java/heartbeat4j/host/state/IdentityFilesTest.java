@@ -59,7 +59,7 @@ class IdentityFilesTest {
         var stored = stored(generation(content), NOW);
 
         assertEquals(NOW + 1, stored.generation().number());
-        assertTrue(stored.notice().orElseThrow().contains("holds no generation number"));
+        assertTrue(stored.notice().orElseThrow().contains("contains no valid generation"));
     }
 
     @Test
@@ -112,7 +112,7 @@ class IdentityFilesTest {
         var known = known(file);
 
         assertTrue(known.uuid().known());
-        assertTrue(known.notice().orElseThrow().contains("held no uuid"));
+        assertTrue(known.notice().orElseThrow().contains("contained no valid uuid"));
         assertEquals(NodeUuid.BYTES, Files.size(file));
     }
 

@@ -27,11 +27,10 @@ import java.util.regex.Pattern;
 
 /**
  * Implements the scripts IPaddr, IPaddr2 and IPv6addr with netlink requests instead of a process.
- * It knows the usual cases, and leaves every other one to the script: that one has the words for
- * what is wrong.
+ * It handles the common cases and leaves all others to the script, which reports the errors.
  */
 public final class AddressActions {
-    /** Between the look at the clock and the kernel's answer; more means that we stood still. */
+    /** A longer delay between reading the clock and the kernel's reply counts as a stall. */
     private static final Duration STANDSTILL = Duration.ofMillis(100);
 
     private static final int HOST_SCOPE = 254;
@@ -51,26 +50,25 @@ public final class AddressActions {
     private final List<Route> routes;
 
     /**
-     * What is wanted of one address.
+     * An operation on one virtual IP.
      *
-     * @param lease asked for when it is added: how long it may stay without a heartbeat; empty for
-     *     one that stays
+     * @param lease evaluated just before the address is added; empty for a permanent address
      */
     public record Task(Verb verb, AddressResource address, Supplier<Optional<Lease>> lease) {}
 
     /**
-     * What the daemon can promise.
+     * How long an address may remain without another heartbeat.
      *
-     * @param seconds a whole lease
-     * @param until its end when no heartbeat follows the last one
+     * @param seconds the full lease duration
+     * @param until when the lease expires if no further heartbeat is sent
      */
     public record Lease(int seconds, Moment until) {
-        /** Less is not enough to be refreshed in time; the scripts have the same limits. */
+        /** A shorter remainder could not be renewed in time; the scripts use the same limits. */
         private static final Duration LEAST = Duration.ofSeconds(1);
 
         private static final Duration LEAST_OF_ONE = Duration.ofMillis(250);
 
-        /** Empty when it is too late to add anything. */
+        /** Returns the remaining lifetime; empty if it is too short to add the address. */
         Optional<Lifetime> left(Moment now) {
             Duration left = now.reached(until) ? Duration.ZERO : until.since(now);
             return left.compareTo(seconds > 1 ? LEAST : LEAST_OF_ONE) < 0
@@ -79,15 +77,15 @@ public final class AddressActions {
         }
     }
 
-    /** What came of it. */
+    /** The result of a task. */
     public sealed interface Answer {
-        /** As the script would have ended. */
+        /** The task is complete, with the result that the script would have returned. */
         record Done(ScriptResult result) implements Answer {}
 
         /**
-         * The script is to be run.
+         * The script must run instead.
          *
-         * @param refusal what the kernel said; empty where it was not asked
+         * @param refusal the kernel's error; empty if there was none
          */
         record ForScript(String refusal) implements Answer {}
     }
@@ -103,7 +101,7 @@ public final class AddressActions {
         this.routes = routes;
     }
 
-    /** Looks at the network once for all of them, and answers in their order. */
+    /** Executes the tasks against one network snapshot and returns their results in order. */
     public static List<Answer> carryOut(Netlink netlink, List<Task> tasks) throws IOException {
         List<InetAddress> starting =
                 tasks.stream()
@@ -119,7 +117,7 @@ public final class AddressActions {
         return tasks.stream().map(actions::carryOut).toList();
     }
 
-    /** A router of the internet has a great many. */
+    /** Routes are read only if needed, because a router may hold a full Internet table. */
     private static boolean needsRoutes(AddressResource address) {
         return !v4(address) || address.prefix().isEmpty() || address.interfaceName().isEmpty();
     }
@@ -165,7 +163,7 @@ public final class AddressActions {
         return wanted.map(it -> add(task, it, on)).orElseGet(AddressActions::forScript);
     }
 
-    /** Empty for what only the script's tools may understand. */
+    /** Applies label and broadcast address; empty for syntax that only the script may accept. */
     private static Optional<InterfaceAddress> asWritten(
             InterfaceAddress bare, AddressArgument argument, InterfaceState on) {
         String label = argument.label().isEmpty() ? "" : on.name() + ":" + argument.label();
@@ -184,13 +182,13 @@ public final class AddressActions {
         };
     }
 
-    /** As "ip" does where no scope is named. */
+    /** Applies the default scope of "ip addr add". */
     private static InterfaceAddress scoped(InterfaceAddress bare) {
         boolean loopback = (bare.address().getAddress()[0] & 0xff) == LOOPBACK_NETWORK;
         return loopback ? bare.withScope(HOST_SCOPE) : bare;
     }
 
-    /** The last address of its network, or the first. */
+    /** Returns the last or the first address of the subnet. */
     private static InetAddress end(InterfaceAddress place, boolean last) {
         byte[] bytes = place.address().getAddress();
         for (int bit = place.prefix(); bit < BITS_V4; bit++) {
@@ -213,8 +211,8 @@ public final class AddressActions {
     }
 
     /**
-     * At once and without the kernel's own question, since the former owner is gone; and never the
-     * source of what this host sends by itself.
+     * Skips duplicate address detection, because the previous owner is gone, and deprecates the
+     * address so that it is never chosen as the source of outgoing connections.
      */
     private static InterfaceAddress v6(InterfaceAddress bare) {
         return bare.withoutDuplicateDetection().withLifetime(Lifetime.FOREVER).unpreferred();
@@ -241,30 +239,30 @@ public final class AddressActions {
             return refused(change);
         }
         if (lease.isPresent() && BootClock.now().reached(before.plus(STANDSTILL))) {
-            // It would live for longer than was promised; another node may have it by now.
+            // The address would outlive its lease, and another node may have taken it over.
             netlink.delete(leased);
             return tooLate(wanted);
         }
         addresses.add(leased);
-        // An interface that is down would hold the address and reach nobody.
+        // An address on an interface that is down is unreachable.
         if (!on.up() && netlink.bringUp(on.index()) instanceof Outcome.Failed(String reason)) {
             return new Answer.Done(new ScriptResult(0, false, "", reason));
         }
         return done(DONE);
     }
 
-    /** Somebody else may have added it since we looked. */
+    /** Falls back to the script; another process may have added the address since the snapshot. */
     private static Answer refused(AddressChange change) {
         return new Answer.ForScript(
                 change instanceof AddressChange.Refused(String reason) ? reason : "");
     }
 
     private static Answer tooLate(InterfaceAddress address) {
-        String why = "heartbeat has been silent for too long to add %s now".formatted(address);
+        String why = "not adding %s: no recent heartbeat has renewed its lease".formatted(address);
         return new Answer.Done(new ScriptResult(AddressMachine.TOO_LATE, false, "", why));
     }
 
-    /** The network of the address has a route here that does not end with one of our leases. */
+    /** Returns whether the subnet has a route that does not expire with a lease. */
     private boolean hasNetwork(InterfaceAddress wanted, Lease lease) {
         Predicate<Route> same =
                 route ->
@@ -284,7 +282,7 @@ public final class AddressActions {
 
     private Answer stop(List<InterfaceAddress> places) {
         for (InterfaceAddress place : places) {
-            // Else the kernel removes all later addresses of the same network along with it.
+            // Without promote_secondaries the kernel also removes the subnet's secondary addresses.
             if (place.ipv4()
                     && netlink.keepOtherAddresses(place.index())
                             instanceof Outcome.Failed(String reason)) {

@@ -15,9 +15,9 @@ public final class AddressInterfaceLookup {
     private AddressInterfaceLookup() {}
 
     /**
-     * Waits for the kernel.
+     * Queries the kernel and blocks until it replies.
      *
-     * @return the index of each interface; what has no place now is left out
+     * @return the interface index of each resource; resources without an interface are omitted
      */
     public static Map<AddressResource, Integer> find(Collection<AddressResource> resources)
             throws IOException {

@@ -13,19 +13,19 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Keeps virtual IPs listed after the host's own addresses on an interface. The kernel speaks from
- * the first address of a network; when a host gets its own address back later than a floating one,
- * it would speak from that for good.
+ * Keeps virtual IPs listed after the host's own addresses on an interface. The kernel uses the
+ * first address of a subnet as the source address, so a host address that is added again after a
+ * virtual IP would never be used as the source.
  */
 public final class AddressOrder {
     private AddressOrder() {}
 
     /**
-     * Whether there may be anything to mend: on some interface an address of the host's own stands
-     * behind one that moves.
+     * Returns whether reordering may be needed: a host address follows a virtual IP on some
+     * interface.
      *
-     * @param all in the kernel's order
-     * @param floats tells the addresses that move
+     * @param all the addresses in the kernel's order
+     * @param floats identifies virtual IPs
      */
     public static boolean mixed(List<InterfaceAddress> all, Predicate<InetAddress> floats) {
         Set<Integer> moving = new HashSet<>();
@@ -40,10 +40,10 @@ public final class AddressOrder {
     }
 
     /**
-     * Puts an address behind the host's own ones where it is not.
+     * Moves a virtual IP behind the host's own addresses if necessary.
      *
-     * @param network as the kernel has it now
-     * @return what came of it; empty where there was nothing to do
+     * @param network a current snapshot
+     * @return the result; empty if the order was correct
      */
     public static Optional<AddressChange> mend(
             Netlink netlink,
@@ -56,7 +56,7 @@ public final class AddressOrder {
                 .reduce((one, other) -> one instanceof AddressChange.Refused ? one : other);
     }
 
-    /** A second less: the kernel tells whole ones, and a lease must not grow by this. */
+    /** Subtracts a second: the kernel reports whole seconds, and the lease must not grow. */
     private static Lifetime rest(Lifetime lifetime) {
         return lifetime.forever()
                 ? lifetime
@@ -64,11 +64,11 @@ public final class AddressOrder {
     }
 
     /**
-     * Whether the host speaks from an address where it has one of its own. IPv4 only: for IPv6 the
-     * order is another one.
+     * Returns whether the kernel prefers this address to a host address as the source. IPv4 only;
+     * IPv6 selects source addresses by other rules.
      *
-     * @param all in the kernel's order
-     * @param floats tells the addresses that move
+     * @param all the addresses in the kernel's order
+     * @param floats identifies virtual IPs
      */
     public static boolean isAhead(
             InterfaceAddress place, List<InterfaceAddress> all, Predicate<InetAddress> floats) {

@@ -21,47 +21,49 @@ import java.util.function.Function;
 
 /**
  * Detects whether another host has an address, without changing any neighbour cache: as in RFC 5227
- * for IPv4 and RFC 4862 for IPv6, but faster. Silence is no proof: a host behind a pulled cable
- * answers nobody.
+ * for IPv4 and RFC 4862 for IPv6, but faster. The absence of a reply is no proof, because the owner
+ * may be disconnected.
  */
 public final class AddressProbe {
-    /** One may be lost, and the second while a switch learns; three are not. */
+    /** Allows for one lost probe, and for another while a switch learns the port. */
     private static final int PROBES = 3;
 
-    /** Questions between which the answers are read. */
+    /** Replies are read after this many probes. */
     private static final int BURST = 64;
 
     private AddressProbe() {}
 
-    /** What the neighbours say. */
+    /** The result of probing one address. */
     public sealed interface Answer {
-        /** Nobody has said a word. */
+        /** No host replied. */
         record Free() implements Answer {}
 
-        /** This host answers for it. */
+        /** The host with this MAC address uses the address. */
         record Taken(MacAddress by) implements Answer {}
 
-        /** This host asks for it too, as one that is about to use it. */
+        /**
+         * The host with this MAC address is probing for the address too, and is about to use it.
+         */
         record Contested(MacAddress by) implements Answer {}
 
         /**
-         * Nobody could be asked.
+         * Probing failed.
          *
-         * @param reason cause and fix, ready for the log
+         * @param reason cause and remedy, for the log
          */
         record Failed(String reason) implements Answer {}
     }
 
-    /** How long to wait after each question, when all together may take so long. */
+    /** Returns the wait after each probe, given the total time. */
     static Duration perQuestion(Duration all) {
         return all.dividedBy(PROBES);
     }
 
     /**
-     * Asks three times. Blocks a platform thread for three times the wait, less when somebody
-     * answers.
+     * Sends up to three probes. Blocks a platform thread for three times the wait, or until a host
+     * replies.
      *
-     * @param own hardware addresses of this host, whose packets may come back
+     * @param own this host's MAC addresses, whose packets may be looped back
      */
     public static Answer ask(
             InterfaceState on, InetAddress address, Set<MacAddress> own, Duration wait) {
@@ -69,10 +71,10 @@ public final class AddressProbe {
     }
 
     /**
-     * The same for an address that may belong to another network.
+     * Probes for an address that may belong to another subnet.
      *
-     * @param from an IPv4 address of ours on that interface: many hosts answer those that have one
-     *     for all addresses that they have anywhere
+     * @param from a local IPv4 address on the interface; many hosts answer a request with a sender
+     *     address for the addresses of all their interfaces
      */
     static Answer ask(
             InterfaceState on,
@@ -83,7 +85,7 @@ public final class AddressProbe {
         return ask(on, from, List.of(address), own, wait).get(address);
     }
 
-    /** The same for many of one family, which takes no longer than for one. */
+    /** Probes for several addresses of one family in parallel. */
     static Map<InetAddress, Answer> ask(
             InterfaceState on, List<InetAddress> addresses, Set<MacAddress> own, Duration wait) {
         return ask(on, Optional.empty(), addresses, own, wait);
@@ -104,7 +106,7 @@ public final class AddressProbe {
         int protocol = v4 ? ArpPacket.PROTOCOL : NeighbourPacket.PROTOCOL;
         try (FrameSocket socket = FrameSocket.open(on, protocol)) {
             if (!v4) {
-                // Else two that ask at the same time do not hear each other behind some switches.
+                // Otherwise, with multicast snooping, two hosts miss each other's probes.
                 addresses.forEach(a -> socket.join(NeighbourPacket.probe(a).destination()));
             }
             Map<InetAddress, Answer> answers = new LinkedHashMap<>();
@@ -121,11 +123,11 @@ public final class AddressProbe {
 
     private static Optional<String> mute(InterfaceState on) {
         if (on.mac().isEmpty() || on.loopback()) {
-            return Optional.of(on + " has no hardware address, so no neighbour can be asked");
+            return Optional.of(on + " has no MAC address and cannot send probes");
         }
         return on.carrier()
                 ? Optional.empty()
-                : Optional.of(on + " is down or has no carrier; see its cable");
+                : Optional.of(on + " is down or has no carrier; check the cable");
     }
 
     private static Map<InetAddress, Answer> alike(List<InetAddress> addresses, Answer answer) {
@@ -134,7 +136,9 @@ public final class AddressProbe {
         return all;
     }
 
-    /** What comes in meanwhile is read at once: the kernel keeps a few hundred packets only. */
+    /**
+     * Sends one round and reads replies meanwhile: the kernel queues only a few hundred packets.
+     */
     private static void ask(
             FrameSocket socket,
             MacAddress own,
@@ -169,7 +173,7 @@ public final class AddressProbe {
         }
     }
 
-    /** For so long, less when there is an answer about each. */
+    /** Collects replies until the wait is over or every address has one. */
     private static void listen(
             FrameSocket socket,
             List<InetAddress> addresses,
@@ -201,7 +205,9 @@ public final class AddressProbe {
         return addresses.getFirst() instanceof Inet4Address;
     }
 
-    /** What a packet says about any address; nothing when it is no word between neighbours. */
+    /**
+     * Returns a function that evaluates the packet for an address; empty if it is not ARP or NDP.
+     */
     private static Optional<Function<InetAddress, Optional<Answer>>> judgement(
             FrameSocket.Frame frame, Set<MacAddress> own, boolean v4) {
         return v4
@@ -212,7 +218,7 @@ public final class AddressProbe {
                         .map(message -> address -> judge(message, frame.from(), address));
     }
 
-    /** Question or answer: who sends from the address has it. */
+    /** The sender of a request or a reply uses its sender address. */
     static Optional<Answer> judge(ArpPacket arp, InetAddress address) {
         if (arp.senderAddress().equals(address)) {
             return Optional.of(new Answer.Taken(arp.senderMac()));

@@ -24,8 +24,8 @@ import java.util.regex.Pattern;
  * A haresources resource that is a virtual IP, parsed as the scripts IPaddr, IPaddr2 and IPv6addr
  * parse it.
  *
- * @param prefix where the operator wrote one
- * @param interfaceName where the operator wrote one, without a label
+ * @param prefix the prefix length, if specified
+ * @param interfaceName the interface without its label, if specified
  */
 public record AddressResource(
         Resource resource,
@@ -33,7 +33,7 @@ public record AddressResource(
         OptionalInt prefix,
         Optional<String> interfaceName) {
 
-    /** What the daemon tells address scripts begins so; a script that names it understands it. */
+    /** The prefix of the variables for address scripts; a script that contains it supports them. */
     public static final String VARIABLES = "HA_ADDRESS_";
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,3}");
@@ -45,21 +45,20 @@ public record AddressResource(
         check(prefix.stream().allMatch(p -> 0 <= p && p <= bits), "%s/%s", address, prefix);
     }
 
-    /** Empty for a resource of another kind, and for what those scripts refuse as no address. */
+    /** Returns empty for other resource types and for arguments that the scripts reject. */
     public static Optional<AddressResource> of(Resource resource) {
         return AddressArgument.of(resource).flatMap(argument -> read(resource, argument));
     }
 
     /**
-     * Whether the script is one of those that come with this program, changed by the operator or
-     * not, and so heeds what the daemon tells it; another one of the same name may stand in its
-     * place.
+     * Returns whether the script supports the {@link #VARIABLES}, as the bundled scripts and
+     * modified copies of them do. Another script of the same name may not.
      */
     public static boolean heeds(Path script) {
         return ScriptFingerprint.of(script).heedsDaemon();
     }
 
-    /** The address that a script of ours adds; reads the script. */
+    /** Returns the virtual IP only if its script supports the variables; reads the script. */
     public static Optional<AddressResource> of(Resource resource, Path script) {
         return of(resource).filter(_ -> heeds(script));
     }
@@ -90,14 +89,14 @@ public record AddressResource(
 
     private static Optional<InetAddress> v6(String text) {
         long colons = text.chars().filter(c -> c == ':').count();
-        // "2001:db8::" has lost its end when nothing follows it.
+        // Splitting the arguments at "::" removes the end of "2001:db8::".
         boolean torn = !text.contains("::") && colons < COLONS_OF_FULL_V6;
         String whole = torn ? text + "::" : text;
         if (!HEX_AND_COLONS.matcher(whole).matches()) {
             return Optional.empty();
         }
         try {
-            // A text with a colon is never looked up as a name.
+            // Text with a colon never causes a DNS lookup.
             return Optional.of(InetAddress.getByName(whole)).filter(Inet6Address.class::isInstance);
         } catch (UnknownHostException _) {
             return Optional.empty();
@@ -121,7 +120,7 @@ public record AddressResource(
         return contiguous ? OptionalInt.of(ones) : OptionalInt.empty();
     }
 
-    /** Where it is on this host now, as the scripts' status looks for it; mostly at one place. */
+    /** Finds the address on this host as the scripts' status does; usually at most one entry. */
     public List<InterfaceAddress> places(
             List<InterfaceState> interfaces, List<InterfaceAddress> addresses) {
         List<Integer> on =
@@ -132,9 +131,9 @@ public record AddressResource(
     }
 
     /**
-     * An interface that was renamed has taken the address along. What the loopback interface has
-     * reaches no client: a real server behind a load balancer has the address there too, and keeps
-     * it. Only who names that interface means it.
+     * A renamed interface keeps its addresses, so any interface matches if the named one is
+     * missing. Loopback matches only by name: clients cannot reach an address there, and a load
+     * balancer's real server keeps the virtual IP on it permanently.
      */
     private Predicate<InterfaceState> mayBeOn(List<InterfaceState> interfaces) {
         return interfaceName
@@ -143,7 +142,7 @@ public record AddressResource(
                 .orElse(i -> !i.loopback());
     }
 
-    /** Where its script will add it. */
+    /** Selects the interface and prefix length that the script would use. */
     public InterfaceSelector place(List<InterfaceState> interfaces, List<Route> routes) {
         Optional<InterfaceState> on =
                 interfaceName.flatMap(name -> InterfaceState.named(name, interfaces));
@@ -160,7 +159,7 @@ public record AddressResource(
         return InterfaceSelector.find(address, index, prefix, usable);
     }
 
-    /** Why {@link #place} is not known. */
+    /** Explains why {@link #place} found no interface. */
     String placeless() {
         return interfaceName
                 .map(name -> "there is no interface " + name)

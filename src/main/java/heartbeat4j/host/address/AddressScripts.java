@@ -58,19 +58,19 @@ public record AddressScripts(Optional<Path> ours) {
                                     name -> name,
                                     name -> ScriptFingerprint.shipped(name).fingerprint()));
 
-    /** All that there are. */
+    /** Returns the names of the address scripts. */
     public static List<String> names() {
         return FORMER.keySet().stream().sorted().toList();
     }
 
-    /** Those that came with the program that runs, where it is installed at all. */
+    /** Returns the scripts of the running installation, if there is one. */
     public static AddressScripts installed() {
         return new AddressScripts(
                 Optional.ofNullable(System.getProperty("heartbeat.home"))
                         .map(home -> Path.of(home, "etc", "ha.d", "resource.d")));
     }
 
-    /** The script to run where that one was found. */
+    /** Returns the script to run in place of the one that was found. */
     public Path inPlaceOf(Path found) {
         Set<String> former = FORMER.getOrDefault(found.getFileName().toString(), Set.of());
         return ours.filter(_ -> !former.isEmpty())

@@ -17,16 +17,16 @@ import java.util.Map;
 
 /**
  * Sends gratuitous ARP packets or unsolicited neighbour advertisements for an address on one
- * interface. Switches learn from it too, where to send. One round for each call; who repeats it,
- * and how often, decides the caller. Belongs to one thread.
+ * interface, which also updates the switches' MAC tables. Each call sends one round; the caller
+ * schedules repeats. Not thread-safe.
  */
 public final class Announcer implements AutoCloseable {
-    /** Kept for all that are announced in one go. */
+    /** Reused for all addresses that are announced together. */
     private final Map<Socket, FrameSocket> sockets = new HashMap<>();
 
     private record Socket(int index, int protocol) {}
 
-    /** Whether this process may announce anything at all. */
+    /** Checks whether this process is permitted to send announcements. */
     public static Outcome allowed() {
         try {
             FrameSocket.mayOpen();
@@ -36,10 +36,10 @@ public final class Announcer implements AutoCloseable {
         }
     }
 
-    /** Never waits. */
+    /** Sends one round without blocking. */
     public Outcome announce(InterfaceState on, InetAddress address) {
         if (on.mac().isEmpty() || on.loopback()) {
-            return new Outcome.Failed(on + " has no hardware address to announce");
+            return new Outcome.Failed(on + " has no MAC address to announce");
         }
         MacAddress own = on.mac().get();
         boolean v4 = address instanceof Inet4Address;
@@ -72,7 +72,7 @@ public final class Announcer implements AutoCloseable {
         return open;
     }
 
-    /** Neighbours that use this host as their router would stop it, were it said to be none. */
+    /** Without the router flag, neighbours would stop using a forwarding host as their router. */
     private static boolean routes(InterfaceState on) {
         try {
             Path file = Path.of("/proc/sys/net/ipv6/conf", on.name(), "forwarding");

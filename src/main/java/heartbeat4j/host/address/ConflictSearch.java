@@ -37,11 +37,11 @@ public final class ConflictSearch {
     }
 
     /**
-     * What was found.
+     * The result for one virtual IP.
      *
-     * @param on the interface on which the neighbours were asked; empty where none could be
-     * @param host the one of the hosts that were asked for whose hardware address it is
-     * @param placed false while this host has no interface for the address: no script can add it
+     * @param on the name of the probed interface; empty if there is none
+     * @param host the candidate host that has the replying MAC address
+     * @param placed false while this host has no interface for the address, so no script can add it
      */
     public record Finding(
             AddressProbe.Answer answer,
@@ -59,7 +59,7 @@ public final class ConflictSearch {
         }
     }
 
-    /** Who sent a reply. */
+    /** The kind of device that sent a reply. */
     public enum Origin {
         HOST,
         /** A switch or router, and no host was found behind it. */
@@ -69,11 +69,11 @@ public final class ConflictSearch {
     }
 
     /**
-     * Blocks a platform thread for up to that time, less when somebody answers.
+     * Probes for the addresses, blocking a platform thread until hosts reply or the time is up.
      *
-     * @param time for all questions about the address together, and for those about each host; zero
-     *     to send nothing and only check that there is an interface
-     * @param hosts whom it may be, by the addresses from which they speak elsewhere
+     * @param time the total for the probes of an address, and again for those of each host; zero to
+     *     send nothing and only check that there is an interface
+     * @param hosts the permanent addresses of hosts that may be the owner
      */
     public static Map<AddressResource, Finding> find(
             Collection<AddressResource> resources, Duration time, Collection<InetAddress> hosts) {
@@ -94,7 +94,7 @@ public final class ConflictSearch {
                 Origin.HOST);
     }
 
-    /** Routes only tell what the resource leaves open, and a router may have a great many. */
+    /** Reads routes only for a missing prefix or interface, because the table may be huge. */
     private static NetworkSnapshot network(Netlink netlink, Collection<AddressResource> resources)
             throws IOException {
         NetworkSnapshot network = NetworkSnapshot.read(netlink);
@@ -106,7 +106,7 @@ public final class ConflictSearch {
         return open.isEmpty() ? network : network.withRoutes(netlink, open);
     }
 
-    /** The same for an address that this host has: whether another one has it too. */
+    /** Probes whether another host also uses an address that this host holds. */
     public static AddressProbe.Answer again(
             NetworkSnapshot network, InterfaceState on, InetAddress address, Duration time) {
         Finding finding =
@@ -116,7 +116,7 @@ public final class ConflictSearch {
         return finding.origin() == Origin.PROXY ? new AddressProbe.Answer.Free() : finding.answer();
     }
 
-    /** All that are asked for on one socket. */
+    /** Groups the addresses that are probed through one socket. */
     private record Where(InterfaceState on, boolean v4) {}
 
     private Map<AddressResource, Finding> all(Collection<AddressResource> resources) {
@@ -138,7 +138,7 @@ public final class ConflictSearch {
                         threads.add(
                                 Thread.ofPlatform()
                                         .daemon()
-                                        .name("address question on " + where.on().name())
+                                        .name("address probe on " + where.on().name())
                                         .start(() -> findings.putAll(there(where, there)))));
         try {
             for (Thread thread : threads) {
@@ -147,7 +147,8 @@ public final class ConflictSearch {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        resources.forEach(it -> findings.putIfAbsent(it, Finding.failed("it was not asked for")));
+        resources.forEach(
+                it -> findings.putIfAbsent(it, Finding.failed("the probe did not finish")));
         return findings;
     }
 
@@ -218,7 +219,7 @@ public final class ConflictSearch {
         };
     }
 
-    /** The host that answers for its own address by that hardware address too. */
+    /** Finds the candidate host whose permanent address resolves to this MAC address. */
     private Optional<InetAddress> host(MacAddress mac, InterfaceState on) {
         Optional<InetAddress> from =
                 network.addresses().stream()
@@ -237,8 +238,8 @@ public final class ConflictSearch {
     }
 
     /**
-     * The hardware addresses with which this host has those addresses, when it has them: others can
-     * tell by them that a rival is this host.
+     * Returns the MAC addresses of the interfaces for these virtual IPs. Peers use them to
+     * recognise this host in an address conflict.
      */
     public static Set<String> macs(List<AddressResource> resources) {
         Set<String> macs = new TreeSet<>();
@@ -255,7 +256,7 @@ public final class ConflictSearch {
                 }
             }
         } catch (IOException _) {
-            // Without it a rival is unknown to the others, which is said where it matters.
+            // Peers then report a conflict with this host without identifying it.
             return Set.of();
         }
         return macs;

@@ -12,26 +12,26 @@ import java.util.Optional;
 
 /** Tracks the kernel's duplicate address detection for an IPv6 address that a script has added. */
 public final class DuplicateDetection {
-    /** The kernel asks for two seconds at most; without a carrier it does not begin. */
+    /** Detection takes at most two seconds, but does not start without a carrier. */
     private static final Duration LIMIT = Duration.ofSeconds(4);
 
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private DuplicateDetection() {}
 
-    /** What it says. */
+    /** The state of duplicate address detection. */
     public sealed interface Verdict {
-        /** The address is in use, or is of a kind that it does not ask for. */
+        /** The address is not tentative or duplicate: detection passed or does not apply. */
         record Used() implements Verdict {}
 
-        /** Another host has it. */
+        /** Another host has the address. */
         record Duplicate(InterfaceAddress place, String on) implements Verdict {}
 
-        /** It has not found out. */
+        /** Detection has not finished. */
         record Open(String on) implements Verdict {}
     }
 
-    /** Blocks a platform thread until the kernel has found out, or the limit is over. */
+    /** Blocks a platform thread until detection finishes or times out. */
     public static Verdict await(AddressResource address) throws IOException, InterruptedException {
         try (Netlink netlink = Netlink.open()) {
             Verdict verdict = look(netlink, address);
@@ -56,7 +56,7 @@ public final class DuplicateDetection {
         return place.duplicate() ? new Verdict.Duplicate(place, on) : new Verdict.Open(on);
     }
 
-    /** Uses it all the same; returns why that cannot be. */
+    /** Adds the address again without detection; returns the error, if any. */
     public static Optional<String> overrule(InterfaceAddress place) throws IOException {
         try (Netlink netlink = Netlink.open()) {
             netlink.delete(place);

@@ -27,7 +27,7 @@ public final class HostAddresses {
         all.getOrDefault(address.address(), new ArrayList<>()).remove(address);
     }
 
-    /** Where the address of a resource is. */
+    /** Returns the entries for a resource's address. */
     public List<InterfaceAddress> places(AddressResource resource) {
         List<InterfaceAddress> there = all.getOrDefault(resource.address(), List.of());
         return there.isEmpty() ? there : resource.places(interfaces, there);

@@ -12,21 +12,20 @@ import java.util.stream.Stream;
  * Chooses the interface for a virtual IP that names none, by the same rule as the script IPaddr2.
  */
 public sealed interface InterfaceSelector {
-    /** On this interface, with this prefix length. */
+    /** The selected interface index and prefix length. */
     record Found(int index, int prefix) implements InterfaceSelector {}
 
-    /** No interface has a route to it; the operator must name one. */
+    /** No interface has a route to the address; haresources must name one. */
     record Unknown() implements InterfaceSelector {}
 
     /**
-     * Takes interface and prefix of the narrowest route to a network at an interface itself, the
-     * first of several equal ones. A route through a gateway, the default route among them, tells
-     * the interface where there is no better one, but no prefix: its network is elsewhere, and with
-     * that prefix this host would look for all of it among its neighbours. Then the address stands
-     * alone.
+     * Takes the interface and prefix length of the most specific directly connected route, or of
+     * the first among equals. Failing that, a route through a gateway, including the default route,
+     * determines only the interface, and the address gets a host prefix: with the route's prefix
+     * this host would treat a remote network as on-link.
      *
-     * @param index of the interface that the operator named
-     * @param prefix that the operator named
+     * @param index the interface specified in haresources
+     * @param prefix the prefix length specified in haresources
      */
     static InterfaceSelector find(
             InetAddress address, OptionalInt index, OptionalInt prefix, List<Route> routes) {
@@ -48,7 +47,7 @@ public sealed interface InterfaceSelector {
     }
 
     private static Optional<Route> narrowest(Stream<Route> routes) {
-        // reduce, not max: of equal ones the first.
+        // reduce keeps the first of equal routes.
         return routes.reduce((best, r) -> r.prefix() > best.prefix() ? r : best);
     }
 }

@@ -20,57 +20,58 @@ import java.util.Optional;
 /**
  * Verifies that a neighbour sends its packets for a virtual IP to this host.
  *
- * <p>No neighbour tells what its cache holds, but what it does shows it. An echo request that we
- * send from the address makes the neighbour send a packet to the address, and the neighbour's cache
- * decides to which hardware address it goes. That the answer arrives here proves that the cache
- * holds ours and that the switches between pass it on. (An ARP reply proves only the switches: it
- * goes to the hardware address in the question, whatever the cache says.) Where the neighbour is
- * behind a router, the answer proves the same of the router.
+ * <p>A neighbour's cache cannot be read, but it can be tested. The neighbour answers an echo
+ * request from the virtual IP at the MAC address in its cache. If the reply arrives here, the cache
+ * is correct and the switches forward it. (An ARP reply proves only the latter, because it goes to
+ * the MAC address in the request.) For a host behind a router, the reply verifies the router's
+ * cache.
  *
- * <p>No answer proves nothing by itself, as many hosts answer no echo. So we ask from another
- * address of ours at the same time: who answers that, but not this, sends packets for the address
- * elsewhere. Who answers neither is asked by ARP or neighbour solicitation, again from the other
- * address: a question from the address itself would mend the cache that is to be looked at.
+ * <p>A missing reply proves nothing, because many hosts ignore echo requests. So a second request
+ * is sent from another local address: a neighbour that answers only that one has a stale entry. A
+ * neighbour that answers neither gets an ARP request or neighbour solicitation, also from the other
+ * address, because one from the virtual IP would update the entry under test.
  */
 public final class NeighbourCheck {
-    /** One may be lost, and the second while a switch learns. */
+    /** Allows for one lost request, and for another while a switch learns the port. */
     private static final int ROUNDS = 3;
 
-    /** Strangers' answers beyond that in one wait: then ours counts as lost. */
+    /** After this many unrelated replies in one wait, the expected reply counts as lost. */
     private static final int LOOKS_MAX = 1000;
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private NeighbourCheck() {}
 
-    /** What the neighbour does. */
+    /** The result of checking one neighbour. */
     public sealed interface Answer {
-        /** It sends packets for the address to us; its answer came after this time. */
+        /** The neighbour sends packets for the address to this host; it replied after this time. */
         record Confirmed(Duration after) implements Answer {}
 
-        /** It answers us, but sends packets for the address elsewhere. */
+        /** The neighbour is reachable, but sends packets for the address elsewhere. */
         record Misdirected() implements Answer {}
 
-        /** It is there and reaches us, but answers no echo: where it sends packets is not known. */
+        /**
+         * The neighbour is reachable but ignores echo requests, so its cache cannot be verified.
+         */
         record Unproven() implements Answer {}
 
-        /** Not a word from it. */
+        /** The neighbour did not reply at all. */
         record Silent() implements Answer {}
 
         /**
-         * It could not be asked.
+         * The check failed.
          *
-         * @param reason cause and fix, ready for the log
+         * @param reason cause and remedy, for the log
          */
         record Failed(String reason) implements Answer {}
     }
 
     /**
-     * Asks a neighbour. Blocks a platform thread for up to four times the wait.
+     * Checks a neighbour. Blocks a platform thread for up to four times the wait.
      *
-     * @param taken the address that this host has taken
-     * @param own another address of this host in the same network; without one a neighbour that
-     *     does not answer is never {@link Answer.Misdirected}
+     * @param taken the virtual IP that this host has acquired
+     * @param own another local address in the same subnet; without one the result is never {@link
+     *     Answer.Misdirected}
      */
     public static Answer ask(
             InterfaceState on,
@@ -81,7 +82,7 @@ public final class NeighbourCheck {
         check(wait.isPositive(), "a wait of %s", wait);
         check(
                 taken.getClass() == neighbour.getClass(),
-                "%s cannot ask %s",
+                "%s and %s differ in address family",
                 taken.getHostAddress(),
                 neighbour.getHostAddress());
         try {
@@ -91,7 +92,7 @@ public final class NeighbourCheck {
                     : byFrame(on, own.orElse(taken), neighbour, wait);
         } catch (IOException e) {
             return new Answer.Failed(
-                    "cannot ask %s for %s: %s"
+                    "cannot probe neighbour %s for %s: %s"
                             .formatted(
                                     neighbour.getHostAddress(),
                                     taken.getHostAddress(),
@@ -150,7 +151,7 @@ public final class NeighbourCheck {
         boolean answered(Duration wait) throws IOException {
             long end = System.nanoTime() + wait.toNanos();
             for (int i = 0; i < LOOKS_MAX; i++) {
-                // With no time left, what has come already is still looked at.
+                // Replies that are already queued are read even after the timeout.
                 Duration left = Duration.ofNanos(end - System.nanoTime());
                 Optional<IcmpSocket.Received> received = socket.receive(left);
                 if (received.filter(r -> last.answeredBy(r.message())).isPresent()) {

@@ -19,19 +19,19 @@ import java.util.Set;
 public record NetworkSnapshot(
         List<InterfaceState> interfaces, List<InterfaceAddress> addresses, List<Route> routes) {
 
-    /** As it is now, but for the routes, which take a while on a router of the internet. */
+    /** Reads interfaces and addresses. Routes are omitted, because a full table is slow to read. */
     public static NetworkSnapshot read(Netlink netlink) throws IOException {
         return new NetworkSnapshot(
                 netlink.interfaces().orThrow(), netlink.addresses().orThrow(), List.of());
     }
 
-    /** With what routes tell of these addresses, and with all routers. */
+    /** Adds the routes to these addresses, and one route for each gateway. */
     public NetworkSnapshot withRoutes(Netlink netlink, Collection<InetAddress> about)
             throws IOException {
         return new NetworkSnapshot(interfaces, addresses, netlink.routes(about).orThrow());
     }
 
-    /** Where the address of a resource is on this host. */
+    /** Returns the entries for a resource's address. */
     public List<InterfaceAddress> places(AddressResource resource) {
         return resource.places(interfaces, addresses);
     }
@@ -41,8 +41,8 @@ public record NetworkSnapshot(
     }
 
     /**
-     * Whether this host has the address behind its other interfaces too, as the real server of a
-     * load balancer. The other members then do the same, and send what is for it to themselves.
+     * Returns whether the address is also on loopback, as on a load balancer's real server. The
+     * other nodes are then configured alike, and deliver packets for it locally.
      */
     public boolean servesItself(InterfaceAddress place) {
         return addresses.stream()
@@ -51,8 +51,8 @@ public record NetworkSnapshot(
     }
 
     /**
-     * Who can be asked on that interface where it sends its packets: the routers, and of the known
-     * hosts those that are its neighbours.
+     * Returns the neighbours whose caches can be verified on the address's interface: the gateways,
+     * and those of the known hosts that are on-link.
      */
     public List<InetAddress> neighbours(InterfaceAddress place, Collection<InetAddress> known) {
         Set<InetAddress> all = new LinkedHashSet<>();
@@ -81,7 +81,7 @@ public record NetworkSnapshot(
         return new Route(own.address(), own.prefix(), own.index()).covers(neighbour);
     }
 
-    /** Another address of that interface from which the neighbour can be asked. */
+    /** Returns another address of the interface from which the neighbour can be probed. */
     public Optional<InetAddress> other(InterfaceAddress place, InetAddress neighbour) {
         return addresses.stream()
                 .filter(a -> a.index() == place.index() && a.usable())

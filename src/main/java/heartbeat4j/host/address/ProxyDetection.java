@@ -55,14 +55,14 @@ final class ProxyDetection {
     private final InterfaceState on;
     private final Duration wait;
 
-    /** The wait is the time that a neighbour may take to reply. */
+    /** Creates a detector; the wait is the time that a neighbour may take to reply. */
     ProxyDetection(NetworkSnapshot network, InterfaceState on, Duration wait) {
         this.network = network;
         this.on = on;
         this.wait = Durations.longer(wait, WAIT_MIN);
     }
 
-    /** Of the answered addresses, which are of one family, those that a proxy answered for. */
+    /** Returns the addresses for which a proxy replied; all must be of one family. */
     Set<InetAddress> proxied(Map<InetAddress, AddressProbe.Answer> answers) {
         Map<InetAddress, MacAddress> replies = new LinkedHashMap<>();
         answers.forEach(
@@ -119,7 +119,7 @@ final class ProxyDetection {
         return true;
     }
 
-    /** For IPv4 the subnet's network address, for IPv6 an arbitrary one in the same /64. */
+    /** Returns the subnet's network address for IPv4, an arbitrary one in the same /64 for IPv6. */
     private Optional<InetAddress> unusedNear(InetAddress address) {
         byte[] bytes = address.getAddress();
         if (address instanceof Inet4Address) {
@@ -154,7 +154,7 @@ final class ProxyDetection {
                         : NeighbourPacket.probe(address).encoded());
     }
 
-    /** Which of the addresses get a reply; returns early when there are enough. */
+    /** Returns the addresses that get a reply, as soon as there are enough. */
     private Set<InetAddress> receive(
             FrameSocket socket, Set<InetAddress> addresses, int enough, Predicate<MacAddress> from)
             throws IOException {
@@ -183,7 +183,9 @@ final class ProxyDetection {
                 .map(NeighbourPacket::target);
     }
 
-    /** Those at which another host answers ping: behind a proxy, the only sign of an owner. */
+    /**
+     * Returns the addresses that answer ping, which is the only sign of an owner behind a proxy.
+     */
     Set<InetAddress> reachable(Set<InetAddress> addresses) {
         Set<InetAddress> remote = new LinkedHashSet<>(addresses);
         network.addresses().forEach(local -> remote.remove(local.address()));

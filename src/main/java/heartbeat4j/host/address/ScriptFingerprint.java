@@ -16,17 +16,17 @@ import java.util.stream.Collectors;
 /**
  * Identifies an address script and its features from its text.
  *
- * @param fingerprint of the text without comments and indentation: two scripts that differ in
- *     nothing else have the same; empty where there is no such file
- * @param heedsDaemon it names what the daemon tells address scripts
+ * @param fingerprint the hash of the text without comment lines and indentation; empty if the file
+ *     cannot be read
+ * @param heedsDaemon whether the text, including comments, mentions the daemon's address variables
  */
 record ScriptFingerprint(String fingerprint, boolean heedsDaemon) {
     private static final ScriptFingerprint NONE = new ScriptFingerprint("", false);
 
-    /** A script is far shorter; what is beyond is not looked at. */
+    /** Far more than a script needs; the rest of a file is ignored. */
     private static final int BYTES_MAX = 1 << 18;
 
-    /** More than there are names of scripts; then all are read anew. */
+    /** More than there are script names; the cache is cleared at this size. */
     private static final int KNOWN_MAX = 100;
 
     private static final String STATE = "unix:ctime,ino,size";
@@ -34,10 +34,10 @@ record ScriptFingerprint(String fingerprint, boolean heedsDaemon) {
 
     private record Known(Map<String, Object> state, ScriptFingerprint text) {}
 
-    /** Each is asked about at every call of every address. */
+    /** Cached because every operation on every address needs a fingerprint. */
     private static final Map<Path, Known> KNOWN = new ConcurrentHashMap<>();
 
-    /** As the file is now. */
+    /** Returns the fingerprint of the file's current content. */
     static ScriptFingerprint of(Path script) {
         try {
             Map<String, Object> state = Files.readAttributes(script, STATE);
@@ -58,7 +58,7 @@ record ScriptFingerprint(String fingerprint, boolean heedsDaemon) {
         }
     }
 
-    /** The one of that name that came with this program, whatever was made of it since. */
+    /** Returns the fingerprint of the original in the jar, whatever is installed on disk. */
     static ScriptFingerprint shipped(String name) {
         try (InputStream file =
                 ScriptFingerprint.class.getResourceAsStream("/resource.d/" + name)) {
@@ -84,7 +84,7 @@ record ScriptFingerprint(String fingerprint, boolean heedsDaemon) {
             return HexFormat.of()
                     .formatHex(digest.digest(code.getBytes(StandardCharsets.ISO_8859_1)));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("the JVM lacks SHA-256", e);
         }
     }
 }

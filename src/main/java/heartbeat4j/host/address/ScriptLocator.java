@@ -11,25 +11,25 @@ public final class ScriptLocator {
     private final AddressScripts addresses;
 
     /**
-     * Searches the directories in this order, at every call anew.
+     * Creates a locator that searches the directories in order, without caching.
      *
      * @param directories usually /etc/ha.d/resource.d and /etc/init.d
-     * @param addresses may stand in for what is found there
+     * @param addresses may substitute a bundled script for the one found
      */
     public ScriptLocator(List<Path> directories, AddressScripts addresses) {
         this.directories = List.copyOf(directories);
         this.addresses = addresses;
     }
 
-    /** The script, or what was tried. */
+    /** The result of a search. */
     public sealed interface Located {
-        /** A regular file that may be executed. */
+        /** An executable regular file. */
         record Found(Path script) implements Located {}
 
         /**
-         * Nothing to run.
+         * No executable script exists.
          *
-         * @param reason cause and fix, ready for the log
+         * @param reason cause and remedy, for the log
          */
         record Missing(String reason) implements Located {}
     }

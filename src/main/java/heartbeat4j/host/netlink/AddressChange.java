@@ -2,19 +2,19 @@ package heartbeat4j.host.netlink;
 
 /** The result of a netlink request that changes an address. */
 public sealed interface AddressChange {
-    /** It is as it was asked for. */
+    /** The change was made. */
     record Made() implements AddressChange {}
 
-    /** To be added, but the interface had it before; its lifetime is what it was. */
+    /** The address to add exists already; its lifetime is unchanged. */
     record AlreadyThere() implements AddressChange {}
 
-    /** To be refreshed or removed, but the interface does not have it, and did not get it now. */
+    /** The address to refresh or remove does not exist, and was not added. */
     record NotThere() implements AddressChange {}
 
     /**
-     * The kernel would not.
+     * The kernel rejected the change.
      *
-     * @param reason cause and fix, ready for the log
+     * @param reason cause and remedy, for the log
      */
     record Refused(String reason) implements AddressChange {}
 }

@@ -24,7 +24,7 @@ public final class AddressMessage {
     private static final int FLAGS = 8;
     private static final int V6_BYTES = 16;
 
-    /** What the kernel would take as said otherwise when it is not said again. */
+    /** Flags that the kernel clears unless a request repeats them. */
     private static final int KEPT_FLAGS =
             InterfaceAddress.NO_DUPLICATE_DETECTION
                     | InterfaceAddress.NO_NETWORK_ROUTE
@@ -32,7 +32,7 @@ public final class AddressMessage {
 
     private AddressMessage() {}
 
-    /** A family of 0 asks for both. */
+    /** Requests the addresses of both families (family 0). */
     static NetlinkMessage list() {
         return new NetlinkMessage.Body()
                 .bytes(0, 0, 0, 0)
@@ -40,19 +40,19 @@ public final class AddressMessage {
                 .message(GET, NetlinkMessage.DUMP);
     }
 
-    /** Adds it; an address that is there already is refused. */
+    /** Requests adding an address; the kernel rejects a duplicate. */
     static NetlinkMessage add(InterfaceAddress address) {
         return changed(address, address.flags())
                 .message(NEW, NetlinkMessage.CREATE | NetlinkMessage.EXCLUSIVE);
     }
 
     /**
-     * Gives an address that is there a new lifetime.
+     * Requests a new lifetime for an existing address.
      *
-     * <p>The kernel takes a request to replace an address that has gone as a request to add it. A
-     * process that was stopped between its decision and this call would bring back an address that
-     * another host has taken meanwhile. The flag "join this multicast group" prevents it: the
-     * kernel heeds it only when it adds an address, and then refuses, because this one is no group.
+     * <p>The kernel treats replacing a missing address as adding it. A process that stalled between
+     * its decision and this call could thus restore an address that another host has taken over.
+     * IFA_F_MCAUTOJOIN prevents that: the kernel evaluates the flag only when it adds an address,
+     * and then fails because this is not a multicast address.
      */
     static NetlinkMessage refresh(InterfaceAddress address) {
         return changed(address, address.flags() | InterfaceAddress.AUTO_JOIN)
@@ -73,7 +73,7 @@ public final class AddressMessage {
         Lifetime lifetime = address.lifetime();
         body.attribute(
                 LIFETIME, (int) lifetime.preferredSeconds(), (int) lifetime.validSeconds(), 0, 0);
-        // The fixed part has room for eight flags only.
+        // The fixed header holds only eight flags.
         return wanted == 0 ? body : body.attribute(FLAGS, wanted);
     }
 
@@ -87,7 +87,7 @@ public final class AddressMessage {
                 .attribute(ADDRESS, bytes);
     }
 
-    /** Empty for what is no IP address. */
+    /** Returns empty unless the message describes an IP address. */
     static Optional<InterfaceAddress> decode(NetlinkMessage message) {
         ByteBuffer fixed = message.fixed(FIXED_BYTES);
         int family = Byte.toUnsignedInt(fixed.get());
@@ -96,7 +96,7 @@ public final class AddressMessage {
         int scope = Byte.toUnsignedInt(fixed.get());
         int index = fixed.getInt();
         Map<Integer, byte[]> attributes = message.attributes(FIXED_BYTES);
-        // With a peer at the other end "address" is the peer's.
+        // On a point-to-point link IFA_ADDRESS is the peer's address.
         byte[] address = attributes.getOrDefault(LOCAL, attributes.get(ADDRESS));
         if (address == null || (family != AF_INET && family != AF_INET6)) {
             return Optional.empty();
@@ -122,13 +122,13 @@ public final class AddressMessage {
         ByteBuffer seconds = NetlinkMessage.wrap(value);
         long preferred = Integer.toUnsignedLong(seconds.getInt());
         long valid = Integer.toUnsignedLong(seconds.getInt());
-        // While an address runs out the kernel may tell the two from different moments.
+        // Near expiry the kernel may sample the two values at different times.
         return new Lifetime(valid, Math.min(preferred, valid));
     }
 
     public static InetAddress ip(byte[] bytes) {
         try {
-            // Not getByAddress for both: it would take some IPv6 addresses for IPv4 ones.
+            // InetAddress.getByAddress would convert IPv4-mapped addresses to IPv4.
             return bytes.length == V6_BYTES
                     ? Inet6Address.getByAddress(null, bytes, -1)
                     : InetAddress.getByAddress(bytes);

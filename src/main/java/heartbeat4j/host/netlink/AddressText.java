@@ -9,7 +9,7 @@ public final class AddressText {
 
     private AddressText() {}
 
-    /** Without the interface of a link-local address. */
+    /** Formats an address without the scope of a link-local one. */
     public static String of(InetAddress address) {
         if (!(address instanceof Inet6Address)) {
             return address.getHostAddress();
@@ -28,7 +28,7 @@ public final class AddressText {
                 length = zeros;
             }
         }
-        // One zero alone is written: RFC 5952.
+        // RFC 5952: a single zero group is not compressed.
         return length < 2
                 ? text(parts, 0, PARTS)
                 : text(parts, 0, from) + "::" + text(parts, from + length, PARTS);

@@ -11,13 +11,13 @@ public final class Bridge {
 
     private Bridge() {}
 
-    /** No interface belongs to it, which takes its carrier as well. */
+    /** Returns whether the interface is a bridge without ports, which also has no carrier. */
     public static boolean isEmpty(String name) {
         try (DirectoryStream<Path> ports =
                 Files.newDirectoryStream(INTERFACES.resolve(name).resolve("brif"))) {
             return !ports.iterator().hasNext();
         } catch (IOException _) {
-            // It is no bridge, or has just gone.
+            // The interface is not a bridge, or has just been removed.
             return false;
         }
     }

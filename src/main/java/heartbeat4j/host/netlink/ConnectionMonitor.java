@@ -9,7 +9,7 @@ import java.util.Map;
 
 /** Reports the outcome of new TCP connections through this host, from conntrack events. */
 public final class ConnectionMonitor implements AutoCloseable {
-    /** Of connection tracking: new, changed and forgotten ones. */
+    /** The conntrack multicast groups for new, updated and destroyed entries. */
     private static final int GROUPS = 0b111;
 
     private static final int CHANGED = 1 << 8;
@@ -21,22 +21,22 @@ public final class ConnectionMonitor implements AutoCloseable {
     private static final int MARK = 8;
     private static final int ID = 12;
 
-    /** Room for some ten thousand of them; what is beyond is not heard of. */
+    /** Holds about ten thousand events; further ones are lost. */
     private static final int BUFFER_BYTES = 1 << 23;
 
     private static final Duration WAIT = Duration.ofMillis(20);
 
-    /** The pause after the kernel refused to tell. */
+    /** The pause after a receive error. */
     private static final Duration RETRY = Duration.ofMillis(100);
 
-    /** Hears of one connection. */
+    /** Receives conntrack events. */
     @FunctionalInterface
     public interface Listener {
         /**
-         * It is called on the monitor's thread.
+         * Called on the monitor's thread.
          *
-         * @param answered a packet has come back
-         * @param over the kernel knows it no more
+         * @param answered whether a reply packet has been seen
+         * @param over whether the kernel has deleted the entry
          */
         void heard(int mark, int id, boolean answered, boolean over);
     }
@@ -61,10 +61,10 @@ public final class ConnectionMonitor implements AutoCloseable {
     }
 
     /**
-     * Starts one for the network namespace of the calling thread.
+     * Starts a monitor in the calling thread's network namespace.
      *
-     * @param mark only such ones, in the bits of the mask
-     * @param round is called on the same thread, also when nothing is heard: 50 times a second
+     * @param mark selects the connections whose mark matches in the bits of the mask
+     * @param round called on the monitor's thread after each read, and 50 times a second when idle
      */
     public static ConnectionMonitor start(int mark, int mask, Listener listener, Runnable round)
             throws IOException {
@@ -79,7 +79,7 @@ public final class ConnectionMonitor implements AutoCloseable {
                 try {
                     socket.receive().forEach(this::hear);
                 } catch (NativeCallException _) {
-                    // Some are lost, and others will show the same.
+                    // Lost events are acceptable: later connections show the same result.
                     Thread.sleep(RETRY);
                 }
                 round.run();
@@ -110,7 +110,7 @@ public final class ConnectionMonitor implements AutoCloseable {
         return value == null || value.length != Integer.BYTES ? 0 : ByteBuffer.wrap(value).getInt();
     }
 
-    /** Returns when the listener is not called any more. */
+    /** Returns after the last call of the listener. */
     @Override
     public void close() {
         closed = true;

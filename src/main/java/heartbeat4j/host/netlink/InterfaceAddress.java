@@ -7,10 +7,10 @@ import java.net.InetAddress;
 import java.util.Optional;
 
 /**
- * An IP address that an interface has or is to get.
+ * An IP address that is on an interface or is to be added to one.
  *
- * @param index of the interface
- * @param label the name that older tools show for it, "eth0:0"; IPv4 only, often empty
+ * @param index the interface index
+ * @param label the alias shown by older tools, such as "eth0:0"; IPv4 only, often empty
  * @param scope 0 is global, 253 link
  */
 public record InterfaceAddress(
@@ -34,7 +34,7 @@ public record InterfaceAddress(
     static final int NO_NETWORK_ROUTE = 0x200;
     static final int AUTO_JOIN = 0x400;
 
-    /** One byte of it ends the text for the kernel. */
+    /** IFNAMSIZ without the terminating NUL. */
     public static final int LABEL_BYTES_MAX = 15;
 
     public InterfaceAddress {
@@ -44,7 +44,7 @@ public record InterfaceAddress(
         check(label.length() <= LABEL_BYTES_MAX, "label %s", label);
     }
 
-    /** What to add for a floating address: without a broadcast address and a label. */
+    /** Creates an address without a broadcast address or label. */
     public static InterfaceAddress of(int index, InetAddress address, int prefix, Lifetime time) {
         return new InterfaceAddress(index, address, prefix, Optional.empty(), "", 0, 0, time);
     }
@@ -71,18 +71,18 @@ public record InterfaceAddress(
                 index, address, prefix, broadcast, label, other, flags, lifetime);
     }
 
-    /** IPv6: no new connection starts from it. */
+    /** IPv6: deprecates the address, so that new connections do not use it as their source. */
     public InterfaceAddress unpreferred() {
         return new InterfaceAddress(
                 index, address, prefix, broadcast, label, scope, flags, lifetime.unpreferred());
     }
 
-    /** IPv6: the kernel neither waits nor asks whether another host has it. */
+    /** IPv6: skips duplicate address detection ({@code nodad}). */
     public InterfaceAddress withoutDuplicateDetection() {
         return withFlag(NO_DUPLICATE_DETECTION);
     }
 
-    /** IPv6: the route to its network is not the kernel's to make, change and end along with it. */
+    /** IPv6: the kernel does not manage a prefix route for it ({@code noprefixroute}). */
     public InterfaceAddress withoutNetworkRoute() {
         return withFlag(NO_NETWORK_ROUTE);
     }
@@ -92,15 +92,15 @@ public record InterfaceAddress(
                 index, address, prefix, broadcast, label, scope, flags | flag, lifetime);
     }
 
-    /** An IPv6 address from which no new connection starts stays so. */
+    /** Changes the lifetime; a deprecated IPv6 address stays deprecated. */
     public InterfaceAddress withLifetime(Lifetime time) {
         Lifetime kept = !ipv4() && deprecated() ? time.unpreferred() : time;
         return new InterfaceAddress(index, address, prefix, broadcast, label, scope, flags, kept);
     }
 
     /**
-     * The same address with a network of its own, which holds its place while it is away: the
-     * kernel takes the two for different ones.
+     * Returns the same address with another prefix length. The kernel treats it as a separate
+     * entry, so it can keep the address reachable while the original is removed.
      */
     InterfaceAddress standIn() {
         int bits = address.getAddress().length * Byte.SIZE;
@@ -119,14 +119,14 @@ public record InterfaceAddress(
         return address instanceof Inet4Address;
     }
 
-    /** The kernel is still asking whether another host has it: nothing reaches it yet. */
+    /** Duplicate address detection is still running, and the address receives nothing yet. */
     public boolean tentative() {
         return (flags & TENTATIVE) != 0 && !duplicate();
     }
 
     /**
-     * Another host has it, as the kernel found out: this host does not use it. One that has a
-     * lifetime is not kept in this state: the kernel removes it.
+     * Duplicate address detection has failed, and this host does not use the address. The kernel
+     * removes an address with a finite lifetime instead of keeping it in this state.
      */
     public boolean duplicate() {
         return (flags & DUPLICATE) != 0;
@@ -136,32 +136,32 @@ public record InterfaceAddress(
         return (flags & DEPRECATED) != 0;
     }
 
-    /** Without an end of its own. */
+    /** The address has no finite lifetime. */
     public boolean permanent() {
         return (flags & PERMANENT) != 0;
     }
 
-    /** IPv6: it has a route to its network, which other addresses of that network share. */
+    /** IPv6: the address has a prefix route, which it shares with others in its subnet. */
     boolean hasNetworkRoute() {
         return !ipv4() && (flags & NO_NETWORK_ROUTE) == 0;
     }
 
-    /** Another address of the same network was there first. */
+    /** Another address of the same subnet was added first. */
     public boolean secondary() {
         return (flags & SECONDARY) != 0;
     }
 
-    /** Whether hosts can reach it, as far as this address decides that. */
+    /** The address is neither tentative nor a duplicate. */
     public boolean usable() {
         return !tentative() && !duplicate();
     }
 
-    /** The same address of the same interface, whatever else is said of it. */
+    /** Compares only interface, address and prefix length. */
     boolean samePlace(InterfaceAddress other) {
         return index == other.index && prefix == other.prefix && address.equals(other.address);
     }
 
-    /** Another address of the same interface and network. */
+    /** Returns whether the other is a different address on the same interface and subnet. */
     public boolean sharesNetwork(InterfaceAddress other) {
         return index == other.index
                 && prefix == other.prefix
@@ -169,7 +169,7 @@ public record InterfaceAddress(
                 && new Route(address, prefix, index).covers(other.address);
     }
 
-    /** The same but for how much of its lifetime has gone by. */
+    /** Compares everything except the remaining lifetime. */
     boolean sameButForTime(InterfaceAddress other) {
         return lifetime.forever() == other.lifetime.forever()
                 && withLifetime(other.lifetime).equals(other);

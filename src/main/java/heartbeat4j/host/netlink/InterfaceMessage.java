@@ -40,8 +40,8 @@ final class InterfaceMessage {
     }
 
     /**
-     * When an IPv4 address goes, the kernel takes all others of its network along that came after
-     * it, unless this is set.
+     * Sets promote_secondaries. Without it, removing a primary IPv4 address also removes the
+     * secondary addresses of its subnet.
      */
     static NetlinkMessage keepOtherAddresses(int index) {
         NetlinkMessage.Body setting = new NetlinkMessage.Body().attribute(PROMOTE_SECONDARIES, 1);
@@ -54,7 +54,7 @@ final class InterfaceMessage {
         return new NetlinkMessage.Body().bytes(0, 0, 0, 0).word(index).word(flags).word(changed);
     }
 
-    /** Empty for what a bridge tells about its ports, which looks alike. */
+    /** Returns empty for bridge port notifications, which have the same message type. */
     static Optional<InterfaceState> decode(NetlinkMessage message) {
         ByteBuffer fixed = message.fixed(FIXED_BYTES);
         int family = Byte.toUnsignedInt(fixed.get());

@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A network interface as the kernel has it now.
+ * The current state of a network interface.
  *
- * @param name the main one, by which the kernel tells of it
- * @param otherNames by which it can be called as well: "altname" in the words of "ip link"
- * @param mac empty where the interface has none of the usual length, as a tunnel
- * @param up as an administrator set it
- * @param carrier whether it is up and its cable, or what stands for one, leads somewhere
- * @param kind "veth", "bond", "vlan"...; empty for a card
+ * @param name the primary name, which the kernel reports
+ * @param otherNames the alternative names ("altname" in "ip link")
+ * @param mac empty if the interface has no 48-bit address, as with a tunnel
+ * @param up the administrative state
+ * @param carrier whether the interface is up and has a carrier
+ * @param kind "veth", "bond", "vlan" and so on; empty for a physical interface
  */
 public record InterfaceState(
         int index,
@@ -29,7 +29,7 @@ public record InterfaceState(
         otherNames = List.copyOf(otherNames);
     }
 
-    /** One with a single name. */
+    /** Creates the state of an interface without alternative names. */
     public InterfaceState(
             int index,
             String name,
@@ -42,7 +42,7 @@ public record InterfaceState(
     }
 
     /**
-     * The interface that an operator means by a name: the only place where such names are compared.
+     * Finds an interface by its primary or an alternative name. Use this for all configured names.
      */
     public static Optional<InterfaceState> named(String name, Collection<InterfaceState> all) {
         return all.stream().filter(state -> state.isCalled(name)).findFirst();
@@ -52,7 +52,7 @@ public record InterfaceState(
         return name.equals(wanted) || otherNames.contains(wanted);
     }
 
-    /** All, the main one first. */
+    /** Returns all names, the primary one first. */
     public List<String> names() {
         return Stream.concat(Stream.of(name), otherNames.stream()).toList();
     }

@@ -8,27 +8,27 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The kernel lifetime of an address ({@code valid_lft}). It counts whole seconds of its own running
- * time: the count stops while the machine is suspended or, as a virtual machine, paused.
+ * The kernel lifetime of an address ({@code valid_lft}). It counts whole seconds of kernel run
+ * time, which stops while the host is suspended or a virtual machine is paused.
  *
- * <p>The address goes late. The kernel looks at its addresses when one is added or refreshed and
- * when one is due, but, unless one is added or refreshed, not again within a second of its last
- * look: an address that is due more than 20 ms after another one goes with the next look. A look is
- * rounded up by a quarter of a second at most, and timers fire late by up to an eighth of their
- * length. Measured with lifetimes of 1 to 3 s on a machine busy with other work: alone up to 0.71 s
- * (IPv4) and 0.40 s (IPv6), after another one up to 1.44 s and 1.00 s. So it is best to refresh all
- * addresses within 20 ms; a hundred take less.
+ * <p>Addresses expire late. The kernel scans them when one is added, refreshed or due, but a scan
+ * for expiry alone comes at least a second after the previous scan. An address that is due more
+ * than 20 ms after another one therefore waits for the next scan. The scan time is rounded up by at
+ * most 0.25 s, and timers fire late by up to an eighth of their interval. Delays measured with
+ * lifetimes of 1 to 3 s on a busy host: up to 0.71 s (IPv4) and 0.40 s (IPv6) for a single address,
+ * and up to 1.44 s and 1.00 s after another one. So all addresses should be refreshed within 20 ms;
+ * a hundred take less.
  *
- * <p>{@link #gone} is no promise of the kernel's: since Linux 6.14 it does not wake an idle
- * processor to look at IPv4 addresses. Who takes an address asks the network for its owner too.
+ * <p>The kernel does not guarantee {@link #gone}: since Linux 6.14 it does not wake an idle CPU to
+ * expire IPv4 addresses. A node that takes over an address therefore also probes for it.
  *
- * @param validSeconds after that the address is removed
- * @param preferredSeconds after that no new connection starts from it ("deprecated")
+ * @param validSeconds the time until the address is removed
+ * @param preferredSeconds the time until it is deprecated as a source for new connections
  */
 public record Lifetime(long validSeconds, long preferredSeconds) {
     private static final long INFINITE = 0xffff_ffffL;
 
-    /** What an address has that was added without a lifetime: it stays. */
+    /** The lifetime of a permanent address. */
     public static final Lifetime FOREVER = new Lifetime(INFINITE, INFINITE);
 
     public Lifetime {
@@ -41,13 +41,13 @@ public record Lifetime(long validSeconds, long preferredSeconds) {
                 preferredSeconds);
     }
 
-    /** The address is removed, and is not deprecated before. */
+    /** Returns a lifetime whose address stays preferred until it is removed. */
     public static Lifetime ofSeconds(int seconds) {
         check(seconds > 0, "a lifetime of %d s", seconds);
         return new Lifetime(seconds, seconds);
     }
 
-    /** Whole seconds that are over by then; empty for less than one. */
+    /** Rounds the duration down to whole seconds; empty if less than one is left. */
     public static Optional<Lifetime> until(Duration left) {
         long seconds = Math.min(left.toSeconds(), AddressLease.SECONDS_MAX);
         return seconds < 1 ? Optional.empty() : Optional.of(ofSeconds((int) seconds));
@@ -61,9 +61,9 @@ public record Lifetime(long validSeconds, long preferredSeconds) {
         return validSeconds == INFINITE;
     }
 
-    /** So long after the heartbeat before the last refresh the address can be taken for gone. */
+    /** Returns when the address counts as expired, from the heartbeat before its last refresh. */
     public Duration gone() {
-        check(!forever(), "an address without a lifetime stays");
+        check(!forever(), "a permanent address does not expire");
         return AddressLease.gone(validSeconds);
     }
 

@@ -21,23 +21,23 @@ import java.util.function.Supplier;
 
 /**
  * A synchronous rtnetlink client: lists addresses, interfaces and routes, and changes addresses.
- * Each call waits for the kernel, which answers at once unless another program is changing the
- * network too. Belongs to one thread; changes need CAP_NET_ADMIN.
+ * Each call blocks until the kernel replies, which is immediate unless another program is changing
+ * the network too. Not thread-safe; changes need CAP_NET_ADMIN.
  */
 public final class Netlink implements AutoCloseable {
-    /** More than a machine has; then the list is refused. */
+    /** More than any host has; a longer list is rejected. */
     private static final int ENTRIES_MAX = 100_000;
 
-    /** So often a list is read anew that changed while it was read. */
+    /** The number of attempts to read a list that changes during the dump. */
     private static final int READS_MAX = 5;
 
-    /** Together longer than the kernel ever holds a request back; then it is given up. */
+    /** A request is abandoned after WAITS_MAX of these, longer than the kernel ever delays one. */
     private static final Duration WAIT = Duration.ofSeconds(1);
 
     private static final int WAITS_MAX = 10;
     private static final int BUFFER_BYTES = 1 << 18;
 
-    /** Held while {@link #putLast} has an address in two places, or in none that others know. */
+    /** Keeps refreshes and deletions from seeing the intermediate states of {@link #putLast}. */
     private static final Object PLACES = new Object();
 
     private static final int ERROR_FIXED_BYTES = 4 + NetlinkMessage.HEADER_BYTES;
@@ -50,7 +50,7 @@ public final class Netlink implements AutoCloseable {
         this.socket = socket;
     }
 
-    /** Opens it for the network namespace of the calling thread. */
+    /** Opens a client in the calling thread's network namespace. */
     public static Netlink open() throws IOException {
         return new Netlink(NetlinkSocket.open(NetlinkSocket.NO_GROUPS, BUFFER_BYTES, WAIT));
     }
@@ -64,8 +64,8 @@ public final class Netlink implements AutoCloseable {
     }
 
     /**
-     * Of the main table those that lead to these addresses, whatever their number is altogether,
-     * and one for each router.
+     * Returns the main table's routes to these addresses and one route for each gateway, however
+     * large the table is.
      */
     public NetlinkAnswer<List<Route>> routes(Collection<InetAddress> about) {
         return list(RouteMessage.list(), () -> new RouteFilter(about)::picked);
@@ -75,7 +75,7 @@ public final class Netlink implements AutoCloseable {
         return list(RouteMessage.list(), () -> StaticRoute::decode);
     }
 
-    /** Adds an address; one that is there already keeps the lifetime it has. */
+    /** Adds an address; an existing one keeps its lifetime. */
     public AddressChange add(InterfaceAddress address) {
         return switch (change(AddressMessage.add(address))) {
             case NetlinkAnswer.Told<?> _ -> new AddressChange.Made();
@@ -88,16 +88,16 @@ public final class Netlink implements AutoCloseable {
     }
 
     /**
-     * Lets the lifetime of an address begin anew. An address that has gone stays away, even when
-     * this process was stopped right before the call: the kernel decides it.
+     * Restarts the lifetime of an address. The kernel ensures that an expired address is not added
+     * again, even if this process stalled just before the call.
      *
-     * <p>The prefix must be the one that the address has.
+     * <p>The prefix length must match that of the existing address.
      */
     public AddressChange refresh(InterfaceAddress address) {
         synchronized (PLACES) {
             return switch (change(AddressMessage.refresh(address))) {
                 case NetlinkAnswer.Told<?> _ -> new AddressChange.Made();
-                // The kernel's word for an address that has gone is not always the same one.
+                // The errno for a missing address varies.
                 case NetlinkAnswer.Refused<?>(int errno, String reason) ->
                         absent(address)
                                 ? new AddressChange.NotThere()
@@ -109,11 +109,11 @@ public final class Netlink implements AutoCloseable {
     }
 
     /**
-     * To be asked before an address that is there gets an end. An IPv6 address without one shares
-     * the route to its network with the other addresses of this host, and the kernel would give
-     * that route the same end: nobody there could be reached any more.
+     * Detaches an address from its prefix route; call this before giving an existing address a
+     * finite lifetime. A permanent IPv6 address shares that route with the host's other addresses.
+     * The kernel would let the route expire with the address, making the subnet unreachable.
      *
-     * @return the address as it is to be refreshed from now on
+     * @return the address to use for subsequent refreshes
      */
     public InterfaceAddress apartFromNetwork(InterfaceAddress address) {
         if (!address.permanent() || !address.hasNetworkRoute()) {
@@ -123,8 +123,8 @@ public final class Netlink implements AutoCloseable {
                 addresses() instanceof NetlinkAnswer.Told<List<InterfaceAddress>>(var all)
                         && all.stream().anyMatch(address::sharesNetwork);
         InterfaceAddress apart = address.withoutNetworkRoute().withLifetime(Lifetime.FOREVER);
-        // Where no other address needs the route the kernel removes it now; the next refresh makes
-        // one that ends with this address.
+        // If no other address needs the route, the kernel removes it now, and the next refresh
+        // creates one that expires with this address.
         return refresh(apart) instanceof AddressChange.Made && shares ? apart : address;
     }
 
@@ -151,9 +151,8 @@ public final class Netlink implements AutoCloseable {
     }
 
     /**
-     * Puts an IPv4 address behind all others of its interface. The host has it all the time: while
-     * it is taken away and added again, a stand-in has its place. An address that has gone before
-     * stays away.
+     * Moves an IPv4 address to the end of its interface's list. A placeholder keeps it reachable
+     * while it is removed and added again. An address that has already expired is not restored.
      */
     public AddressChange putLast(InterfaceAddress address) {
         synchronized (PLACES) {
@@ -174,17 +173,17 @@ public final class Netlink implements AutoCloseable {
     }
 
     /**
-     * Has other addresses of the interface stay when one of their network goes, by us or because
-     * its lifetime ends. Otherwise the kernel removes those that came after it along with it.
+     * Sets promote_secondaries, so that the removal or expiry of a primary address does not remove
+     * the secondary addresses of its subnet.
      */
     public Outcome keepOtherAddresses(int index) {
         return outcome(
                 "set promote_secondaries", change(InterfaceMessage.keepOtherAddresses(index)));
     }
 
-    /** An interface that is down holds its IPv4 addresses and reaches nobody. */
+    /** Sets an interface up; while it is down, its IPv4 addresses exist but are unreachable. */
     public Outcome bringUp(int index) {
-        return outcome("set an interface up", change(InterfaceMessage.bringUp(index)));
+        return outcome("bring the interface up", change(InterfaceMessage.bringUp(index)));
     }
 
     private static Outcome outcome(String what, NetlinkAnswer<?> answer) {
@@ -198,19 +197,21 @@ public final class Netlink implements AutoCloseable {
     private static String fix(int errno) {
         return switch (errno) {
             case EPERM -> "; start heartbeat as root, or with the capability CAP_NET_ADMIN";
-            case ENODEV -> "; no such interface here any more, see \"ip link\"";
+            case ENODEV -> "; the interface no longer exists, see \"ip link\"";
             default -> "";
         };
     }
 
-    // --- questions and answers ------------------------------------------------------------------
+    // --- requests and replies -------------------------------------------------------------------
 
     NetlinkAnswer<?> change(NetlinkMessage request) {
         return ask(request.with(NetlinkMessage.ACKNOWLEDGE, 0), _ -> Optional.empty()).answer();
     }
 
     /**
-     * @param decoder a new one for each time that the list is read
+     * Requests a dump, and repeats it if it was interrupted.
+     *
+     * @param decoder supplies a new decoder for each attempt
      */
     private <T> NetlinkAnswer<List<T>> list(
             NetlinkMessage request, Supplier<Function<NetlinkMessage, Optional<T>>> decoder) {
@@ -220,11 +221,13 @@ public final class Netlink implements AutoCloseable {
                 return read.answer();
             }
         }
-        return new NetlinkAnswer.Refused<>(0, "the list changed each time while it was read");
+        return new NetlinkAnswer.Refused<>(0, "every netlink dump was interrupted by a change");
     }
 
     /**
-     * @param interrupted something may be missing
+     * The result of one request.
+     *
+     * @param interrupted whether the dump may be incomplete
      */
     private record Read<T>(NetlinkAnswer<List<T>> answer, boolean interrupted) {
         static <T> Read<T> refused(int errno, String reason) {
@@ -242,7 +245,7 @@ public final class Netlink implements AutoCloseable {
                 List<NetlinkMessage> messages = socket.receive();
                 waits += messages.isEmpty() ? 1 : 0;
                 for (NetlinkMessage message : messages) {
-                    // An answer to an earlier request that was given up.
+                    // A late reply to an abandoned request.
                     if (message.sequence() != sequence) {
                         continue;
                     }
@@ -257,13 +260,13 @@ public final class Netlink implements AutoCloseable {
                     }
                 }
             }
-            return Read.refused(0, "the kernel did not answer in " + WAITS_MAX + " s");
+            return Read.refused(0, "netlink request timed out after " + WAITS_MAX + " s");
         } catch (NativeCallException e) {
             return Read.refused(e.errno(), e.getMessage());
         }
     }
 
-    /** Both the end of a list and the answer to a change begin with a negative error number. */
+    /** Both NLMSG_DONE and an acknowledgement begin with a negated errno. */
     private static <T> NetlinkAnswer<List<T>> verdict(NetlinkMessage last, List<T> entries) {
         int errno = -last.fixed(Integer.BYTES).getInt();
         if (errno == 0) {
@@ -274,7 +277,7 @@ public final class Netlink implements AutoCloseable {
         return new NetlinkAnswer.Refused<>(errno, text);
     }
 
-    /** What a newer kernel says besides; it stands behind the request, or the head of it. */
+    /** Returns the extended ACK text of newer kernels, which follows the request or its header. */
     static String words(NetlinkMessage error) {
         if ((error.flags() & NetlinkMessage.HAS_TEXTS) == 0) {
             return "";

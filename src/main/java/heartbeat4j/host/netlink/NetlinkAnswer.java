@@ -5,18 +5,18 @@ import java.util.function.Function;
 
 /** The result of a netlink query. */
 public sealed interface NetlinkAnswer<T> {
-    /** It told this. */
+    /** The query succeeded. */
     record Told<T>(T value) implements NetlinkAnswer<T> {}
 
     /**
-     * It refused, or could not be asked.
+     * The kernel rejected the query, or it could not be sent.
      *
-     * @param errno the system's number for it, 0 where there is none
-     * @param reason ready for the log
+     * @param errno the error number; 0 if there is none
+     * @param reason the cause, for the log
      */
     record Refused<T>(int errno, String reason) implements NetlinkAnswer<T> {}
 
-    /** The same refusal, or what becomes of the value. */
+    /** Transforms the value; a failure passes through unchanged. */
     default <U> NetlinkAnswer<U> map(Function<T, U> change) {
         return switch (this) {
             case Told<T>(T value) -> new Told<>(change.apply(value));
@@ -24,7 +24,7 @@ public sealed interface NetlinkAnswer<T> {
         };
     }
 
-    /** For those who can do nothing without it. */
+    /** Returns the value, or throws the failure. */
     default T orThrow() throws IOException {
         return switch (this) {
             case Told<T>(T value) -> value;

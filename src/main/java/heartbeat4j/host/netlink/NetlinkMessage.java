@@ -28,10 +28,10 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
     static final int EXCLUSIVE = 0x200;
     static final int CREATE = 0x400;
 
-    /** In an answer: the list changed while it was read, so something may be missing. */
+    /** In a reply: the list changed during the dump, which may be incomplete. */
     static final int DUMP_INTERRUPTED = 0x10;
 
-    /** In an error: only the head of the request is repeated, and texts follow. */
+    /** In an error: only the header of the request is echoed. */
     static final int CAPPED = 0x100;
 
     static final int HAS_TEXTS = 0x200;
@@ -40,9 +40,7 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
     private static final int NESTED = 0x8000;
     private static final int ATTRIBUTE_TYPE = 0x3fff;
 
-    /**
-     * What one datagram holds. The kernel sends whole messages; a rest that is none is left out.
-     */
+    /** Splits a datagram into messages, ignoring an incomplete remainder. */
     static List<NetlinkMessage> split(byte[] datagram) {
         List<NetlinkMessage> messages = new ArrayList<>();
         ByteBuffer rest = wrap(datagram);
@@ -63,7 +61,7 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
         return messages;
     }
 
-    /** As it is sent; the kernel fills in who sent it. */
+    /** Encodes the message; the kernel fills in the sender's port ID. */
     byte[] encoded() {
         byte[] bytes = new byte[HEADER_BYTES + body.length];
         ByteBuffer buffer = wrap(bytes);
@@ -76,7 +74,7 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
         return new NetlinkMessage(type, flags | moreFlags, number, body);
     }
 
-    /** The structure before the attributes; empty space where the kernel sent less. */
+    /** Returns the fixed structure before the attributes, zero-padded if the kernel sent less. */
     ByteBuffer fixed(int bytes) {
         byte[] part = new byte[bytes];
         System.arraycopy(body, 0, part, 0, Math.min(bytes, body.length));
@@ -87,7 +85,7 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
         return attributes(body, fixedBytes);
     }
 
-    /** By type; the last of several with the same one. */
+    /** Returns the attributes by type; the last of a repeated type wins. */
     static Map<Integer, byte[]> attributes(byte[] bytes, int from) {
         Map<Integer, byte[]> found = new TreeMap<>();
         read(bytes, from, found::put);
@@ -137,7 +135,7 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
         return Integer.toUnsignedLong(wrap(value).getInt());
     }
 
-    /** Without the zero at its end. */
+    /** Decodes a NUL-terminated string. */
     static String text(byte[] value) {
         int end = 0;
         while (end < value.length && value[end] != 0) {
@@ -146,9 +144,9 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
         return new String(value, 0, end, StandardCharsets.UTF_8);
     }
 
-    /** Puts a message's body together. */
+    /** Builds the body of a message. */
     static final class Body {
-        /** No request of ours is near it. */
+        /** Far more than any request needs. */
         private static final int BYTES_MAX = 512;
 
         private final ByteBuffer buffer = wrap(new byte[BYTES_MAX]);

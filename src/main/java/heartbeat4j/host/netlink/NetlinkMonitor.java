@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Reports interface and address changes from netlink, on its own thread. Whatever the consumer is
- * too slow for becomes one {@link NetworkEvent.LookAgain}.
+ * Reports interface and address changes from netlink, on its own thread. Events that are lost
+ * because the consumer is too slow are replaced by one {@link NetworkEvent.LookAgain}.
  */
 public final class NetlinkMonitor implements AutoCloseable {
     private static final int GROUPS =
@@ -21,13 +21,13 @@ public final class NetlinkMonitor implements AutoCloseable {
                     | NetlinkSocket.GROUP_IPV4_ADDRESSES
                     | NetlinkSocket.GROUP_IPV6_ADDRESSES;
 
-    /** Room for some thousand changes that the consumer has not yet taken. */
+    /** Holds a few thousand unread events. */
     private static final int BUFFER_BYTES = 1 << 21;
 
-    /** So long {@link #close} may wait for a reader that hears nothing. */
+    /** The receive timeout, which bounds how long {@link #close} waits for an idle reader. */
     private static final Duration WAIT = Duration.ofMillis(200);
 
-    /** The pause after the kernel refused to be asked. */
+    /** The pause after a failure. */
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final Consumer<NetworkEvent> consumer;
@@ -52,9 +52,9 @@ public final class NetlinkMonitor implements AutoCloseable {
     }
 
     /**
-     * Starts one for the network namespace of the calling thread.
+     * Starts a monitor in the calling thread's network namespace.
      *
-     * @param consumer is called on the monitor's thread
+     * @param consumer called on the monitor's thread
      */
     public static NetlinkMonitor start(Consumer<NetworkEvent> consumer) throws IOException {
         return start(consumer, BUFFER_BYTES);
@@ -68,7 +68,7 @@ public final class NetlinkMonitor implements AutoCloseable {
     }
 
     private void run() {
-        Optional<String> look = Optional.of("the network is watched from now on");
+        Optional<String> look = Optional.of("network monitoring started");
         try (netlink) {
             while (!closed) {
                 look = hear(look);
@@ -79,10 +79,11 @@ public final class NetlinkMonitor implements AutoCloseable {
     }
 
     /**
-     * Whatever goes wrong: a monitor that ended would never tell that an address has gone.
+     * Handles one batch of events and survives runtime exceptions, because a terminated monitor
+     * would never report a lost address.
      *
-     * @param look why everything is to be looked at first, if it is
-     * @return the same for the next time
+     * @param look the reason to read the full state first, if there is one
+     * @return that reason for the next call
      */
     private Optional<String> hear(Optional<String> look) {
         try {
@@ -91,7 +92,7 @@ public final class NetlinkMonitor implements AutoCloseable {
             return Optional.empty();
         } catch (RuntimeException e) {
             pause();
-            return Optional.of("a change of the network could not be handled: " + e);
+            return Optional.of("cannot handle a network event: " + e);
         }
     }
 
@@ -103,21 +104,21 @@ public final class NetlinkMonitor implements AutoCloseable {
         } catch (NativeCallException e) {
             String reason =
                     e.errno() == ENOBUFS
-                            ? "the network changed faster than the changes were handled"
-                            : "changes of the network cannot be read: " + e.getMessage();
+                            ? "network events were lost: the netlink buffer overflowed"
+                            : "cannot read network events: " + e.getMessage();
             reopen();
             lookAgain(reason);
         }
     }
 
-    /** What waits in the old socket may be older than the look that follows. */
+    /** Discards queued events, which may be older than the snapshot that follows. */
     private void reopen() {
         try {
             NetlinkSocket fresh = NetlinkSocket.open(GROUPS, bufferBytes, WAIT);
             socket.close();
             socket = fresh;
         } catch (NativeCallException _) {
-            // The old one goes on, and what was lost before the look is in the look.
+            // The old socket stays in use; the snapshot covers the events lost before it.
             pause();
         }
     }
@@ -142,7 +143,7 @@ public final class NetlinkMonitor implements AutoCloseable {
         }
     }
 
-    /** Returns when the consumer is not called any more. */
+    /** Returns after the last call of the consumer. */
     @Override
     public void close() {
         closed = true;

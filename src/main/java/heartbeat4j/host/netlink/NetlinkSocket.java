@@ -50,9 +50,11 @@ final class NetlinkSocket implements AutoCloseable {
     }
 
     /**
-     * @param groups what to hear of without asking
-     * @param bufferBytes of the kernel's queue for it; what is beyond is lost, and told
-     * @param limit how long {@link #receive} waits
+     * Opens an rtnetlink socket.
+     *
+     * @param groups the multicast groups to subscribe to
+     * @param bufferBytes the receive buffer size; an overflow drops messages and reports ENOBUFS
+     * @param limit the timeout of {@link #receive}
      */
     static NetlinkSocket open(int groups, int bufferBytes, Duration limit)
             throws NativeCallException {
@@ -60,7 +62,9 @@ final class NetlinkSocket implements AutoCloseable {
     }
 
     /**
-     * @param protocol the part of the kernel that answers
+     * Opens a socket for any netlink protocol.
+     *
+     * @param protocol the kernel subsystem
      */
     static NetlinkSocket open(int protocol, int groups, int bufferBytes, Duration limit)
             throws NativeCallException {
@@ -83,10 +87,9 @@ final class NetlinkSocket implements AutoCloseable {
     }
 
     /**
-     * For what makes its words better. A kernel that is older than the option says less, and does
-     * all the same.
+     * Sets an option that improves error messages. Older kernels work without it.
      *
-     * @return false when the kernel does not know it
+     * @return false if the kernel does not support the option
      */
     static boolean ask(NativeSocket socket, int option, MemorySegment on) {
         try {
@@ -100,7 +103,7 @@ final class NetlinkSocket implements AutoCloseable {
     private static void makeRoom(NativeSocket socket, MemorySegment size)
             throws NativeCallException {
         try {
-            // Beyond the machine's limit for all programs, which root need not keep to.
+            // With CAP_NET_ADMIN the size may exceed net.core.rmem_max.
             socket.set(NativeSocket.SOL_SOCKET, SO_RCVBUFFORCE, size);
         } catch (NativeCallException e) {
             if (e.errno() != NativeCallException.EPERM) {
@@ -119,10 +122,10 @@ final class NetlinkSocket implements AutoCloseable {
         return socket.await(Duration.ZERO);
     }
 
-    /** What comes next; nothing when nothing came in time. */
+    /** Returns the messages of the next datagram; none on timeout. */
     List<NetlinkMessage> receive() throws NativeCallException {
         OptionalInt length = socket.receive(buffer, sender);
-        // Other programs can write to this socket too.
+        // Other processes can send to this socket too; accept only the kernel's messages.
         if (length.isEmpty() || sender.get(JAVA_INT, SENDER_AT) != 0) {
             return List.of();
         }

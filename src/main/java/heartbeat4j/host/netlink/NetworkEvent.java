@@ -6,7 +6,7 @@ import java.util.List;
 public sealed interface NetworkEvent {
     record AddressAdded(InterfaceAddress address) implements NetworkEvent {}
 
-    /** Another state or another kind of lifetime; a refresh alone is no event. */
+    /** The state or the kind of lifetime changed; a refresh alone causes no event. */
     record AddressChanged(InterfaceAddress before, InterfaceAddress after)
             implements NetworkEvent {}
 
@@ -14,27 +14,24 @@ public sealed interface NetworkEvent {
 
     record InterfaceAdded(InterfaceState state) implements NetworkEvent {}
 
-    /** It carries packets now. */
+    /** The interface is up and has a carrier. */
     record InterfaceUp(InterfaceState state) implements NetworkEvent {}
 
-    /**
-     * It no longer does: an administrator set it down, or its cable was pulled; or the other one of
-     * the two is so as well now, or no longer.
-     */
+    /** The interface lost its carrier, or its administrative state changed while it has none. */
     record InterfaceDown(InterfaceState state) implements NetworkEvent {}
 
-    /** Its main name is another one, or one of its other names. */
+    /** The primary name or an alternative name changed. */
     record InterfaceRenamed(InterfaceState before, InterfaceState after) implements NetworkEvent {}
 
-    /** It has another hardware address: neighbours must be told. */
+    /** The MAC address changed, so the interface's addresses must be announced again. */
     record MacChanged(InterfaceState before, InterfaceState after) implements NetworkEvent {}
 
     record InterfaceRemoved(InterfaceState state) implements NetworkEvent {}
 
     /**
-     * Everything as it is now. The first event, and the one after events were lost.
+     * The full current state, sent first and again after events were lost.
      *
-     * @param reason ready for the log
+     * @param reason the cause, for the log
      */
     record LookAgain(
             String reason, List<InterfaceState> interfaces, List<InterfaceAddress> addresses)

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /**
  * Tracks interfaces and addresses, and derives change events from netlink messages, which only
- * carry the current state. As large as what the kernel has.
+ * carry the current state. Its size is bounded by the kernel's tables.
  */
 final class NetworkStateTracker {
     private final Map<Integer, InterfaceState> interfaces = new TreeMap<>();
@@ -61,7 +61,7 @@ final class NetworkStateTracker {
                 : List.of(new NetworkEvent.AddressRemoved(known));
     }
 
-    /** An address with two networks is one address: it goes with the last of them. */
+    /** An address with several prefix lengths counts as one, and is removed with the last. */
     private boolean hasOtherwise(InterfaceAddress address) {
         return addresses.values().stream()
                 .anyMatch(
@@ -98,7 +98,7 @@ final class NetworkStateTracker {
     private List<NetworkEvent> gone(InterfaceState state) {
         Optional<InterfaceState> before = Optional.ofNullable(interfaces.remove(state.index()));
         List<NetworkEvent> events = new ArrayList<>();
-        // The kernel has told of each before; where it did not, they are gone all the same.
+        // The kernel normally reports each removal first; any remaining address is gone too.
         addresses
                 .values()
                 .removeIf(

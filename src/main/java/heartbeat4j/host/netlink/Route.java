@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * A route of the main table to a network behind an interface; prefix 0 is the default route.
+ * A route in the main table; prefix 0 is the default route.
  *
- * @param gateway the router that it leads through; absent for several ones too
- * @param direct the hosts of that network are neighbours at the interface
- * @param secondsLeft after which the kernel removes it by itself; absent for one that stays
+ * @param gateway the next hop; empty if there is none or the route is multipath
+ * @param direct whether the destination is on-link
+ * @param secondsLeft the time until the route expires; empty for a permanent one
  */
 public record Route(
         InetAddress destination,

@@ -30,7 +30,7 @@ public final class RouteBackups implements AutoCloseable {
     /** When it overflows, the routing tables are read again. */
     private static final int BUFFER_BYTES = 1 << 20;
 
-    /** The thread ends at most so long after {@link #close}. */
+    /** The thread exits within this time after {@link #close}. */
     private static final Duration WAIT = Duration.ofSeconds(5);
 
     /** A gateway is accepted only once the route to its subnet exists. */

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Selects the routes to a few addresses, and one route for each gateway. A machine may have the
- * routes of the whole internet: what is not picked costs no more than a look at its bytes.
+ * Selects the routes to a few addresses, and one route for each gateway. A host may hold a full
+ * Internet table, so the other routes are skipped without being decoded.
  */
 final class RouteFilter {
-    /** No interface has so many routers; those beyond are left out. */
+    /** More gateways than a host has; further ones are ignored. */
     private static final int ROUTERS_MAX = 1000;
 
     private final List<byte[]> about;

@@ -38,7 +38,7 @@ final class RouteMessage {
                 .message(GET, NetlinkMessage.DUMP);
     }
 
-    /** Of the main table, to other hosts. */
+    /** Returns whether the message is a unicast route in the main table. */
     static boolean isMain(NetlinkMessage message) {
         byte[] body = message.body();
         return body.length >= FIXED_BYTES
@@ -49,10 +49,10 @@ final class RouteMessage {
     }
 
     /**
-     * What decides whether a route is of interest, without a copy of anything.
+     * The fields needed to filter a route, as views into the message.
      *
      * @param destination empty for the default route
-     * @param gateway empty where there is none, or several
+     * @param gateway empty if there is none or the route is multipath
      */
     record Glance(
             int addressBytes, int prefix, int index, ByteBuffer destination, ByteBuffer gateway) {}
@@ -80,7 +80,10 @@ final class RouteMessage {
         return new Glance(bytes, prefix, index, destination, gateway);
     }
 
-    /** Empty for what leads to no interface, or {@linkplain #isMain is not of interest}. */
+    /**
+     * Returns empty for a route without an interface or outside {@linkplain #isMain the main
+     * table}.
+     */
     static Optional<Route> decode(NetlinkMessage message) {
         Map<Integer, byte[]> attributes = message.attributes(FIXED_BYTES);
         int index = index(attributes);
@@ -95,7 +98,7 @@ final class RouteMessage {
         byte[] destination = attributes.getOrDefault(DESTINATION, everything);
         Optional<InetAddress> gateway =
                 Optional.ofNullable(attributes.get(GATEWAY)).map(AddressMessage::ip);
-        // The scope says it, but IPv6 has none.
+        // IPv6 routes have no scope that shows whether they are on-link.
         boolean direct =
                 family == AF_INET
                         ? scope == LINK_SCOPE
@@ -118,14 +121,14 @@ final class RouteMessage {
         return ticks == 0 ? OptionalInt.empty() : OptionalInt.of(ticks / TICKS_A_SECOND);
     }
 
-    /** Of several ways to one network the first; 0 for none. */
+    /** Returns the interface index, for a multipath route that of the first hop; 0 for none. */
     private static int index(Map<Integer, byte[]> attributes) {
         byte[] one = attributes.get(INTERFACE);
         if (one != null) {
             return (int) NetlinkMessage.unsigned(one);
         }
         byte[] several = attributes.getOrDefault(SEVERAL_WAYS, new byte[0]);
-        // Length and flags of a way come before its interface.
+        // In struct rtnexthop, length and flags precede the interface index.
         return several.length < 2 * Integer.BYTES
                 ? 0
                 : NetlinkMessage.wrap(several).getInt(Integer.BYTES);

@@ -82,7 +82,9 @@ final class StaticRoute {
         return Optional.ofNullable(attributes.get(RTA_GATEWAY)).map(AddressMessage::ip);
     }
 
-    /** It is the subnet route of that address, or a default route through that subnet. */
+    /**
+     * Returns whether this is the address's subnet route, or a default route through that subnet.
+     */
     boolean serves(InterfaceAddress address) {
         Key key = key();
         Route subnet = new Route(address.address(), address.prefix(), address.index());

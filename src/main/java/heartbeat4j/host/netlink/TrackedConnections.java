@@ -40,14 +40,14 @@ public final class TrackedConnections {
     private TrackedConnections() {}
 
     /**
-     * Forgets all with this mark. Their next packet begins a new one, or is refused; so a client
-     * learns at once that its server has gone.
+     * Deletes all entries with this mark. The next packet of such a connection starts a new one or
+     * is rejected, so the client notices at once that its server is gone.
      */
     public static Outcome forget(int mark) {
         return forget(mark, -1);
     }
 
-    /** As {@link #forget(int)}, with all marks that are alike in the bits of the mask. */
+    /** Like {@link #forget(int)}, for all marks that match in the bits of the mask. */
     public static Outcome forget(int mark, int mask) {
         try (NetlinkSocket socket = open()) {
             socket.send(
@@ -56,21 +56,22 @@ public final class TrackedConnections {
             List<NetlinkMessage> answer = socket.receive();
             if (answer.isEmpty()) {
                 return new Outcome.Failed(
-                        "the kernel did not answer in " + WAIT.toSeconds() + " s");
+                        "netlink request timed out after " + WAIT.toSeconds() + " s");
             }
             int errno = -answer.getFirst().fixed(Integer.BYTES).getInt();
             return errno == 0
                     ? new Outcome.Done()
-                    : new Outcome.Failed("cannot forget: " + NativeCalls.errorText(errno));
+                    : new Outcome.Failed(
+                            "cannot delete conntrack entries: " + NativeCalls.errorText(errno));
         } catch (IOException e) {
-            return new Outcome.Failed("cannot forget connections: " + e.getMessage());
+            return new Outcome.Failed("cannot delete conntrack entries: " + e.getMessage());
         }
     }
 
     /**
-     * How many are open now, by their marks; those that end are none any more.
+     * Counts the open connections by mark, excluding those that are closing.
      *
-     * @param mark only such ones, in the bits of the mask
+     * @param mark selects the connections whose mark matches in the bits of the mask
      */
     public static Map<Integer, Integer> count(int mark, int mask) throws IOException {
         Map<Integer, Integer> open = new HashMap<>();
@@ -144,7 +145,7 @@ public final class TrackedConnections {
                 List<NetlinkMessage> messages = socket.receive();
                 if (messages.isEmpty()) {
                     throw new IOException(
-                            "the kernel did not answer in " + WAIT.toSeconds() + " s");
+                            "netlink request timed out after " + WAIT.toSeconds() + " s");
                 }
                 for (NetlinkMessage message : messages) {
                     if (message.type() == NetlinkMessage.ERROR) {
@@ -160,7 +161,7 @@ public final class TrackedConnections {
         }
     }
 
-    /** Of TCP alone: from its first FIN on. */
+    /** Returns whether a TCP connection is closing, from its first FIN on. */
     private static boolean ends(Map<Integer, byte[]> attributes) {
         byte[] protocol = attributes.getOrDefault(PROTOCOL, new byte[0]);
         byte[] tcp = NetlinkMessage.attributes(protocol, 0).getOrDefault(TCP, new byte[0]);
@@ -173,7 +174,7 @@ public final class TrackedConnections {
                 NetlinkSocket.NETLINK_NETFILTER, NetlinkSocket.NO_GROUPS, BUFFER_BYTES, WAIT);
     }
 
-    /** For both families; numbers are in network order here. */
+    /** Builds a request for both address families; conntrack uses network byte order. */
     static NetlinkMessage request(int type, int mark, int mask) {
         return new NetlinkMessage.Body()
                 .bytes(0, 0, 0, 0)

@@ -25,27 +25,27 @@ public record ArpPacket(
     private static final MacAddress NOBODY = new MacAddress(0);
     private static final InetAddress UNSPECIFIED = AddressMessage.ip(new byte[IPV4_BYTES]);
 
-    /** "Who has it?", asked so that no neighbour learns anything from the question. */
+    /** Builds an ARP probe, which has no sender address and so updates no neighbour cache. */
     public static ArpPacket probe(MacAddress own, InetAddress address) {
         return new ArpPacket(REQUEST, own, UNSPECIFIED, NOBODY, address);
     }
 
-    /** "Who has it?", asked by somebody with an address. */
+    /** Builds an ordinary ARP request. */
     public static ArpPacket request(MacAddress own, InetAddress from, InetAddress address) {
         return new ArpPacket(REQUEST, own, from, NOBODY, address);
     }
 
-    /** "I have it", as a question: RFC 5227's form, which nearly every host heeds. */
+    /** Builds a gratuitous ARP request as in RFC 5227, which nearly every host accepts. */
     public static ArpPacket announcement(MacAddress own, InetAddress address) {
         return new ArpPacket(REQUEST, own, address, MacAddress.BROADCAST, address);
     }
 
-    /** "I have it", as an answer that nobody asked for: some routers heed only this form. */
+    /** Builds a gratuitous ARP reply; some routers accept only this form. */
     public static ArpPacket unaskedReply(MacAddress own, InetAddress address) {
         return new ArpPacket(REPLY, own, address, own, address);
     }
 
-    /** Whether it asks for an address as a host does that is about to use it. */
+    /** Returns whether this is an ARP probe from a host that is about to use the address. */
     public boolean probesFor(InetAddress address) {
         return operation == REQUEST
                 && senderAddress.equals(UNSPECIFIED)
@@ -60,7 +60,7 @@ public record ArpPacket(
         return buffer.put(targetMac.bytes()).put(targetAddress.getAddress()).array();
     }
 
-    /** Empty for what is none; bytes after it are the padding of a short frame. */
+    /** Returns empty unless the bytes are an ARP packet; trailing padding is ignored. */
     public static Optional<ArpPacket> decode(byte[] bytes) {
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         if (bytes.length < BYTES

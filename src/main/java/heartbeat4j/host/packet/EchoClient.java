@@ -17,7 +17,7 @@ public final class EchoClient {
 
     public static void main(String[] address) throws IOException {
         InetAddress asked = InetAddress.getByName(address[0]);
-        // All requests are alike, so that an answer which comes late is still one.
+        // All requests are identical, so that a late reply still matches.
         EchoRequest request = EchoRequest.of(false, ProcessHandle.current().pid(), 0);
         try (IcmpSocket socket = IcmpSocket.open(false)) {
             for (long next = System.nanoTime(); ; next += INTERVAL.toNanos()) {
@@ -37,7 +37,7 @@ public final class EchoClient {
         try {
             socket.send(asked, request.message());
         } catch (IOException _) {
-            // "No route to host", while nobody has the address: the next request will tell more.
+            // "No route to host" is expected while no node has the address.
         }
     }
 

@@ -4,9 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** One ICMP echo request, which also recognises its reply. */
-@SuppressWarnings("ArrayRecordComponent")
-public // never compared
-record EchoRequest(boolean v6, byte[] message) {
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record EchoRequest(boolean v6, byte[] message) {
     private static final int TYPE = 8;
     private static final int TYPE_V6 = 128;
     private static final int REPLY = 0;
@@ -18,14 +17,14 @@ record EchoRequest(boolean v6, byte[] message) {
     /**
      * Builds an echo request.
      *
-     * @param nonce what no other program of this host asks with
+     * @param nonce distinguishes it from the requests of other programs on this host
      */
     public static EchoRequest of(boolean v6, long nonce, int number) {
         ByteBuffer message = ByteBuffer.allocate(BYTES);
         message.put((byte) (v6 ? TYPE_V6 : TYPE)).put((byte) 0).putShort((short) 0);
         message.putShort((short) nonce).putShort((short) number).putLong(nonce);
         if (!v6) {
-            // Over IPv6 the kernel does it, which knows the addresses that count too.
+            // For IPv6 the kernel computes the checksum, which includes the addresses.
             message.putShort(CHECKSUM_AT, InternetChecksum.of(message.array()));
         }
         return new EchoRequest(v6, message.array());

@@ -32,8 +32,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A packet socket for ARP or IPv6 neighbour discovery on one interface. Hears what others send
- * only. Belongs to one thread; needs CAP_NET_RAW.
+ * A packet socket for ARP or IPv6 neighbour discovery on one interface. It receives only incoming
+ * packets. Not thread-safe; needs CAP_NET_RAW.
  */
 public final class FrameSocket implements AutoCloseable {
     private static final int AF_PACKET = 17;
@@ -43,13 +43,13 @@ public final class FrameSocket implements AutoCloseable {
     private static final int MAC_LENGTH_AT = 11;
     private static final int MAC_AT = 12;
 
-    /** Neighbours' packets are far shorter; of a longer one the rest is cut off. */
+    /** Far more than ARP and NDP need; longer packets are truncated. */
     private static final int RECEIVE_BYTES = 2048;
 
-    /** So many wait to be closed; whoever brings one more closes it himself. */
+    /** When this many sockets are queued for closing, the caller closes its socket itself. */
     private static final int CLOSING_MAX = 32;
 
-    /** The kernel takes some 10 ms to close one, for which no address is to wait. */
+    /** Closing a packet socket takes about 10 ms, which must not delay a takeover. */
     private static final Executor CLOSER =
             new ThreadPoolExecutor(
                     0,
@@ -62,7 +62,7 @@ public final class FrameSocket implements AutoCloseable {
 
     private static final int ICMP_V6 = 58;
 
-    /** Passes neighbour messages of IPv6, so that all other traffic is not even looked at. */
+    /** A BPF program that passes only neighbour solicitations and advertisements. */
     private static final int[][] NEIGHBOUR_MESSAGES = {
         {LOAD_BYTE, 0, 0, 6},
         {JUMP_EQUAL, 0, 4, ICMP_V6},
@@ -83,17 +83,16 @@ public final class FrameSocket implements AutoCloseable {
     private final int index;
     private final int protocol;
 
-    /** The kernel asks the switches for as long as it is open. */
+    /** Keeps the multicast memberships alive while it is open. */
     private Optional<DatagramChannel> member = Optional.empty();
 
     /**
      * A packet without its Ethernet header.
      *
-     * @param from the hardware address in that header
+     * @param from the source MAC address of that header
      */
-    @SuppressWarnings("ArrayRecordComponent")
-    public // never compared
-    record Frame(MacAddress from, byte[] packet) {}
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Frame(MacAddress from, byte[] packet) {}
 
     private FrameSocket(NativeSocket socket, int index, int protocol) {
         this.socket = socket;
@@ -127,7 +126,7 @@ public final class FrameSocket implements AutoCloseable {
     /**
      * Tests whether this process may open a packet socket.
      *
-     * @throws IOException with cause and fix, where this process may not open one
+     * @throws IOException with cause and remedy if it may not
      */
     public static void mayOpen() throws IOException {
         try {
@@ -145,7 +144,7 @@ public final class FrameSocket implements AutoCloseable {
                     case NativeCallException.ENODEV -> "; see \"ip link\"";
                     default -> "";
                 };
-        return "cannot speak to the neighbours on " + on + ": " + e.getMessage() + fix;
+        return "cannot open a packet socket on " + on + ": " + e.getMessage() + fix;
     }
 
     private void listen() throws NativeCallException {
@@ -168,8 +167,8 @@ public final class FrameSocket implements AutoCloseable {
     }
 
     /**
-     * Hears what is sent to that group of IPv6 hosts on switches too that pass it only to those who
-     * have asked for it. This socket alone asks nobody: it takes what comes.
+     * Joins an IPv6 multicast group, so that switches with MLD snooping forward its traffic. A
+     * packet socket alone sends no membership reports.
      */
     public void join(InetAddress group) {
         try {
@@ -178,18 +177,18 @@ public final class FrameSocket implements AutoCloseable {
             }
             member.get().join(group, NetworkInterface.getByIndex(index));
         } catch (IOException _) {
-            // Most switches pass it to everybody.
+            // Most switches flood the traffic anyway.
         }
     }
 
-    /** Never waits: where there is no room the packet is refused. */
+    /** Sends without blocking; fails if the buffer is full. */
     public void send(MacAddress to, byte[] packet) throws IOException {
         try (Arena local = Arena.ofConfined()) {
             socket.send(packet, NativeSocket.DO_NOT_WAIT, address(local, to));
         }
     }
 
-    /** Waits for the next packet; empty when none came in time. */
+    /** Waits for the next packet; returns empty on timeout. */
     public Optional<Frame> receive(Duration limit) throws IOException {
         if (!socket.await(limit.isNegative() ? Duration.ZERO : limit)) {
             return Optional.empty();
@@ -210,7 +209,7 @@ public final class FrameSocket implements AutoCloseable {
                 member.get().close();
             }
         } catch (IOException _) {
-            // It is closed all the same.
+            // The channel is closed even on failure.
         }
         CLOSER.execute(
                 () -> {

@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * A raw socket for ICMP echo over IPv4 or IPv6. It hears the echo replies to all programs of this
- * machine. One thread may send while another receives; {@link #close} comes after both.
+ * A raw socket for ICMP echo over IPv4 or IPv6. It receives the echo replies for all programs on
+ * this host. One thread may send while another receives; call {@link #close} after both have
+ * finished.
  */
 public final class IcmpSocket implements AutoCloseable {
     private static final short AF_INET = 2;
@@ -38,21 +39,20 @@ public final class IcmpSocket implements AutoCloseable {
     private static final int NO_INTERFACE = 0;
     private static final int TIME_TO_LIVE_AT = 8;
 
-    /** What is longer is cut off, and then matches nothing that was sent. */
+    /** A longer packet is truncated, and then matches no request. */
     private static final int RECEIVE_BYTES = 4096;
 
-    /** After so long without a message the reader may look after other things. */
+    /** The default receive timeout, which lets the reader do other work. */
     private static final Duration WAIT = Duration.ofSeconds(1);
 
-    /** The kernel takes a limit of zero for none at all. */
+    /** The kernel treats a timeout of zero as infinite. */
     private static final Duration LIMIT_MIN = Duration.ofMillis(1);
 
     /**
-     * An ICMP message, from its type on.
+     * An ICMP message without its IP header.
      *
-     * @param from which host sent it
-     * @param timeToLive how many routers it might still have passed; 0 over IPv6, which does not
-     *     say
+     * @param from the sender
+     * @param timeToLive the remaining TTL; 0 for IPv6, whose header is not delivered
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Received(InetAddress from, int timeToLive, byte[] message) {}
@@ -67,15 +67,15 @@ public final class IcmpSocket implements AutoCloseable {
         this.index = index;
     }
 
-    /** Opens one that hears echo replies only; it needs root or CAP_NET_RAW. */
+    /** Opens a socket that receives only echo replies; needs root or CAP_NET_RAW. */
     public static IcmpSocket open(boolean v6) throws IOException {
         return open(v6, NO_INTERFACE);
     }
 
     /**
-     * Opens one that sends from an address of this host and hears what comes to it.
+     * Opens a socket that is bound to a local address.
      *
-     * @param index of the interface where the link-local addresses of IPv6 are meant
+     * @param index the interface that scopes link-local IPv6 addresses
      */
     public static IcmpSocket openAt(InetAddress own, int index) throws IOException {
         IcmpSocket opened = open(own instanceof Inet6Address, index);
@@ -110,14 +110,14 @@ public final class IcmpSocket implements AutoCloseable {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment filter = arena.allocate(JAVA_INT, words);
             for (int i = 0; i < words; i++) {
-                // A set bit keeps a message type out.
+                // A set bit blocks that message type.
                 filter.setAtIndex(JAVA_INT, i, i == type / 32 ? ~(1 << type % 32) : -1);
             }
             socket.set(v6 ? IPPROTO_ICMPV6 : SOL_RAW, FILTER, filter);
         }
     }
 
-    /** Never waits: where there is no room the message is lost, as it may be on the way. */
+    /** Sends without blocking; fails if the buffer is full. */
     public void send(InetAddress to, byte[] message) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             socket.send(message, NativeSocket.DO_NOT_WAIT, address(arena, to));
@@ -135,13 +135,13 @@ public final class IcmpSocket implements AutoCloseable {
         return address;
     }
 
-    /** As {@link #receive()} with another wait; the kernel takes none of less than a moment. */
+    /** Sets the timeout, to at least a millisecond, and calls {@link #receive()}. */
     public Optional<Received> receive(Duration limit) throws IOException {
         socket.setReceiveLimit(limit.compareTo(LIMIT_MIN) < 0 ? LIMIT_MIN : limit);
         return receive();
     }
 
-    /** Waits for a second at most, unless told otherwise. */
+    /** Waits for a reply until the timeout, which is one second by default. */
     public Optional<Received> receive() throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment bytes = arena.allocate(RECEIVE_BYTES);
@@ -165,13 +165,13 @@ public final class IcmpSocket implements AutoCloseable {
         return v6 ? ADDRESS_V6_AT : ADDRESS_AT;
     }
 
-    /** Over IPv4 a raw socket hears the IP header too, whose length is in its first byte. */
+    /** Strips the IP header, which a raw IPv4 socket delivers too. */
     private static byte[] withoutIp(byte[] packet) {
         int header = packet.length == 0 ? 0 : (packet[0] & 15) * 4;
         return Arrays.copyOfRange(packet, Math.min(header, packet.length), packet.length);
     }
 
-    /** Only when no other call is going on. */
+    /** Must not be called while another call is in progress. */
     @Override
     public void close() {
         socket.close();

@@ -1,13 +1,13 @@
 package heartbeat4j.host.packet;
 
-/** The checksum of IP, ICMP and their relatives. */
+/** Computes the Internet checksum (RFC 1071) of IP and ICMP. */
 final class InternetChecksum {
     private InternetChecksum() {}
 
     static short of(byte[]... parts) {
         long sum = 0;
         for (byte[] part : parts) {
-            // Each part but the last is of even length here: an odd byte is the high half.
+            // All parts but the last have an even length; a trailing byte is the high half.
             for (int i = 0; i < part.length; i++) {
                 sum += (part[i] & 0xffL) << (i % 2 == 0 ? Byte.SIZE : 0);
             }

@@ -15,8 +15,8 @@ import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
 
 /**
- * Joins a socket to a multicast group on an interface that is told by its index. The JDK tells an
- * IPv4 interface by one of its addresses, which may be on another interface too, or be gone.
+ * Joins a socket to a multicast group on an interface identified by its index. The JDK identifies
+ * an IPv4 interface by one of its addresses, which may be ambiguous or may have been removed.
  */
 public final class MulticastGroup {
     private static final int IPPROTO_IP = 0;
@@ -26,13 +26,13 @@ public final class MulticastGroup {
 
     private MulticastGroup() {}
 
-    /** Ends with the socket. */
+    /** Joins the group until the socket is closed. */
     public static void join(DatagramChannel socket, InetAddress group, int interfaceIndex)
             throws IOException {
         int descriptor = Descriptors.of(socket);
         boolean v4 = group instanceof Inet4Address;
         byte[] address = group.getAddress();
-        // The group, for IPv4 an address of the interface, which counts for nothing, and the index.
+        // The group, an unused interface address (IPv4 only), and the interface index.
         int bytes = address.length + (v4 ? address.length : 0) + Integer.BYTES;
         ByteBuffer request = ByteBuffer.allocate(bytes).order(ByteOrder.nativeOrder());
         request.put(address).putInt(bytes - Integer.BYTES, interfaceIndex);

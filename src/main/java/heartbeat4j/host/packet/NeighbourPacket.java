@@ -9,13 +9,13 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * A neighbour solicitation or advertisement of IPv6 with its IP header, without the Ethernet one.
+ * An IPv6 neighbour solicitation or advertisement with its IP header, without the Ethernet header.
  *
- * @param source the IP header's
- * @param destination the IP header's
- * @param target the address it is about
- * @param flags of an advertisement
- * @param mac the hardware address that it tells, if any
+ * @param source the source address in the IP header
+ * @param destination the destination address in the IP header
+ * @param target the address that is solicited or advertised
+ * @param flags the flags of an advertisement
+ * @param mac the link-layer address option, if present
  */
 public record NeighbourPacket(
         int type,
@@ -43,7 +43,7 @@ public record NeighbourPacket(
     private static final int ICMP = 58;
     private static final int VERSION = 6;
 
-    /** A router would have counted it down: the packet comes from this very network. */
+    /** A router would decrement it, so this value proves that the sender is on-link. */
     private static final int HOP_LIMIT = 255;
 
     private static final InetAddress UNSPECIFIED = AddressMessage.ip(new byte[IPV6_BYTES]);
@@ -52,19 +52,19 @@ public record NeighbourPacket(
     private static final byte[] SOLICITED_PREFIX =
             HexFormat.of().parseHex("ff0200000000000000000001ff");
 
-    /** "Who has it?", asked as a host does before it uses an address. */
+    /** Builds a solicitation for duplicate address detection, which has no source address. */
     public static NeighbourPacket probe(InetAddress address) {
         return new NeighbourPacket(
                 SOLICITATION, UNSPECIFIED, solicitedNode(address), address, 0, Optional.empty());
     }
 
-    /** "Who has it?", asked by somebody with an address. */
+    /** Builds an ordinary neighbour solicitation. */
     public static NeighbourPacket request(MacAddress own, InetAddress from, InetAddress address) {
         return new NeighbourPacket(
                 SOLICITATION, from, solicitedNode(address), address, 0, Optional.of(own));
     }
 
-    /** "I have it; forget what you knew", to everybody. */
+    /** Builds an unsolicited advertisement to all nodes that overrides their cache entries. */
     public static NeighbourPacket announcement(
             MacAddress own, InetAddress address, boolean router) {
         int flags = router ? ROUTER | OVERRIDE : OVERRIDE;
@@ -72,7 +72,7 @@ public record NeighbourPacket(
                 ADVERTISEMENT, address, ALL_NODES, address, flags, Optional.of(own));
     }
 
-    /** The group that every owner of an address with this end listens to. */
+    /** Returns the solicited-node multicast group, which every owner of the address joins. */
     private static InetAddress solicitedNode(InetAddress address) {
         byte[] group = new byte[IPV6_BYTES];
         System.arraycopy(SOLICITED_PREFIX, 0, group, 0, SOLICITED_PREFIX.length);
@@ -81,18 +81,18 @@ public record NeighbourPacket(
         return AddressMessage.ip(group);
     }
 
-    /** Which hardware address stands for the group that the packet goes to. */
+    /** Returns the multicast MAC address of the destination group. */
     public MacAddress group() {
         byte[] group = destination.getAddress();
         return MacAddress.of(new byte[] {0x33, 0x33, group[12], group[13], group[14], group[15]});
     }
 
-    /** Whether it asks for an address as a host does that is about to use it. */
+    /** Returns whether this is a probe from a host that is about to use the address. */
     public boolean probesFor(InetAddress address) {
         return type == SOLICITATION && source.equals(UNSPECIFIED) && target.equals(address);
     }
 
-    /** Whether it says that somebody has the address. */
+    /** Returns whether this is an advertisement for the address. */
     public boolean claims(InetAddress address) {
         return type == ADVERTISEMENT && target.equals(address);
     }
@@ -125,7 +125,7 @@ public record NeighbourPacket(
         return InternetChecksum.of(source.getAddress(), destination.getAddress(), rest, message);
     }
 
-    /** Empty for what is none, or would not be heeded by a host that keeps to RFC 4861. */
+    /** Returns empty unless the packet is a solicitation or advertisement valid under RFC 4861. */
     public static Optional<NeighbourPacket> decode(byte[] packet) {
         if (packet.length < HEADER_BYTES + FIXED_BYTES) {
             return Optional.empty();

@@ -40,7 +40,7 @@ final class PacketFilter {
         }
     }
 
-    /** As the kernel's struct sock_fprog; lives as long as the arena. */
+    /** Builds a struct sock_fprog that lives as long as the arena. */
     private static MemorySegment program(Arena arena, int[][] code) {
         MemorySegment instructions = arena.allocate((long) code.length * INSTRUCTION_BYTES, 8);
         for (int i = 0; i < code.length; i++) {

@@ -15,9 +15,9 @@ import java.nio.ByteOrder;
 import java.time.Duration;
 
 /**
- * Gets copies of the UDP packets that go in and out on one interface to one port, without binding
- * the port: whoever owns it still gets every packet. Linux only; needs CAP_NET_RAW. Each packet is
- * given with its IP header. Belongs to one thread.
+ * Captures the incoming and outgoing UDP packets for one port on one interface, including their IP
+ * headers. It does not bind the port, so the port's owner still receives every packet. Not
+ * thread-safe; needs Linux and CAP_NET_RAW.
  */
 public final class PacketSocket implements AutoCloseable {
     private static final int AF_PACKET = 17;
@@ -25,13 +25,13 @@ public final class PacketSocket implements AutoCloseable {
     private static final int SO_RCVBUF = 8;
     private static final int ADDRESS_BYTES = 20;
 
-    /** A burst of retransmissions fits; the kernel may grant less, and drops what is beyond. */
+    /** Holds a burst of retransmissions; the kernel may grant less, and drops the overflow. */
     private static final int BUFFER_BYTES = 1 << 20;
 
     /** Longer than any IP packet. */
     private static final int PACKET_BYTES_MAX = 65_536;
 
-    /** After so long without a packet the reader may look after other things. */
+    /** The receive timeout, which lets the reader do other work. */
     private static final Duration WAIT = Duration.ofMillis(500);
 
     private static final ValueLayout.OfShort NETWORK_SHORT =
@@ -46,9 +46,9 @@ public final class PacketSocket implements AutoCloseable {
     }
 
     /**
-     * Opens it for one interface, by its index, and one UDP port.
+     * Opens a capture for one interface and one UDP port.
      *
-     * @throws IOException with cause and fix
+     * @throws IOException with cause and remedy
      */
     public static PacketSocket open(int interfaceIndex, int port) throws IOException {
         NativeSocket socket = opened();
@@ -94,10 +94,10 @@ public final class PacketSocket implements AutoCloseable {
     }
 
     /**
-     * Waits for the next packet, for half a second at most.
+     * Waits up to half a second for the next packet.
      *
-     * @return the packet from its IP header on; empty when none came
-     * @throws IOException when the interface went down or away
+     * @return the packet including its IP header; empty on timeout
+     * @throws IOException if the interface went down or was removed
      */
     public byte[] read() throws IOException {
         int length = socket.receive(buffer).orElse(0);

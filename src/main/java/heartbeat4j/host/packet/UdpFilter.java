@@ -17,7 +17,7 @@ import static heartbeat4j.host.packet.PacketFilter.RETURN;
 final class UdpFilter {
     private static final int UDP = 17;
 
-    /** "More fragments" and the offset: only the first one of several has a port. */
+    /** The "more fragments" flag and the offset; only a first fragment contains the port. */
     private static final int FRAGMENT = 0x3fff;
 
     private UdpFilter() {}

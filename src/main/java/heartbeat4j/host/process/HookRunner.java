@@ -18,10 +18,10 @@ import java.util.function.Consumer;
 
 /**
  * Runs the rc.d hook scripts for status changes and for messages without a built-in handler, one at
- * a time and in message order. Their exit codes decide nothing.
+ * a time and in message order. Their exit codes have no effect.
  */
 public final class HookRunner {
-    /** Messages that wait for their script; further ones are not handled, which is reported. */
+    /** The queue capacity; further messages are refused with a reason. */
     static final int WAITING_MAX = 256;
 
     private final Path directory;
@@ -30,7 +30,7 @@ public final class HookRunner {
     private final Duration limit;
     private final Consumer<Report> reports;
     private final BlockingQueue<Call> waiting;
-    // Counted downwards, so that they do not meet the numbers of resource jobs.
+    // Negative, so that the IDs do not collide with those of resource jobs.
     private long lastJob;
 
     private record Call(
@@ -39,10 +39,10 @@ public final class HookRunner {
             Map<String, String> environment,
             CompletableFuture<ScriptResult> ended) {}
 
-    /** What came of one handler run; for the log. */
+    /** The result of one hook run, for the log. */
     public record Report(String type, Path script, ScriptResult result) {}
 
-    /** What came of a notification. */
+    /** The result of a request to run a hook. */
     public sealed interface Answer {
         /** The script will run; the stage completes when it has ended. */
         record Queued(Path script, CompletionStage<ScriptResult> ended) implements Answer {}
@@ -51,20 +51,20 @@ public final class HookRunner {
         record NoHandler() implements Answer {}
 
         /**
-         * There is a script, and it will not run.
+         * The script exists but will not run.
          *
-         * @param reason cause and fix
+         * @param reason cause and remedy
          */
         record Refused(String reason) implements Answer {}
     }
 
     /**
-     * Handlers from one directory.
+     * Creates a runner for the hooks in one directory.
      *
      * @param directory usually /etc/ha.d/rc.d
      * @param harc usually /etc/ha.d/harc; it need not exist
-     * @param limit of each run
-     * @param reports called after each run, on a thread of its own
+     * @param limit the timeout of each run
+     * @param reports called after each run, on the hook thread
      */
     public HookRunner(
             Path directory,
@@ -91,10 +91,10 @@ public final class HookRunner {
         Thread.ofPlatform().daemon().name("rc.d").start(this::runForEver);
     }
 
-    /** Looks for {@code rc.d/type}, in lower case, and queues a run of it with the environment. */
+    /** Queues a run of {@code rc.d/type}, with the type in lower case, if that script exists. */
     public Answer notify(String type, Map<String, String> environment) {
         String name = type.toLowerCase(Locale.ROOT);
-        // The type comes from the network: it must not lead out of the directory.
+        // The type comes from the network and must not escape the directory.
         if (name.isEmpty() || name.startsWith(".") || name.contains("/") || name.contains("\0")) {
             return new Answer.NoHandler();
         }
@@ -111,9 +111,9 @@ public final class HookRunner {
                     script
                             + " not run: "
                             + waiting.size()
-                            + " handlers wait already; see which one of "
+                            + " hooks are already queued; check "
                             + directory
-                            + " takes so long");
+                            + " for a slow script");
         }
         return new Answer.Queued(script, ended.minimalCompletionStage());
     }
@@ -128,7 +128,7 @@ public final class HookRunner {
         }
     }
 
-    /** By way of harc where Heartbeat has it: it logs, and leads the output into the debug log. */
+    /** Runs the hook through harc, if present, which logs it and redirects its output. */
     private void run(Call call) throws InterruptedException {
         lastJob--;
         runner.run(

@@ -16,12 +16,12 @@ import java.util.concurrent.atomic.AtomicLong;
  * a timeout and the tail of its output kept.
  */
 public final class OperatorCommands implements AutoCloseable {
-    /** Of what a command said last; the rest is only in the debug log, if anywhere. */
+    /** The maximum length of a result description; longer text is truncated. */
     private static final int WORDS_MAX = 200;
 
     private static final Duration POLL = Duration.ofMillis(20);
 
-    /** How long killed commands may take to be gone; only the kernel can hold them longer. */
+    /** The time allowed for killed commands to exit; only uninterruptible sleep takes longer. */
     private static final Duration CLOSE_MAX = ScriptRunner.KILL_GRACE.plusSeconds(5);
 
     private final ScriptRunner runner;
@@ -29,40 +29,40 @@ public final class OperatorCommands implements AutoCloseable {
     private boolean closed;
 
     /**
-     * Commands that a killed daemon left running in this folder are ended first.
+     * Creates a runner, after terminating the commands that a killed daemon left running.
      *
-     * @param workingDirectory of the commands
-     * @param folder of its own, for their output
+     * @param workingDirectory the working directory of the commands
+     * @param folder a dedicated directory for their output and run records
      */
     public OperatorCommands(Path workingDirectory, Path folder) {
         this.runner = new ScriptRunner(workingDirectory, folder);
     }
 
     /**
-     * What is run.
+     * A command and the user who runs it.
      *
      * @param line path and arguments, for {@code sh -c "exec ..."}
-     * @param user as whom
+     * @param user the user name
      */
     public record Command(String line, String user) {}
 
     /**
-     * Returns when it has ended, or was killed at its limit. An interrupt of the waiting thread
-     * kills it too.
+     * Runs a command until it exits or is killed at its timeout. Interrupting the waiting thread
+     * also kills it.
      *
-     * @param further arguments, passed on as they are
-     * @param environment all of it; output is also appended to its HA_DEBUGLOG
-     * @throws InterruptedException also when no more is run, as the daemon ends
+     * @param further additional arguments, passed unchanged
+     * @param environment the complete environment; output is also appended to its HA_DEBUGLOG
+     * @throws InterruptedException also if this runner is closed
      */
     public ScriptResult run(
             Command command, List<String> further, Map<String, String> environment, Duration limit)
             throws InterruptedException {
         JobId job = new JobId(lastJob.incrementAndGet());
         CompletableFuture<ScriptResult> result = new CompletableFuture<>();
-        // One step for close(), which would otherwise miss a job that is about to exist.
+        // Atomic with respect to close(), which would otherwise miss a job that is starting.
         synchronized (this) {
             if (closed) {
-                throw new InterruptedException("heartbeat ends");
+                throw new InterruptedException("heartbeat is shutting down");
             }
             runner.runAs(
                     job,
@@ -83,17 +83,17 @@ public final class OperatorCommands implements AutoCloseable {
         }
     }
 
-    /** What a former daemon had left running. */
+    /** Returns the commands that a previous daemon left running. */
     public List<ScriptRunner.Ended> endedAtStart() {
         return runner.endedAtStart();
     }
 
-    /** Kills all that runs; their results come as usual. */
+    /** Kills all running commands; their results are delivered as usual. */
     public void killAll() {
         runner.killAll();
     }
 
-    /** Kills all that runs, and returns when it is gone; nothing more is run. */
+    /** Kills all running commands, waits for them to exit, and rejects further ones. */
     @Override
     public void close() {
         synchronized (this) {
@@ -111,9 +111,9 @@ public final class OperatorCommands implements AutoCloseable {
     }
 
     /**
-     * How a run ended, for people: "exit code 1: connection refused".
+     * Describes a result for operators, such as "exit code 1: connection refused".
      *
-     * @return empty for a success that had nothing to say
+     * @return empty for a success without output
      */
     public static String words(ScriptResult result) {
         if (result.timedOut()) {
@@ -124,7 +124,7 @@ public final class OperatorCommands implements AutoCloseable {
         return readable(how + (how.isEmpty() || said.isEmpty() ? "" : ": ") + said);
     }
 
-    /** What a server on the other side has said may stand in it: nothing for a terminal to obey. */
+    /** Removes control characters, because the text may come from a remote server. */
     private static String readable(String words) {
         String shown = words.replaceAll("\\p{Cntrl}", " ");
         return shown.length() <= WORDS_MAX ? shown : shown.substring(0, WORDS_MAX) + "...";

@@ -15,15 +15,15 @@ import java.util.Map;
 
 /**
  * Kills the scripts that a killed daemon left running: such a start could finish long after its
- * group has moved to another node. What a script had started before it ended is not touched.
+ * group has moved to another node. Processes started by a script that has exited are left alone.
  */
 final class OrphanScriptReaper {
     private OrphanScriptReaper() {}
 
     /**
-     * Blocks for at most the grace and some seconds, however many scripts there are.
+     * Blocks for at most the grace period plus a few seconds, however many scripts there are.
      *
-     * @param undying learns of each start that survives
+     * @param undying records each start that survives SIGKILL
      */
     static List<ScriptRunner.Ended> end(Path folder, Duration grace, UnkillableCommands undying) {
         Map<RunRecord, List<Long>> running = new LinkedHashMap<>();
@@ -46,7 +46,7 @@ final class OrphanScriptReaper {
                             new ScriptRunner.Ended(
                                     run.abbreviated(), run.group(), alive.isEmpty()));
                 });
-        // Last: should this daemon be killed too, the next one goes on from here.
+        // Delete the records last, so that the next daemon can resume if this one is killed too.
         obsolete.forEach(RunRecord::forget);
         return ended;
     }
@@ -78,7 +78,7 @@ final class OrphanScriptReaper {
                 Files.newDirectoryStream(folder, "*" + RunRecord.SUFFIX)) {
             found.forEach(files::add);
         } catch (IOException | DirectoryIteratorException e) {
-            // No folder yet: nothing was running.
+            // The directory does not exist yet, so nothing was running.
             return List.of();
         }
         return files;

@@ -12,15 +12,15 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Captures one output stream of a script in a file. It is a file and not a pipe, because a service
- * that a start script leaves behind often keeps its output open: with a pipe the runner would wait
- * for that service for ever, or the service would die of its next line once the pipe is closed.
+ * Captures one output stream of a script in a file. A pipe would not work, because a service
+ * launched by a start script often keeps its output open: the runner would either wait forever or
+ * close the pipe and kill the service with SIGPIPE.
  */
 final class OutputFile {
-    /** What is kept for the result; older output is only in the debug log. */
+    /** The amount kept for the result; older output is only in the debug log. */
     static final int TAIL_BYTES_MAX = 4096;
 
-    /** At this size the file is emptied after copying; a writer goes on at its start. */
+    /** At this size the file is truncated after copying; writers continue at its start. */
     static final long FILE_BYTES_MAX = 1 << 20;
 
     private static final int COPY_BYTES = 64 * 1024;
@@ -44,14 +44,13 @@ final class OutputFile {
         Files.createFile(file);
     }
 
-    /** Takes in what was written since the last call, and keeps the file small. */
+    /** Copies the output written since the last call, and keeps the file small. */
     void copyNews() {
         try (FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            // Never more than the bound in one call, the newest: a script may write faster than we
-            // copy.
+            // Copy only the newest FILE_BYTES_MAX: a script may write faster than this copies.
             copied = Math.max(copied, channel.size() - FILE_BYTES_MAX);
-            // Mostly there is nothing, and hundreds of scripts are looked at.
+            // Avoid the allocation: hundreds of scripts are polled, and most have no new output.
             int room = (int) Math.min(COPY_BYTES, channel.size() - copied);
             if (room <= 0) {
                 return;
@@ -66,14 +65,13 @@ final class OutputFile {
                 copied += count;
                 taken += count;
             }
-            // What is written between the read and this is lost; only talkers of megabytes get
-            // here.
+            // Output written since the read is lost; this affects only megabytes of output.
             if (channel.size() >= FILE_BYTES_MAX) {
                 channel.truncate(0);
                 copied = 0;
             }
         } catch (IOException e) {
-            // Output is a courtesy to the operator; the exit code is still told.
+            // The output is only informative; the exit code is still reported.
             tail = ("(output lost: " + e + ")").getBytes(StandardCharsets.UTF_8);
         }
     }
@@ -93,7 +91,7 @@ final class OutputFile {
                 channel.write(bytes);
             }
         } catch (IOException e) {
-            // A full disk or a wrong path in ha.cf must not keep a service from moving.
+            // A full disk or a wrong path in ha.cf must not prevent a failover.
             return;
         }
     }
@@ -102,7 +100,7 @@ final class OutputFile {
         return new String(tail, StandardCharsets.UTF_8);
     }
 
-    /** Empties the file after copying; for a service that still writes to it. */
+    /** Copies and then truncates the file, for a service that still writes to it. */
     void empty() {
         copyNews();
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {

@@ -19,7 +19,7 @@ import java.util.concurrent.BlockingQueue;
  * services to the debug log and keeps them small.
  */
 final class OutputFileCleaner {
-    /** At the bound a file is removed at once; a service that still writes to it is not heard. */
+    /** Beyond this limit a file is deleted at once, and further output to it is lost. */
     static final int FILES_MAX = 4096;
 
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(20);
@@ -27,12 +27,12 @@ final class OutputFileCleaner {
     private final Path folder;
     private final BlockingQueue<OutputFile> arrived = new ArrayBlockingQueue<>(FILES_MAX);
 
-    /** The folder's path is absolute, as the kernel tells it. */
+    /** The path must be absolute and match the one that /proc reports. */
     OutputFileCleaner(Path folder) {
         this.folder = folder;
     }
 
-    /** Starts looking, at files of an earlier life of the daemon too. */
+    /** Starts the cleaner, which also adopts the files of previous daemons. */
     void start() {
         adopt();
         Thread.ofPlatform().daemon().name("script output").start(this::sweepForEver);
@@ -50,7 +50,7 @@ final class OutputFileCleaner {
                 add(new OutputFile(file, Optional.empty()));
             }
         } catch (IOException e) {
-            // No folder yet: nothing to adopt.
+            // The directory does not exist yet.
             return;
         }
     }
@@ -71,7 +71,7 @@ final class OutputFileCleaner {
         }
     }
 
-    /** One round; returns the files that are still written to. */
+    /** Cleans up once; returns the files that are still open. */
     List<OutputFile> sweep(List<OutputFile> files) {
         Set<Path> held = heldFiles();
         List<OutputFile> kept = new ArrayList<>();
@@ -93,7 +93,7 @@ final class OutputFileCleaner {
             }
             return held;
         } catch (UncheckedIOException e) {
-            // Somebody removed the folder; there is nothing to look after any more.
+            // The directory was removed, so the file needs no more cleanup.
             return false;
         }
     }
@@ -120,7 +120,7 @@ final class OutputFileCleaner {
                 }
             }
         } catch (IOException | java.nio.file.DirectoryIteratorException e) {
-            // The process ended while we looked; it holds nothing any more.
+            // The process exited during the scan and holds no files.
             return;
         }
     }

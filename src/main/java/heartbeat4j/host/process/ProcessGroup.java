@@ -14,27 +14,29 @@ import java.util.function.BooleanSupplier;
 
 /** A program and its descendants, which can be tested for liveness and killed together. */
 final class ProcessGroup {
-    /** After KILL only the kernel itself can hold a process (a dead disk, a lost file server). */
+    /**
+     * Only uninterruptible sleep (a failed disk, a lost file server) outlasts SIGKILL this long.
+     */
     private static final Duration AFTER_KILL_MAX = Duration.ofSeconds(5);
 
     private static final Duration POLL = Duration.ofMillis(20);
 
     private ProcessGroup() {}
 
-    /** Zombies do not count: in a container without an init nobody ever collects them. */
+    /** Zombies do not count, because a container without an init process never reaps them. */
     static boolean lives(long group) {
         return Libc.signalGroup(group, Libc.SIGNAL_NONE) && hasLiveMember(group);
     }
 
     /**
-     * Ends the group that this process leads: TERM, and after the grace KILL. Blocks until it is
-     * gone; returns false when the kernel holds it even then.
+     * Terminates the process's group with SIGTERM, and with SIGKILL after the grace period. Blocks
+     * until the group is gone; returns false if it survives SIGKILL.
      */
-    // The number of the group cannot have gone to another process yet: the kernel hands out all
-    // other numbers first, and that takes longer than the grace.
+    // The group ID cannot have been reused yet: the kernel cycles through all other pids first,
+    // which takes longer than the grace period.
     static boolean end(Process leader, Duration grace) throws InterruptedException {
         long group = leader.pid();
-        // Before its setsid the leader is alone, and not yet a group.
+        // Until the leader has called setsid, its group does not exist.
         boolean early = !Libc.signalGroup(group, Libc.SIGTERM) && leader.isAlive();
         if (early) {
             leader.destroyForcibly();
@@ -46,9 +48,9 @@ final class ProcessGroup {
     }
 
     /**
-     * As {@link #end}, with those of its descendants that have left the group.
+     * Like {@link #end}, but also kills the descendants that have left the group.
      *
-     * @return the groups that the kernel still holds
+     * @return the groups that survive SIGKILL
      */
     static List<Long> endWithChildren(Process leader, Duration grace) throws InterruptedException {
         List<Long> others = groupsBelow(leader.pid());
@@ -59,8 +61,8 @@ final class ProcessGroup {
     }
 
     /**
-     * The other groups that descendants of this leader are in, as under timeout(1), su or sudo. Ask
-     * before the leader ends: afterwards they are nobody's descendants.
+     * Returns the other process groups of the leader's descendants, as under timeout(1), su or
+     * sudo. Call this before the leader exits, because its children are then reparented.
      */
     static List<Long> groupsBelow(long leader) {
         long ownGroup =
@@ -76,7 +78,7 @@ final class ProcessGroup {
                 .toList();
     }
 
-    /** Sends KILL and waits; returns the groups that the kernel still holds. */
+    /** Sends SIGKILL and waits; returns the groups that survive. */
     static List<Long> kill(List<Long> groups) throws InterruptedException {
         for (long group : groups) {
             boolean unused = Libc.signalGroup(group, Libc.SIGKILL);
@@ -84,7 +86,7 @@ final class ProcessGroup {
         return await(groups, AFTER_KILL_MAX);
     }
 
-    /** Returns the groups that are still alive after the limit. */
+    /** Returns the groups that are still alive after the timeout. */
     static List<Long> await(List<Long> groups, Duration limit) throws InterruptedException {
         List<Long> alive = new ArrayList<>(groups);
         BooleanSupplier allGone =
@@ -99,7 +101,7 @@ final class ProcessGroup {
         return poll(() -> !leader.isAlive() && !lives(leader.pid()), limit);
     }
 
-    /** Returns false when the limit passes first. */
+    /** Returns false on timeout. */
     private static boolean poll(BooleanSupplier done, Duration limit) throws InterruptedException {
         long start = System.nanoTime();
         while (!done.getAsBoolean()) {
@@ -121,7 +123,7 @@ final class ProcessGroup {
             }
             return false;
         } catch (IOException | DirectoryIteratorException e) {
-            // Without /proc the signal's answer is all there is.
+            // Without /proc, rely on the result of the signal.
             return true;
         }
     }

@@ -27,11 +27,11 @@ public final class ProcessLauncher {
     private ProcessLauncher() {}
 
     /**
-     * Runs a line of shell as leader of a session of its own, until it has ended.
+     * Runs a shell command as the leader of a new session and waits for it to exit.
      *
      * @param arguments {@code $1} and so on
-     * @param workingDirectory "/" is used while it does not exist, as Heartbeat's own (cores/root)
-     *     on a fresh machine
+     * @param workingDirectory replaced by "/" if it does not exist, like Heartbeat's cores/root on
+     *     a new host
      * @return as {@link #run}
      */
     static int shell(
@@ -50,8 +50,8 @@ public final class ProcessLauncher {
     }
 
     /**
-     * Blocks until the program has ended, and returns its exit code; 128 and more means killed by
-     * the signal of that number less 128.
+     * Blocks until the program exits, and returns its exit code, or 128 plus the number of the
+     * signal that killed it.
      */
     public static int run(
             CommandLine command,
@@ -70,7 +70,7 @@ public final class ProcessLauncher {
         return executor.execute(command, environment) & 0xff;
     }
 
-    /** The program's streams are files; the pipes that Java makes lead nowhere. */
+    /** The program redirects its streams to files, so the JVM's pipes are unused. */
     private static final class NoStreams implements ExecuteStreamHandler {
         @Override
         public void setProcessErrorStream(InputStream stream) {}
@@ -88,7 +88,7 @@ public final class ProcessLauncher {
         public void stop() {}
     }
 
-    /** Hands out the process as soon as it exists. */
+    /** Publishes the process as soon as it exists. */
     private record Remember(CompletableFuture<Process> process) implements ProcessDestroyer {
         @Override
         public boolean add(Process started) {

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Counts the processes of one program. It remembers the ones it has found, so that all processes of
- * the machine are looked at only when some of them are gone.
+ * Counts the processes of one program. It caches their pids, and scans all processes only when too
+ * few of them remain.
  */
 public final class ProgramCount {
     private static final Path PROC = Path.of("/proc");
@@ -22,16 +22,16 @@ public final class ProgramCount {
     private List<Long> found = List.of();
 
     /**
-     * For the processes of one program.
+     * Creates a counter for one program.
      *
-     * @param name as {@code ps -e} shows it, or that of the program file; exactly, and in full
+     * @param name the exact, full name as {@code ps -e} shows it, or that of the executable
      */
     public ProgramCount(String name) {
         this.name = name;
         this.shortName = name.substring(0, Math.min(name.length(), ProcessStat.NAME_MAX));
     }
 
-    /** How many run now; may be less than all when that is enough. The dead do not count. */
+    /** Counts the live processes; the result may be too low once it reaches {@code enough}. */
     public int count(int enough) throws IOException {
         found = found.stream().filter(this::matches).toList();
         if (found.size() < enough) {
@@ -62,7 +62,7 @@ public final class ProgramCount {
                 .isPresent();
     }
 
-    /** The kernel cuts long names: then the file or the first words of the command decide. */
+    /** The kernel truncates long names, so these are compared with the executable and arguments. */
     private boolean isWhole(long process) {
         if (name.length() <= ProcessStat.NAME_MAX) {
             return true;
@@ -72,7 +72,7 @@ public final class ProgramCount {
             if (Files.readSymbolicLink(folder.resolve("exe")).endsWith(name)) {
                 return true;
             }
-            // A script is the first argument of its interpreter, or follows its switches.
+            // A script's name is among the arguments of its interpreter.
             for (String word : Files.readString(folder.resolve("cmdline")).split("\0")) {
                 if (word.equals(name) || word.endsWith("/" + name)) {
                     return true;
@@ -80,7 +80,7 @@ public final class ProgramCount {
             }
             return false;
         } catch (IOException e) {
-            // It has ended meanwhile.
+            // The process has exited.
             return false;
         }
     }

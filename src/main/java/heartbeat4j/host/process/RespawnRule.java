@@ -2,18 +2,18 @@ package heartbeat4j.host.process;
 
 import java.time.Duration;
 
-/** Decides what follows when a program of a respawn or failfast line has ended. */
+/** Decides what happens when the program of a respawn or failfast directive exits. */
 final class RespawnRule {
-    /** An end within this time after the start is a quick one. */
+    /** An exit within this time after the start counts as a quick exit. */
     static final Duration QUICK = Duration.ofSeconds(30);
 
-    /** Quick ends in a row; after more of them the program is given up. */
+    /** After more consecutive quick exits than this, the program is not restarted. */
     static final int QUICK_MAX = 10;
 
-    /** Before every restart but the first of quick ones in a row. */
+    /** The delay before a restart, from the second consecutive quick exit on. */
     static final Duration PAUSE = Duration.ofSeconds(1);
 
-    /** By this exit code a program says that it has nothing to do here. */
+    /** The exit code by which a program asks not to be restarted. */
     static final int NOT_NEEDED = 100;
 
     private final boolean failfast;
@@ -23,11 +23,11 @@ final class RespawnRule {
         this.failfast = failfast;
     }
 
-    /** What to do. */
+    /** The reaction to an exit. */
     sealed interface Verdict {
         record Restart(Duration pause) implements Verdict {}
 
-        /** It is not started again, as it wishes. */
+        /** The program asked not to be restarted. */
         record Done() implements Verdict {}
 
         record GiveUp(String reason) implements Verdict {}
@@ -36,9 +36,9 @@ final class RespawnRule {
     }
 
     /**
-     * The program ended, and not because we ended it.
+     * Handles an exit that the daemon did not cause.
      *
-     * @param code 128 and more means killed by a signal
+     * @param code 128 and above means killed by a signal
      */
     Verdict ended(int code, Duration lived) {
         if (failfast && code != 0) {
@@ -50,7 +50,7 @@ final class RespawnRule {
         quickEnds = lived.compareTo(QUICK) < 0 ? quickEnds + 1 : 0;
         if (quickEnds > QUICK_MAX) {
             return new Verdict.GiveUp(
-                    "respawning too fast: it ended %d times in a row within %d s of its start"
+                    "respawning too fast: it exited %d times in a row within %d s of its start"
                             .formatted(quickEnds, QUICK.toSeconds()));
         }
         return new Verdict.Restart(quickEnds > 1 ? PAUSE : Duration.ZERO);

@@ -19,13 +19,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 
 /**
- * Keeps one program of a respawn or failfast line running, as its user and in a process group of
- * its own, until it is told to end it.
+ * Keeps the program of a respawn or failfast directive running, as its user and in its own process
+ * group, until {@link #end} is called.
  *
  * <pre>
- * running --ends--> pause --> running ...        --code 100--> done
+ * running --exit--> pause --> running ...        --code 100--> done
  *    |                                           --too fast--> given up
- *    +--told to end--> TERM, grace, KILL         --failfast--> the machine reboots
+ *    +--end()--------> TERM, grace, KILL         --failfast--> the host reboots
  * </pre>
  */
 final class RespawnedProgram {
@@ -58,7 +58,7 @@ final class RespawnedProgram {
     private final Map<String, String> environment;
     private final RespawnRule rule;
     private final AtomicBoolean endWanted = new AtomicBoolean();
-    // Room for all there can be: one end of the program, and one wish to end it.
+    // Holds all possible events: one exit and one stop request.
     private final BlockingQueue<Wake> wakes = new ArrayBlockingQueue<>(2);
     private final CountDownLatch over = new CountDownLatch(1);
     private final AtomicReference<RespawnedPrograms.State> state =
@@ -87,12 +87,12 @@ final class RespawnedProgram {
         return state.get();
     }
 
-    /** It runs, or will again. */
+    /** Returns whether the program is running or will be restarted. */
     boolean kept() {
         return over.getCount() > 0;
     }
 
-    /** Returns when the program runs, or cannot be run. */
+    /** Returns when the program is running or has failed to start. */
     void start() throws InterruptedException {
         CountDownLatch first = new CountDownLatch(1);
         Thread.ofPlatform().daemon().name("respawn " + line.command()).start(() -> keep(first));
@@ -129,7 +129,7 @@ final class RespawnedProgram {
                     "Starting \"%s\" as user %s (pid %d)"
                             .formatted(line.command(), line.user(), pid));
         } catch (ExecutionException | TimeoutException e) {
-            state.set(new RespawnedPrograms.State.Waiting("it does not start"));
+            state.set(new RespawnedPrograms.State.Waiting("it failed to start"));
         }
     }
 
@@ -162,14 +162,14 @@ final class RespawnedProgram {
     }
 
     private static String how(int code) {
-        return code > 128 ? "was killed by signal " + (code - 128) : "ended with code " + code;
+        return code > 128 ? "was killed by signal " + (code - 128) : "exited with code " + code;
     }
 
     private boolean exited(int code, String how) throws InterruptedException {
         String what = "Program \"%s\" (%s) %s".formatted(line.command(), line.user(), how);
         if (endWanted.get() || around.leaving()) {
             around.say(Notice.Level.INFO, what);
-            return over("it " + how + " while heartbeat stops");
+            return over("it " + how + " while being stopped");
         }
         Duration lived = Duration.ofNanos(System.nanoTime() - startedAt);
         return switch (rule.ended(code, lived)) {
@@ -179,16 +179,19 @@ final class RespawnedProgram {
                 yield pauses(pause, "it " + how);
             }
             case RespawnRule.Verdict.Done _ -> {
-                around.say(Notice.Level.INFO, what + ": it is not needed here");
-                yield over("it says that it is not needed here (code 100)");
+                around.say(
+                        Notice.Level.INFO, what + ": not restarting it, as requested by that code");
+                yield over("it requested no restart (exit code 100)");
             }
             case RespawnRule.Verdict.GiveUp(String reason) -> {
-                around.say(Notice.Level.ERROR, what + "; not started again, " + reason);
+                around.say(Notice.Level.ERROR, what + "; not restarting it, " + reason);
                 state.set(new RespawnedPrograms.State.GivenUp(reason + "; it " + how));
                 yield false;
             }
             case RespawnRule.Verdict.Reboot _ -> {
-                around.say(Notice.Level.CRIT, what + "; its line says failfast: rebooting");
+                around.say(
+                        Notice.Level.CRIT,
+                        what + "; rebooting because it is configured as failfast");
                 state.set(new RespawnedPrograms.State.GivenUp("it " + how + ": rebooting"));
                 around.reboot(what);
                 yield false;
@@ -201,7 +204,7 @@ final class RespawnedProgram {
         return false;
     }
 
-    /** Returns false when it is to end meanwhile. */
+    /** Waits before a restart; returns false if a stop is requested meanwhile. */
     private boolean pauses(Duration pause, String reason) throws InterruptedException {
         restarts++;
         if (pause.isZero()) {
@@ -219,7 +222,7 @@ final class RespawnedProgram {
             if (!ProcessGroup.end(leader, around.endGrace())) {
                 around.say(
                         Notice.Level.ERROR,
-                        "\"%s\" (pid %d) does not die (see its state in ps: D = disk wait)"
+                        "\"%s\" (pid %d) survived SIGKILL (check ps for state D, I/O wait)"
                                 .formatted(line.command(), leader.pid()));
             }
         } catch (ExecutionException | TimeoutException e) {
@@ -229,7 +232,7 @@ final class RespawnedProgram {
         return over("heartbeat stopped it");
     }
 
-    /** Ends it if it runs, and returns when it has ended. */
+    /** Stops the program if it is running, and waits until it has exited. */
     void end() throws InterruptedException {
         if (kept() && endWanted.compareAndSet(false, true)) {
             wakes.add(new Wake.EndWanted());

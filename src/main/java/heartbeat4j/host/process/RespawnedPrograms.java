@@ -16,19 +16,19 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Keeps the programs of all respawn and failfast lines running: started in file order, ended in
- * reverse order.
+ * Keeps the programs of all respawn and failfast directives running. They start in file order and
+ * stop in reverse order.
  */
 public final class RespawnedPrograms implements AutoCloseable {
-    /** How long a program may take to end; then it is killed. Heartbeat 3.0.6 waits for ever. */
+    /** The time between SIGTERM and SIGKILL. Heartbeat 3.0.6 waits forever. */
     public static final Duration END_GRACE = Duration.ofSeconds(10);
 
-    /** At most, whatever the number of programs. */
+    /** The total timeout of {@link #close}, however many programs there are. */
     private static final Duration CLOSE_MAX = Duration.ofMinutes(5);
 
     private final Path folder;
     private final Surroundings around;
-    // One at a time, so that the order is kept; its tasks are few and bounded by ha.cf's lines.
+    // A single thread preserves the order; its tasks are few and bounded by the lines of ha.cf.
     private final ExecutorService order =
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().daemon().name("respawn").factory());
@@ -37,30 +37,30 @@ public final class RespawnedPrograms implements AutoCloseable {
     private long lastRecord;
 
     /**
-     * One line of ha.cf.
+     * A respawn or failfast directive.
      *
      * @param command for {@code sh -c "exec ..."}
      */
     public record Line(String user, String command, boolean failfast) {}
 
-    /** What one program does. */
+    /** The state of one program. */
     public sealed interface State {
         record Running(long pid, int restarts) implements State {}
 
-        /** It will be started in a moment. */
+        /** The program is about to be started. */
         record Waiting(String reason) implements State {}
 
-        /** It has ended as it should. */
+        /** The program has finished normally or was stopped. */
         record Over(String reason) implements State {}
 
-        /** It ought to run, and is not started again. */
+        /** The program has failed and will not be restarted. */
         record GivenUp(String reason) implements State {}
     }
 
-    /** A line and what its program does. */
+    /** A directive and the state of its program. */
     public record View(Line line, State state) {}
 
-    /** What the programs of all lines have in common. */
+    /** The context that all programs share. */
     record Surroundings(
             Path setsid,
             Path workingDirectory,
@@ -82,11 +82,11 @@ public final class RespawnedPrograms implements AutoCloseable {
     }
 
     /**
-     * Programs that a killed daemon has left running in this folder are ended first.
+     * Creates the supervisor, after terminating the programs that a killed daemon left running.
      *
-     * @param folder where the running ones are recorded, directly below the runtime directory
+     * @param folder holds the run records; directly below the runtime directory
      * @param log called on any thread
-     * @param rebooter reboots this machine at once, and says why
+     * @param rebooter reboots this host immediately, given the reason
      */
     public RespawnedPrograms(
             Path folder,
@@ -116,14 +116,14 @@ public final class RespawnedPrograms implements AutoCloseable {
                         this.folder, ScriptRunner.KILL_GRACE, new UnkillableCommands());
     }
 
-    /** What a former daemon had left running. */
+    /** Returns the programs that a previous daemon left running. */
     public List<ScriptRunner.Ended> endedAtStart() {
         return leftRunning;
     }
 
     /**
-     * From now on these are to run. Those that run already go on; those that have ended by
-     * themselves are started again. Returns at once.
+     * Sets the programs to keep running, and returns immediately. Those already running continue;
+     * those that have exited are started again.
      */
     public void keep(List<Line> lines, Map<String, String> environment) {
         order.execute(() -> change(List.copyOf(lines), Map.copyOf(environment)));
@@ -156,7 +156,7 @@ public final class RespawnedPrograms implements AutoCloseable {
         program.start();
     }
 
-    /** The last one first. */
+    /** Stops the programs in reverse order. */
     private void end(List<RespawnedProgram> ending) throws InterruptedException {
         for (RespawnedProgram program : ending.reversed()) {
             program.end();
@@ -164,7 +164,7 @@ public final class RespawnedPrograms implements AutoCloseable {
         }
     }
 
-    /** This node leaves: what ends from now on is not started again, and reboots nothing. */
+    /** Marks the start of shutdown: an exit no longer causes a restart or a reboot. */
     public void leave() {
         around.stopping().set(true);
     }
@@ -173,7 +173,7 @@ public final class RespawnedPrograms implements AutoCloseable {
         return programs.stream().map(p -> new View(p.line(), p.state())).toList();
     }
 
-    /** Ends all programs, and returns when they have ended. */
+    /** Stops all programs and waits until they have exited. */
     @Override
     public void close() {
         if (order.isShutdown()) {
@@ -184,7 +184,7 @@ public final class RespawnedPrograms implements AutoCloseable {
         order.shutdown();
         try {
             if (!order.awaitTermination(CLOSE_MAX.toSeconds(), TimeUnit.SECONDS)) {
-                around.say(Notice.Level.ERROR, "programs of respawn lines do not end: " + view());
+                around.say(Notice.Level.ERROR, "Timed out stopping respawn programs: " + view());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -10,16 +10,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A file that names the process group of a script while it runs. The script's own shell writes it
- * before anything else, so that no moment of the script goes unrecorded however the daemon ends.
+ * A file that identifies the process group of a running script. The script's shell writes it first,
+ * so the script is recorded for its whole run, however the daemon terminates.
  */
 public record RunRecord(Path file, String boot, long group, long startTicks, String script) {
     static final String SUFFIX = ".run";
 
     /**
-     * For the script's shell: writes the record to {@code $r}, in three lines: the boot, what the
-     * kernel knows of the shell, and what it runs. A record that finds no room costs only this
-     * safety, and the script runs all the same.
+     * Shell code that writes three lines to {@code $r}: the boot ID, the shell's /proc stat line,
+     * and the command. If the write fails, the script still runs, but cannot be found as an orphan.
      */
     static final String SHELL =
             "{ read -r b </proc/sys/kernel/random/boot_id; read -r s </proc/$$/stat;"
@@ -28,7 +27,7 @@ public record RunRecord(Path file, String boot, long group, long startTicks, Str
     private static final int LINES = 3;
     private static final int SCRIPT_MAX = 200;
 
-    /** Empty for what no shell of ours has written to its end. */
+    /** Returns empty if the record is incomplete or unreadable. */
     static Optional<RunRecord> read(Path file) {
         try {
             String[] lines = Files.readString(file, StandardCharsets.ISO_8859_1).split("\n");
@@ -43,7 +42,7 @@ public record RunRecord(Path file, String boot, long group, long startTicks, Str
         }
     }
 
-    /** The script with its arguments, cut to a length that fits a log line. */
+    /** Returns the script and its arguments, truncated for the log. */
     String abbreviated() {
         return script.substring(0, Math.min(script.length(), SCRIPT_MAX));
     }
@@ -52,14 +51,14 @@ public record RunRecord(Path file, String boot, long group, long startTicks, Str
         return script.endsWith(" " + Verb.START.word());
     }
 
-    /** What identifies the resource in a call of its script. */
+    /** Returns the part of a script call that identifies the resource. */
     static String withoutVerb(String call) {
         return call.substring(0, call.lastIndexOf(' '));
     }
 
     /**
-     * Whether the script itself is still at work, and not merely something that it has started. The
-     * number may have gone to another process, but not with the same start in the same boot.
+     * Returns whether the script itself, not merely a process that it started, is still running.
+     * Boot ID and start time guard against pid reuse.
      */
     boolean scriptRuns() {
         return boot.equals(thisBoot())
@@ -73,7 +72,7 @@ public record RunRecord(Path file, String boot, long group, long startTicks, Str
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            // It names a process that is gone; the next daemon sees that.
+            // A stale record is harmless: the next daemon sees that its process is gone.
             return;
         }
     }
@@ -88,15 +87,15 @@ public record RunRecord(Path file, String boot, long group, long startTicks, Str
     }
 
     /**
-     * One line of /proc/PID/stat.
+     * The content of /proc/PID/stat.
      *
-     * @param name of the program, cut to {@link #NAME_MAX} characters by the kernel
+     * @param name the program name, truncated to {@link #NAME_MAX} characters by the kernel
      */
     public record ProcessStat(
             long process, String name, boolean dead, long group, long startTicks) {
         static final int NAME_MAX = 15;
 
-        // Counted behind the program's name.
+        // Field positions after the program name.
         private static final int STATE = 0;
         private static final int GROUP = 2;
         private static final int START = 19;
@@ -111,7 +110,7 @@ public record RunRecord(Path file, String boot, long group, long startTicks, Str
         }
 
         static Optional<ProcessStat> parse(String line) {
-            // The program's name, in parentheses, may itself hold blanks and parentheses.
+            // The program name, in parentheses, may itself contain spaces and parentheses.
             int name = line.indexOf(" (");
             int rest = line.lastIndexOf(") ");
             if (name < 0 || rest < name) {

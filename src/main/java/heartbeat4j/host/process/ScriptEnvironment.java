@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
  * Builds the environment of scripts as Heartbeat 3.0.6 gives it: nothing is inherited from the
  * daemon, so that a script behaves the same however the daemon was started.
  *
- * @param parameters directive of ha.cf to its value as written, defaults included; names from
+ * @param parameters the ha.cf directives and their values as written, defaults included; names from
  *     {@code env} lines too (both become {@code HA_name})
  * @param currentHost name of this node
  * @param configDirectory usually /etc/ha.d
- * @param programDirectory where the cluster's own helper programs are
+ * @param programDirectory the directory of the helper programs
  * @param stateDirectory usually /var/lib/heartbeat
  * @param logFile ha.cf's logfile
  * @param debugLog ha.cf's debugfile
@@ -45,14 +45,14 @@ public record ScriptEnvironment(
         parameters = Map.copyOf(parameters);
     }
 
-    /** For resource scripts. */
+    /** Returns the environment of resource scripts. */
     public Map<String, String> forResources() {
         Map<String, String> all = prefixed(parameters);
         all.putAll(fixed());
         return all;
     }
 
-    /** For one call of a resource script; OCF agents read its time limit, as under Pacemaker. */
+    /** Adds the timeout of one call, which OCF agents read as under Pacemaker. */
     public Map<String, String> forResource(Duration limit) {
         Map<String, String> all = forResources();
         all.put("OCF_RESKEY_CRM_meta_timeout", Long.toString(limit.toMillis()));
@@ -60,17 +60,18 @@ public record ScriptEnvironment(
     }
 
     /**
-     * For rc.d handlers: every text field of the message as {@code HA_field}. A field can overrule
-     * a parameter, as in Heartbeat, but not the paths that scripts run programs from.
+     * Returns the environment of rc.d hooks, with every text field of the message as {@code
+     * HA_field}. A field can override a parameter, as in Heartbeat, but not the paths from which
+     * scripts run programs.
      *
-     * @param further HA_OSTATUS, HA_NICEFAILBACK and the like, by their full names; our own values,
-     *     which overrule all others
+     * @param further variables such as HA_OSTATUS and HA_NICEFAILBACK, by their full names; they
+     *     override all others
      */
     public Map<String, String> forMessage(Map<String, String> fields, Map<String, String> further) {
         Map<String, String> all = prefixed(parameters);
         all.putAll(prefixed(fields));
         all.putAll(fixed());
-        // Heartbeat writes its folder with a final slash here, and only here.
+        // Heartbeat adds a trailing slash to its directory for hooks only.
         all.put("HA_DIR", configDirectory + "/");
         all.put("HA_FUNCS", configDirectory + "//shellfuncs");
         all.put("HA_RCDIR", configDirectory + "//rc.d");
@@ -80,10 +81,10 @@ public record ScriptEnvironment(
     }
 
     /**
-     * For commands of ha.cf that are no resource scripts: little more than where they are, so that
-     * they behave the same from a terminal.
+     * Returns the environment of ha.cf commands other than resource scripts. It is minimal, so that
+     * they behave the same when run from a terminal.
      *
-     * @param env the names and values of {@code env} lines
+     * @param env the names and values of {@code env} directives
      */
     public Map<String, String> forCommands(Map<String, String> env) {
         Map<String, String> all = prefixed(env);
@@ -94,7 +95,7 @@ public record ScriptEnvironment(
         return all;
     }
 
-    // Names that a shell cannot hold are left out; a NUL would cut the value or worse.
+    // Skips names that are invalid in a shell, and values that contain a NUL.
     private static Map<String, String> prefixed(Map<String, String> values) {
         Map<String, String> result = new TreeMap<>();
         values.forEach(

@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * One script run, from its start to its result. The script leads a session of its own, so that it
- * and all it started can be signalled as one group.
+ * One script run, from its start to its result. The script leads its own session, so that it and
+ * its children can be signalled as one group.
  *
  * <pre>
  *   waiting --turn--> running --exit--------------------------> result
@@ -34,7 +34,7 @@ import java.util.function.Supplier;
  * </pre>
  */
 final class ScriptRun {
-    /** A process that the kernel takes so long to make does not exist for us. */
+    /** A process that takes longer to create is treated as never started. */
     private static final Duration START_MAX = Duration.ofSeconds(5);
 
     /** Between TERM and KILL of an aborted call; short, because a peer is about to take over. */
@@ -45,19 +45,19 @@ final class ScriptRun {
     private static final int COMPLAINT_MAX = 500;
 
     // $1 is the record, $2 and $3 are the output files, the rest is the command. The redirections
-    // come last, so that the shell's own complaint ("not found") is kept too.
+    // are part of the exec, so that the shell's own error ("not found") is captured too.
     private static final String PROLOGUE =
             "umask 022; r=$1 o=$2 e=$3; shift 3; "
                     + RunRecord.SHELL
                     + "exec \"$@\" </dev/null >>\"$o\" 2>>\"$e\"";
 
-    // The same for a command with its user before it.
+    // The same for a command that is preceded by its user.
     private static final String PROLOGUE_OF_USER =
             "umask 022; r=$1 o=$2 e=$3; shift 3; "
                     + RunRecord.SHELL
                     + "exec </dev/null >>\"$o\" 2>>\"$e\"; u=$1 c=$2; shift 2; ";
 
-    // A script may want to open its own output anew (>/dev/stderr), so the files become its user's.
+    // The user must own the files, because a script may reopen its output (>/dev/stderr).
     private static final String HAND_OVER_OUTPUT = "chown \"$u\" \"$o\" \"$e\" || exit 1; ";
 
     private sealed interface Wake {
@@ -69,10 +69,11 @@ final class ScriptRun {
     }
 
     /**
-     * What is to be run.
+     * A script or command to run.
      *
-     * @param environment asked for when it is run
-     * @param user as whom, for a command that may have arguments of its own; absent: as the daemon
+     * @param environment evaluated when the job starts
+     * @param user the user for a command line, which may contain arguments; empty for a script that
+     *     runs as the daemon's user
      */
     record Job(
             JobId id,
@@ -82,7 +83,7 @@ final class ScriptRun {
             Supplier<Map<String, String>> environment,
             Duration limit) {}
 
-    /** Where and how it is run. */
+    /** The settings that all runs of a runner share. */
     record Place(
             Path setsid, Path workingDirectory, Duration killGrace, UnkillableCommands undying) {}
 
@@ -94,7 +95,7 @@ final class ScriptRun {
     private final CompletableFuture<Process> process = new CompletableFuture<>();
     private final AtomicBoolean killWanted = new AtomicBoolean();
     private final AtomicBoolean aborted = new AtomicBoolean();
-    // Room for all there can be: one end, and one kill.
+    // Holds all possible events: one exit and one kill request.
     private final BlockingQueue<Wake> wakes = new ArrayBlockingQueue<>(2);
 
     ScriptRun(Job job, Place place, Path record, OutputFile output, OutputFile errors) {
@@ -116,7 +117,7 @@ final class ScriptRun {
         kill();
     }
 
-    /** For a run that has not had its turn yet. */
+    /** Lets a queued run be cancelled before it starts. */
     boolean isKillWanted() {
         return killWanted.get();
     }
@@ -125,7 +126,7 @@ final class ScriptRun {
         return is(Verb.STOP);
     }
 
-    /** The command, or for a resource script the resource, whatever the verb. */
+    /** Identifies the command or, for a resource script, the resource regardless of the action. */
     private String subject() {
         List<String> arguments = job.arguments();
         return job.user().isPresent() || arguments.isEmpty()
@@ -144,9 +145,9 @@ final class ScriptRun {
     }
 
     /**
-     * Blocks until the run is over.
+     * Blocks until the run has finished.
      *
-     * @param goesOn called when it has been at work for a while
+     * @param goesOn called periodically while the script is still running
      */
     ScriptResult perform(Runnable goesOn) throws InterruptedException {
         Optional<String> hindrance = place.undying().against(subject());
@@ -158,7 +159,7 @@ final class ScriptRun {
             errors.create();
         } catch (IOException e) {
             return neverStarted(
-                    "not run, its output has no place: " + DurableFile.explain(output.file(), e));
+                    "not run, cannot capture its output: " + DurableFile.explain(output.file(), e));
         }
         Thread.ofPlatform().daemon().name("script " + job.id().number()).start(this::execute);
         try {
@@ -217,7 +218,7 @@ final class ScriptRun {
                 continue;
             }
             return switch (wake) {
-                case null -> killed(true, "killed: not finished within " + seconds(job.limit()));
+                case null -> killed(true, "killed: timed out after " + seconds(job.limit()));
                 case Wake.KillWanted _ -> killed(false, "killed on request");
                 case Wake.Exited exited -> finished(exited.code());
                 case Wake.NotStarted not -> neverStarted(not.reason());
@@ -246,8 +247,8 @@ final class ScriptRun {
         String last = lastLine(errors.tail());
         String complaint =
                 reason
-                        + (dead ? "" : ", but it does not die (see its state in ps: D = disk wait)")
-                        + (last.isEmpty() ? "" : "; its last words: " + last);
+                        + (dead ? "" : ", but it survived SIGKILL (check ps for state D, I/O wait)")
+                        + (last.isEmpty() ? "" : "; last error output: " + last);
         return new ScriptResult(KILLED_EXIT_CODE, timedOut, output.tail(), complaint);
     }
 

@@ -22,14 +22,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Runs scripts in parallel, each on its own thread, with a timeout and captured output. At the
- * limit, and on request, the script's whole process group is killed.
+ * Runs scripts in parallel, each on its own thread, with a timeout and captured output. On timeout
+ * or on request, the script's whole process group is killed.
  */
 public final class ScriptRunner {
-    /** Scripts that run at the same time; a further one waits, its time limit not yet running. */
+    /** The maximum of concurrent scripts; further ones wait, and their timeout starts later. */
     static final int RUNS_MAX = 64;
 
-    /** Running and waiting together; a further one fails at once and says so, unless it stops. */
+    /** The maximum of running and waiting jobs; further ones fail at once, except for stops. */
     static final int JOBS_MAX = 1024;
 
     static final Duration KILL_GRACE = Duration.ofSeconds(2);
@@ -38,15 +38,14 @@ public final class ScriptRunner {
             List.of(Path.of("/usr/bin/setsid"), Path.of("/bin/setsid"));
 
     private final Path outputFolder;
-    // Runs are counted anew in each life of the daemon, while services of a former life may still
-    // hold
-    // their files.
+    // Makes file names unique: run numbers restart with each daemon, while services started by a
+    // previous one may still hold their files open.
     private final String life = Long.toString(Libc.bootTimeNanos(), Character.MAX_RADIX);
     private final ScriptRun.Place place;
     private final int jobsMax;
     private final ScriptThrottle turns;
 
-    /** No stop waits for a start: another node may wait for it. */
+    /** Stops never queue behind starts, because another node may be waiting for them. */
     private final ScriptThrottle turnsOfStops;
 
     private final OutputFileCleaner leftovers;
@@ -55,20 +54,19 @@ public final class ScriptRunner {
     private final ConcurrentHashMap<JobId, ScriptRun> runs = new ConcurrentHashMap<>();
 
     /**
-     * A script that a killed daemon had left running.
+     * A script that a killed daemon left running.
      *
-     * @param script with its arguments
-     * @param gone false if the kernel holds it even after a KILL
+     * @param script the script and its arguments
+     * @param gone false if it survived SIGKILL
      */
     public record Ended(String script, long pid, boolean gone) {}
 
     /**
-     * A runner for the life of the daemon. Scripts that a former daemon has left running in this
-     * folder are ended first, which may take some seconds.
+     * Creates a runner for the lifetime of the daemon. It first terminates the scripts that a
+     * previous daemon left running, which may take a few seconds.
      *
-     * @param workingDirectory of the scripts; "/" is used while it does not exist
-     * @param outputFolder where the scripts' output is kept while they run; made where missing, and
-     *     used by this runner alone
+     * @param workingDirectory the scripts' working directory; "/" is used while it does not exist
+     * @param outputFolder a dedicated directory for output and run records; created if missing
      */
     public ScriptRunner(Path workingDirectory, Path outputFolder) {
         this(workingDirectory, outputFolder, RUNS_MAX, JOBS_MAX, KILL_GRACE);
@@ -92,19 +90,19 @@ public final class ScriptRunner {
         leftovers.start();
     }
 
-    /** Makes the leader of a new session out of a program. */
+    /** Returns the path of setsid(1), which runs a program in a new session. */
     static Path setsid() {
         return SETSID.stream().filter(Files::isExecutable).findFirst().orElse(SETSID.get(0));
     }
 
     /**
-     * Starts {@code script arguments...} and returns at once.
+     * Starts {@code script arguments...} and returns immediately.
      *
-     * @param arguments the verb last; for "status" the output is an answer and not logged
-     * @param environment all of it; nothing is added. Output is also appended to its HA_DEBUGLOG.
-     *     Asked for here, and again on another thread when the script's turn has come
-     * @param limit counted from the script's start
-     * @param whenDone called exactly once, on that thread
+     * @param arguments ends with the action; the output of "status" is a result and is not logged
+     * @param environment the complete environment; output is also appended to its HA_DEBUGLOG.
+     *     Evaluated here, and again on another thread when the script starts
+     * @param limit the timeout, counted from the script's start
+     * @param whenDone called exactly once, on the job's thread
      */
     public void run(
             JobId id,
@@ -126,7 +124,7 @@ public final class ScriptRunner {
                 whenDone);
     }
 
-    /** As above, with an environment that stays as it is. */
+    /** Starts a script with a fixed environment. */
     public void run(
             JobId id,
             Path script,
@@ -139,11 +137,11 @@ public final class ScriptRunner {
     }
 
     /**
-     * Starts a command of ha.cf as its user and returns at once. On being killed it takes all its
-     * children along.
+     * Starts an ha.cf command as its user and returns immediately. Killing it also kills all its
+     * descendants.
      *
      * @param command path and arguments, for {@code sh -c "exec ..."}
-     * @param further arguments, passed on as they are
+     * @param further additional arguments, passed unchanged
      * @param environment as {@link #run}
      */
     void runAs(
@@ -163,9 +161,9 @@ public final class ScriptRunner {
     }
 
     /**
-     * Runs the job on a thread of its own.
+     * Runs the job on its own thread.
      *
-     * @param answer its output is one, and is not logged
+     * @param answer whether standard output is a result, which is not logged
      */
     private void start(ScriptRun.Job job, boolean answer, Consumer<ScriptResult> whenDone) {
         check(job.limit().isPositive(), "script time limit %s", job.limit());
@@ -174,8 +172,7 @@ public final class ScriptRunner {
                 Optional.ofNullable(job.environment().get().get("HA_DEBUGLOG"))
                         .filter(name -> !name.isEmpty())
                         .map(Path::of);
-        // Not the job's number: one that is run again must not lose its files to the first run's
-        // end.
+        // Not the job ID: the cleanup of a job's first run must not delete a rerun's files.
         String name = life + "." + runsBegun.incrementAndGet();
         OutputFile output =
                 new OutputFile(
@@ -195,7 +192,7 @@ public final class ScriptRunner {
             ScriptRun run, String script, OutputFile output, OutputFile errors) {
         if (runs.size() > jobsMax && !run.isStop()) {
             return ScriptRun.neverStarted(
-                    "not run: " + jobsMax + " scripts are running or waiting already");
+                    "not run: " + jobsMax + " scripts are already running or queued");
         }
         try {
             Optional<ScriptThrottle.Turn> turn =
@@ -219,8 +216,8 @@ public final class ScriptRunner {
         }
     }
 
-    // The real path, because the kernel names open files by it (/var/run is a link). Where the
-    // folder cannot be made, each run says so.
+    // Returns the real path, by which /proc names open files (/var/run is a link). If the directory
+    // cannot be created, each run reports that.
     static Path madeFolder(Path folder) {
         try {
             makeFolder(folder);
@@ -230,7 +227,7 @@ public final class ScriptRunner {
         }
     }
 
-    // At each run, too: cleaners and operators remove what they do not know.
+    // Also called for each run, because cleanup jobs or operators may remove the directory.
     private static void makeFolder(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             Files.createDirectories(folder);
@@ -243,7 +240,7 @@ public final class ScriptRunner {
         whenDone.accept(result);
     }
 
-    /** Kills the job's process group; its result comes as usual. Nothing if it has ended. */
+    /** Kills the job's process group, if it still runs; its result is delivered as usual. */
     public void kill(JobId id) {
         ScriptRun run = runs.get(id);
         if (run != null) {
@@ -259,17 +256,17 @@ public final class ScriptRunner {
         }
     }
 
-    /** Kills every job; their results come as usual. */
+    /** Kills every job; the results are delivered as usual. */
     public void killAll() {
         runs.values().forEach(ScriptRun::kill);
     }
 
-    /** What a former daemon had left running when this runner was made. */
+    /** Returns the scripts that a previous daemon left running. */
     public List<Ended> endedAtStart() {
         return ended;
     }
 
-    /** How many jobs run or wait. */
+    /** Returns the number of running and queued jobs. */
     public int jobs() {
         return runs.size();
     }

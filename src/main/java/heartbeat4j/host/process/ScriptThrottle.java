@@ -8,20 +8,20 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Limits how many scripts start at once, so that taking over a hundred virtual IPs leaves CPU time
- * for heartbeats and lease renewal. What is at work for a while mostly waits for something, and
- * lets the next one begin.
+ * for heartbeats and lease renewal. A script that has run for a while is usually waiting rather
+ * than computing, and so lets the next one start.
  */
 final class ScriptThrottle {
-    /** So many begin at once for each processor. */
+    /** The number of concurrent starts per CPU. */
     private static final int FOR_EACH_PROCESSOR = 2;
 
     private final Semaphore places;
     private final Semaphore beginnings;
 
     /**
-     * Turns for scripts that wait for one another.
+     * Creates a throttle.
      *
-     * @param runsMax at the same time, however long they take
+     * @param runsMax the maximum of concurrent scripts, however long they run
      */
     ScriptThrottle(int runsMax) {
         int atOnce = FOR_EACH_PROCESSOR * Runtime.getRuntime().availableProcessors();
@@ -29,11 +29,11 @@ final class ScriptThrottle {
         this.beginnings = new Semaphore(Math.min(runsMax, atOnce), true);
     }
 
-    /** One script's turn; closed when it has ended. */
+    /** One script's permission to run; closed when the script has exited. */
     final class Turn implements AutoCloseable {
         private final AtomicBoolean begins = new AtomicBoolean(true);
 
-        /** It goes on, and the next one may begin. */
+        /** Ends the script's start phase, so that the next one may start. */
         void begun() {
             if (begins.compareAndSet(true, false)) {
                 beginnings.release();
@@ -48,9 +48,9 @@ final class ScriptThrottle {
     }
 
     /**
-     * Blocks until it is this script's turn; empty if nobody wants it any more.
+     * Blocks until the script may start; returns empty if it was cancelled.
      *
-     * @param unwanted asked while it waits
+     * @param unwanted polled for cancellation while waiting
      */
     Optional<Turn> await(BooleanSupplier unwanted) throws InterruptedException {
         if (!acquired(places, unwanted)) {

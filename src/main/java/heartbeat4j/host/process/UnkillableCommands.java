@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Tracks commands that survive SIGKILL, as on a dead disk, where every further run would hang too.
  */
 final class UnkillableCommands {
-    // One entry for each resource and each command of ha.cf at most.
+    // At most one entry for each resource and each ha.cf command.
     private final Map<String, List<Long>> groups = new ConcurrentHashMap<>();
 
     void remember(String command, List<Long> survivors) {
@@ -18,14 +18,14 @@ final class UnkillableCommands {
         }
     }
 
-    /** Why that command is not run now, while its last run is still there. */
+    /** Returns the reason not to run the command while its previous run still exists. */
     Optional<String> against(String command) {
         for (long group : groups.getOrDefault(command, List.of())) {
             if (ProcessGroup.lives(group)) {
                 return Optional.of(
-                        "not run: the last run (pid %d) was killed and does not die (see its"
+                        "not run: the previous run (pid %d) survived SIGKILL (check ps for"
                                         .formatted(group)
-                                + " state in ps: D = disk wait)");
+                                + " state D, I/O wait)");
             }
         }
         groups.remove(command);

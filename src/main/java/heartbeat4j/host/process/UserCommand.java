@@ -1,14 +1,14 @@
 package heartbeat4j.host.process;
 
-/** A command of ha.cf, with its arguments and the user who runs it. */
+/** Builds the shell code that runs an ha.cf command as a given user. */
 final class UserCommand {
     private static final String COMMAND = "set -- /bin/sh -c \"exec $c \\\"\\$@\\\"\" sh \"$@\"; ";
 
     private UserCommand() {}
 
     /**
-     * For a shell: becomes the command {@code $c} as user {@code $u}, with the further arguments
-     * {@code "$@"}.
+     * Returns shell code that execs the command {@code $c} as user {@code $u}, with the additional
+     * arguments {@code "$@"}.
      */
     static String shell(String user) {
         return isOurs(user)
@@ -18,7 +18,7 @@ final class UserCommand {
                         + "exec setpriv --reuid=\"$u\" --regid=\"$g\" --init-groups -- \"$@\"";
     }
 
-    /** The daemon's own user needs no change, which only root could make. */
+    /** The daemon's own user needs no user switch, which would require root. */
     static boolean isOurs(String user) {
         return user.equals(System.getProperty("user.name"));
     }

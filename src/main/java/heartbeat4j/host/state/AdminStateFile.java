@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * Keeps maintenance, standby and disabled groups across reboots.
  *
  * <pre>
- * saved UNIX-SECONDS     what the time left in each row counts from
+ * saved UNIX-SECONDS     the reference for the time left in each row
  * unprobed CHECKSUM      any number
  * ROW                    any number; see {@link AdminSetting#row}
  * </pre>
@@ -33,7 +33,7 @@ public final class AdminStateFile {
     private volatile Saved saved;
 
     /**
-     * Reads the file. What is damaged is reported and left out; peers have a copy.
+     * Reads the file. Damaged lines are reported and skipped; peers have a copy.
      *
      * @param writer runs the writes, so that a slow disk delays no heartbeat
      */

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Keeps the generation number (hb_generation) that grows with every start of the daemon. Peers
- * refuse a smaller one as a replay, so it must never go back, not even after a power cut.
+ * Stores the generation number (hb_generation), which increases with every start of the daemon.
+ * Peers reject a smaller one as a replay, so it must never decrease, even after a power failure.
  */
 public final class GenerationFile {
     private static final int DIGITS_MAX = 15;
@@ -23,33 +23,33 @@ public final class GenerationFile {
         this.file = file;
     }
 
-    /** This life's number, or why the daemon must not start. */
+    /** The new generation, or the reason why the daemon must not start. */
     public sealed interface Next {
         /**
-         * The number is on the disk and may be sent.
+         * The generation is on disk and may be sent.
          *
-         * @param notice what the log should say about how it was found
+         * @param notice a log message about how it was determined
          */
         record Stored(Generation generation, Optional<String> notice) implements Next {}
 
         /**
-         * Nothing may be sent: the next life would repeat this life's number.
+         * The daemon must not send anything, because its next start would reuse the generation.
          *
-         * @param reason cause and fix
+         * @param reason cause and remedy
          */
         record Failed(String reason) implements Next {}
     }
 
     /**
-     * Takes the next number; it is durable before this returns.
+     * Allocates the next generation and writes it to disk.
      *
-     * @param unixSeconds wall clock; the start value where no number is stored
+     * @param unixSeconds the wall clock, which is the initial value if none is stored
      */
     public Next next(long unixSeconds) {
         return next(unixSeconds, Generation.UNKNOWN);
     }
 
-    /** Takes the next number that is also above one that peers have seen. */
+    /** Allocates the next generation, above one that peers have seen. */
     public Next next(long unixSeconds, Generation floor) {
         long least = Math.max(floor.number() + 1, afterLostWrite());
         if (Files.notExists(file)) {
@@ -59,16 +59,16 @@ public final class GenerationFile {
         if (stored.isPresent()) {
             return store(Math.max(stored.getAsLong() + 1, least), Optional.empty());
         }
-        // Not from 1 as Heartbeat does: peers would take every packet for a replay.
+        // Heartbeat restarts at 1, but peers would then reject every packet as a replay.
         long restart = Math.max(unixSeconds + 1, least);
         return store(
                 restart,
                 Optional.of(
                         file
-                                + " holds no generation number; going on with "
+                                + " contains no valid generation; using "
                                 + restart
-                                + ", from the clock. If peers report a replay attack, the clock"
-                                + " is behind: set it and restart"));
+                                + ", based on the clock. If peers report a replay attack, the clock"
+                                + " is behind: correct it and restart heartbeat"));
     }
 
     private Next store(long number, Optional<String> notice) {

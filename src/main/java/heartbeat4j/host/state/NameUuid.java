@@ -5,9 +5,9 @@ import heartbeat4j.core.NodeUuid;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Computes the uuid that Heartbeat 3.0.6 derives from a node name: 32 hex digits drawn from the C
- * library's random numbers, seeded with a hash of the name. Both sides must agree bit by bit, so
- * that generator (glibc's additive feedback, degree 31) is rebuilt here.
+ * Computes the UUID that Heartbeat 3.0.6 derives from a node name: 32 hex digits from rand(3),
+ * seeded with a hash of the name. The result must match exactly, so this class reimplements glibc's
+ * generator (additive feedback, degree 31).
  */
 final class NameUuid {
     private static final int DIGITS = 32;
@@ -31,7 +31,7 @@ final class NameUuid {
     private static int hash(String name) {
         int hash = 0;
         for (byte letter : name.getBytes(StandardCharsets.UTF_8)) {
-            // Bytes count as signed, as C's char does on the usual machines.
+            // Bytes are signed, like C's char on x86.
             hash = hash * 31 + letter;
         }
         return hash;

@@ -33,12 +33,12 @@ public final class PidFile implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** What came of claiming the file. */
+    /** The result of claiming the file. */
     public sealed interface Claim {
-        /** Ours until closed; closing removes the file, as a clean stop does. */
+        /** This process owns the file; closing it removes the file, as at a clean shutdown. */
         record Claimed(PidFile file) implements Claim {}
 
-        /** A daemon lives. */
+        /** Another daemon is running. */
         record AlreadyRunning(long pid) implements Claim {}
 
         /**
@@ -50,30 +50,30 @@ public final class PidFile implements AutoCloseable {
     }
 
     /**
-     * Claims the file for this process; a file left behind by a dead daemon is replaced.
+     * Claims the file for this process, replacing a stale one.
      *
-     * @param mainClass the class our own daemon is started with, by which another one is known
+     * @param mainClass the daemon's main class, which identifies another heartbeat4j process
      */
     public static Claim claim(Path file, String mainClass) {
         try {
             Files.createDirectories(Objects.requireNonNull(file.toAbsolutePath().getParent()));
             for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
                 Claim claim = tryClaim(file, mainClass);
-                // The file's former owner may have removed it between our opening and locking it;
-                // then we hold a lock on nothing.
+                // The previous owner may have removed the file between open and lock, which makes
+                // the lock useless.
                 if (!(claim instanceof Claim.Claimed) || Files.exists(file)) {
                     return claim;
                 }
             }
-            return new Claim.Failed(file + " is removed again and again; who does that?");
+            return new Claim.Failed(file + " keeps being removed by another process");
         } catch (IOException e) {
             return new Claim.Failed(DurableFile.explain(file, e));
         }
     }
 
     /**
-     * The process id of a live daemon, our own kind or C Heartbeat's; for status and stop. Not for
-     * the daemon's own process: reading the file there would drop its lock.
+     * Returns the pid of a running heartbeat4j or Heartbeat 3 daemon, for status and stop. The
+     * daemon itself must not call this: closing the file after reading it would release its lock.
      */
     public static OptionalLong running(Path file, String mainClass) {
         try {
@@ -100,7 +100,7 @@ public final class PidFile implements AutoCloseable {
             }
             if (lock.isEmpty()) {
                 return new Claim.Failed(
-                        file + " is locked by another process that is just starting; try again");
+                        file + " is locked by another process that is starting; try again");
             }
             channel.truncate(0);
             long own = ProcessHandle.current().pid();
@@ -127,12 +127,12 @@ public final class PidFile implements AutoCloseable {
         try {
             return Optional.ofNullable(channel.tryLock());
         } catch (OverlappingFileLockException e) {
-            // Claimed in this very process.
+            // This process holds the lock already.
             return Optional.empty();
         }
     }
 
-    // The number alone proves nothing: after a reboot it may be anybody's.
+    // The pid alone proves nothing, because it may have been reused after a reboot.
     private static OptionalLong judge(String text, String mainClass) {
         String number = text.strip();
         if (!number.matches("\\d{1,10}")) {
@@ -143,7 +143,7 @@ public final class PidFile implements AutoCloseable {
         return live ? OptionalLong.of(pid) : OptionalLong.empty();
     }
 
-    /** Whether that process is a heartbeat; not so for a zombie, which holds nothing any more. */
+    /** Returns whether the process is a heartbeat daemon; false for a zombie. */
     public static boolean isDaemon(long pid, String mainClass) {
         List<String> words = commandLine(pid);
         return !words.isEmpty() && isDaemon(words, mainClass);
@@ -158,12 +158,12 @@ public final class PidFile implements AutoCloseable {
         }
     }
 
-    /** Whether that heartbeat is C Heartbeat's daemon and not one of ours. */
+    /** Returns whether the process is a Heartbeat 3 daemon rather than heartbeat4j. */
     public static boolean isForeign(long pid, String mainClass) {
         return isDaemon(pid, mainClass) && !commandLine(pid).contains(mainClass);
     }
 
-    // C Heartbeat shows itself as "heartbeat: master control process", or as its path until then.
+    // Heartbeat 3 appears as its path, and later as "heartbeat: master control process".
     static boolean isDaemon(List<String> commandLine, String mainClass) {
         String first = commandLine.getFirst();
         String program = first.substring(first.lastIndexOf('/') + 1);
@@ -174,7 +174,7 @@ public final class PidFile implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        // Removed while still locked, so that a starting daemon cannot lose its fresh file.
+        // Remove it while it is locked, so that a starting daemon cannot lose its new file.
         Files.deleteIfExists(file);
         channel.close();
     }

@@ -17,7 +17,7 @@ public final class TakeoverWaitFile {
         this.file = stateDirectory.resolve("takeover_wait");
     }
 
-    /** Zero when the file is missing or damaged: the wait that follows from ha.cf applies then. */
+    /** Returns zero if the file is missing or damaged; the wait derived from ha.cf then applies. */
     public Duration read() {
         try {
             String text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();

@@ -19,24 +19,24 @@ public final class UuidFile {
         this.file = file;
     }
 
-    /** The identity, or why there is none. */
+    /** The node's UUID, or the reason why there is none. */
     public sealed interface Identity {
         /**
-         * Stored on the disk.
+         * The UUID is stored on disk.
          *
-         * @param notice what the log should say about how it was found
+         * @param notice a log message about how it was determined
          */
         record Known(NodeUuid uuid, Optional<String> notice) implements Identity {}
 
         /**
-         * Neither readable nor to be created.
+         * The file can be neither read nor created.
          *
-         * @param reason cause and fix
+         * @param reason cause and remedy
          */
         record Failed(String reason) implements Identity {}
     }
 
-    /** Reads the file; creates it where it is absent, short or all zero. */
+    /** Reads the file; creates a new UUID if it is missing, too short or all zero. */
     public Identity read() {
         if (Files.notExists(file)) {
             return create("created " + file);
@@ -50,9 +50,9 @@ public final class UuidFile {
                     return new Identity.Known(uuid, Optional.empty());
                 }
             }
-            return create(file + " held no uuid; replaced it with a new one");
+            return create(file + " contained no valid uuid; generated a new one");
         } catch (IOException e) {
-            // Not replaced: a file that cannot be read now may well be good.
+            // Do not replace the file: its content may be valid.
             return new Identity.Failed(
                     "cannot read " + file + ": " + e + "; check its owner and mode");
         }
@@ -73,7 +73,9 @@ public final class UuidFile {
         }
     }
 
-    /** {@code uuidfrom nodename}: the identity follows from the name, and no file is used. */
+    /**
+     * Implements {@code uuidfrom nodename}, which derives the UUID from the name without a file.
+     */
     public static NodeUuid fromNodeName(String name) {
         return NameUuid.of(name);
     }
