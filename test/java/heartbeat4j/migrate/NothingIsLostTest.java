@@ -59,7 +59,7 @@ class NothingIsLostTest {
         }
         ready.remarks().stream()
                 .map(Remark::toString)
-                .filter(remark -> remark.endsWith("it is not taken over"))
+                .filter(remark -> remark.endsWith(": not imported"))
                 .forEach(lost::add);
         assertEquals(List.of(), lost);
     }

@@ -7,7 +7,7 @@ import java.util.Comparator;
 /**
  * One error, warning or note about a configuration file; it never contains a key of authkeys.
  *
- * @param line from 1; 0 means the file as a whole
+ * @param line counted from 1; 0 means the whole file
  */
 public record Problem(String file, int line, Severity severity, String text)
         implements Comparable<Problem> {
@@ -27,7 +27,7 @@ public record Problem(String file, int line, Severity severity, String text)
         return ORDER.compare(this, other);
     }
 
-    /** As compilers print it: {@code ha.cf:12: text}. */
+    /** Formats the problem in compiler style: {@code ha.cf:12: text}. */
     @Override
     public String toString() {
         String where = line == 0 ? file : file + ":" + line;

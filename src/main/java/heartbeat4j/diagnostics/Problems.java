@@ -9,11 +9,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Collects the problems of one run over all files. */
+/** Collects the errors, warnings and notes of one validation run. */
 public final class Problems {
     /**
-     * So many errors, and so many warnings and notes, are kept; further ones are only counted. The
-     * first of a kind shows the way.
+     * The limit for errors, and separately for warnings and notes; further ones are only counted.
      */
     static final int PROBLEMS_MAX = 400;
 
@@ -58,7 +57,7 @@ public final class Problems {
         }
     }
 
-    /** No further error is shown: how it could be repaired need not be found out. */
+    /** Whether further errors are only counted, so that costly suggestions can be skipped. */
     public boolean full() {
         return errors.size() >= PROBLEMS_MAX;
     }
@@ -71,13 +70,13 @@ public final class Problems {
         return failed.contains(file);
     }
 
-    /** All of them by file and line. When some did not fit, the last one says how many. */
+    /** Returns the problems by file and line, followed by a count of any that were dropped. */
     public List<Problem> sorted() {
         List<Problem> sorted = new ArrayList<>(errors);
         sorted.addAll(remarks);
         sorted.sort(null);
         if (dropped > 0) {
-            String text = dropped + " more problems are not shown; repair these first";
+            String text = dropped + " more problems are not shown; fix these first";
             sorted.add(new Problem("ha.cf", 0, Severity.NOTE, text));
         }
         return List.copyOf(sorted);

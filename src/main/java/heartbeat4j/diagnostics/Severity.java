@@ -2,13 +2,13 @@ package heartbeat4j.diagnostics;
 
 import java.util.Locale;
 
-/** How much a problem matters. */
+/** The severity of a {@link Problem}. */
 public enum Severity {
     /** The configuration cannot be used. */
     ERROR,
-    /** It can be used, and probably does not do what was meant. */
+    /** The configuration is usable, but probably does not do what was intended. */
     WARNING,
-    /** Good to know. */
+    /** Information only. */
     NOTE;
 
     public String word() {

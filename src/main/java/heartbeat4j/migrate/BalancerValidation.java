@@ -41,10 +41,12 @@ final class BalancerValidation {
         toDo.addAll(tasks("correct %s, which \"ha check\" refuses: %s", always.get(true), text));
         toDo.addAll(
                 tasks(
-                        "correct %s, or \"ha check\" will say on nodes with IPVS: %s",
+                        "correct %s, or \"ha check\" will report on nodes with IPVS: %s",
                         always.get(false), text));
         toDo.addAll(
-                tasks("equip each node for %s, or \"ha check\" will say: %s", onSomeNodes, text));
+                tasks(
+                        "install what %s needs on each node, or \"ha check\" will report: %s",
+                        onSomeNodes, text));
         toDo.addAll(names("host names resolve", complete.hostNames()));
         toDo.addAll(names("port names are in /etc/services", complete.portNames()));
         return toDo;
@@ -60,7 +62,7 @@ final class BalancerValidation {
         return findings.stream().filter(it -> it.weight() == Finding.Weight.ERROR).toList();
     }
 
-    /** One for each cause, with all its lines. */
+    /** Returns one task per cause, listing all affected lines. */
     private static List<String> tasks(String format, List<Finding> errors, String text) {
         List<String> lines = text.lines().toList();
         Map<String, List<Finding>> byCause =

@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /** Translates the virtual servers of one host into ldirectord.cf directives. */
 final class BalancerWriter {
-    /** Without an expression for the answer, ldirectord takes every name server for bad. */
+    /** Without a receive pattern, ldirectord fails every DNS health check. */
     private static final String ANY_ADDRESS = ".";
 
     private final KeepalivedConfig host;
@@ -34,18 +34,18 @@ final class BalancerWriter {
         this.notes = notes;
     }
 
-    /** A virtual service and what it is made from. */
+    /** A generated virtual service and the server pool that it came from. */
     record Made(Service service, ServerPool pool) {
-        /** What tells it from others. */
+        /** Identifies the service by address and protocol. */
         String key() {
             return service.title().getLast().value() + " " + pool.protocol.orElse("");
         }
     }
 
     /**
-     * Writes them in their order.
+     * Translates the virtual servers in file order.
      *
-     * @param script gets the commands that look at servers
+     * @param script collects the MISC_CHECK commands
      */
     static List<Made> of(
             KeepalivedConfig host, CheckScript script, SyntaxProblems mistakes, Remarks notes) {
@@ -62,7 +62,7 @@ final class BalancerWriter {
         }
         SharedChecks checks = new SharedChecks(pool, notes);
         for (VirtualServer address : addresses) {
-            // A firewall mark is of the kind of its servers.
+            // A firewall mark service has the address family of its real servers.
             boolean v6 =
                     address.mark()
                             ? pool.servers.stream().anyMatch(server -> !server.host.v4())
@@ -70,7 +70,8 @@ final class BalancerWriter {
             if (pool.servers.stream().anyMatch(server -> server.host.v4() == v6)) {
                 notes.leftOut(
                         address.place(),
-                        "%s: ldirectord wants servers of the same kind, IPv4 or IPv6",
+                        "%s: ldirectord requires real servers of the same address family (IPv4 or"
+                                + " IPv6)",
                         address.title());
                 continue;
             }
@@ -83,7 +84,7 @@ final class BalancerWriter {
                     .anyMatch(other -> other.key().equals(new Made(service, pool).key()))) {
                 notes.leftOut(
                         address.place(),
-                        "%s: there is such a virtual_server above, and that counts",
+                        "%s: duplicate virtual_server; the first definition is used",
                         address.title());
                 block.named();
                 continue;

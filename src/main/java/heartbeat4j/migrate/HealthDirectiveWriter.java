@@ -25,7 +25,7 @@ final class HealthDirectiveWriter {
     private final List<ImportedGroup> units;
     private final Remarks notes;
 
-    /** What is watched, by what makes two of them one line, with the groups that need it. */
+    /** Each distinct health check, with the groups that depend on it. */
     private final Map<Line, List<ImportedGroup>> lines = new LinkedHashMap<>();
 
     private Optional<OutputLine> untracked = Optional.empty();
@@ -36,9 +36,9 @@ final class HealthDirectiveWriter {
         this.notes = notes;
     }
 
-    /** One line, without its groups. */
+    /** One health check directive, without its groups option. */
     private record Line(TrackedItem watched, int weight) {
-        /** Names of checks must differ; a process, file or interface is its own name. */
+        /** Check names must be unique; a process, file or interface is named after its target. */
         private String name() {
             return watched.kind() == TrackedItem.Kind.SCRIPT
                     ? ShellText.word(watched.name())
@@ -73,14 +73,15 @@ final class HealthDirectiveWriter {
                         .toList();
         if (tracks.isEmpty()) {
             leftOut(watched);
-            notes.leftOut(watched.place(), "%s: no vrrp_instance looks at it", watched.name());
+            notes.leftOut(watched.place(), "%s: no vrrp_instance tracks it", watched.name());
         } else if (tracks.stream().allMatch(track -> track.weight().isPresent())) {
             watched.weightPlace()
                     .ifPresent(
                             place ->
                                     notes.leftOut(
                                             place,
-                                            "weight %d: whoever looks at %s has another one",
+                                            "weight %d: every reference to %s overrides this"
+                                                    + " weight",
                                             watched.weight(),
                                             watched.name()));
         }
@@ -94,7 +95,7 @@ final class HealthDirectiveWriter {
         ImportedGroups.syncGroup(unit, host).ifPresent(group -> addTracks(unit, group));
         for (VrrpInstance member : unit.members()) {
             Optional<VrrpInstance> own = ImportedGroups.counterpart(member, host);
-            // Where it has no part in keepalived, it can run too from now on.
+            // A host without this instance can now run the group too, so it needs the link check.
             addLink(unit, own.orElse(member));
             own.ifPresent(instance -> addTracks(unit, instance));
         }
@@ -104,7 +105,7 @@ final class HealthDirectiveWriter {
         if (instance.tracksOwnInterface) {
             put(unit, new Line(link(instance.place, instance.device), 0));
         } else if (untracked.isEmpty()) {
-            // All others have a line of their own.
+            // Disable automatic tracking; every tracked interface has an explicit line.
             untracked = Optional.of(new OutputLine(instance.place, "track_interface off"));
         }
     }
@@ -141,13 +142,13 @@ final class HealthDirectiveWriter {
         if (host.unusable.containsKey(title)) {
             notes.leftOut(
                     track.place(),
-                    "%s: nothing looks at this, since what line %d says is left out",
+                    "%s: not tracked, because its definition on line %d was not imported",
                     title,
                     host.unusable.get(title).line());
         } else if (found.isEmpty()) {
             notes.leftOut(
                     track.place(),
-                    "%s %s: no block of that name says what to look at%s",
+                    "%s %s: no block of that name is defined%s",
                     track.kind().word(),
                     track.name(),
                     ConfigText.didYouMean(track.name(), known.keySet()));
@@ -163,8 +164,7 @@ final class HealthDirectiveWriter {
             leftOut(watched);
             notes.leftOut(
                     track.place(),
-                    "%s: reverse makes a node better while something is bad; write a script that"
-                            + " fails in the other case",
+                    "%s: reverse is not supported; use a script with the opposite exit status",
                     what);
             return;
         }
@@ -172,8 +172,9 @@ final class HealthDirectiveWriter {
             leftOut(watched);
             notes.leftOut(
                     track.place(),
-                    "%s: its number is added to the priority, and there are no priorities here;"
-                            + " \"track_file %s\" makes a node unfit while it is not 0",
+                    "%s: keepalived adds the file's value to the priority, but heartbeat has no"
+                            + " priorities; \"track_file %s\" makes a node unhealthy while the"
+                            + " value is not 0",
                     what,
                     watched.target());
             return;
@@ -182,8 +183,8 @@ final class HealthDirectiveWriter {
         if (own && track.kind() == TrackedItem.Kind.INTERFACE && weight != 0) {
             notes.leftOut(
                     track.place(),
-                    "%s weight %d: %s runs on this interface and not without it, so that its weight"
-                            + " says nothing",
+                    "%s weight %d: the weight has no effect, because %s cannot run without this"
+                            + " interface",
                     track.name(),
                     weight,
                     instance.name);
@@ -210,7 +211,7 @@ final class HealthDirectiveWriter {
     private List<OutputLine> texts() {
         List<OutputLine> texts = new ArrayList<>();
         Map<String, Line> named = new LinkedHashMap<>();
-        // A check that makes a node unfit goes before one that only counts points.
+        // A check without a weight, which makes the node unhealthy, keeps the plain name.
         List<Line> order = new ArrayList<>(lines.keySet());
         order.sort(Comparator.comparing(line -> line.weight() != 0));
         order.forEach(line -> named.putIfAbsent(line.name(), line));
@@ -228,8 +229,8 @@ final class HealthDirectiveWriter {
                     } else if (left.isEmpty()) {
                         notes.leftOut(
                                 place,
-                                "%s weight %d: without it the group cannot run here at all, so"
-                                        + " that its weight says nothing",
+                                "%s weight %d: the weight has no effect, because the group cannot"
+                                        + " run at all while this check fails",
                                 line.name(),
                                 line.weight());
                     } else if (line.watched().kind() == TrackedItem.Kind.INTERFACE) {
@@ -237,8 +238,8 @@ final class HealthDirectiveWriter {
                     } else {
                         notes.leftOut(
                                 place,
-                                "%s has two weights, and one line for each is not possible; for %s"
-                                        + " write a track_script that looks at it",
+                                "%s is tracked with two weights, but only one is supported; for"
+                                        + " %s, write a track_script that checks it",
                                 line.name(),
                                 left.stream()
                                         .map(ImportedGroup::title)
@@ -252,13 +253,13 @@ final class HealthDirectiveWriter {
         return line.name() + "-" + line.weight();
     }
 
-    /** An interface has one track_interface line, and a script can look at its carrier too. */
+    /** An interface can have only one track_interface line, so a script checks its carrier. */
     private static String carrier(Line line, String groups) {
         return "track_script %s interval=1s fall=1 weight=-%d%s grep -q 1 /sys/class/net/%s/carrier"
                 .formatted(second(line), line.weight(), groups, line.name());
     }
 
-    /** Nothing when all groups are meant. */
+    /** Returns the groups option; empty if the line applies to all groups. */
     static String groups(List<ImportedGroup> needing, List<ImportedGroup> all) {
         return needing.size() == all.size()
                 ? ""

@@ -9,7 +9,7 @@ import java.util.Map;
 
 /** The result of an import. */
 public sealed interface ImportResult {
-    /** Something could not be read, so that nothing is to be written. */
+    /** The input has errors; nothing must be written. */
     record Refused(List<SyntaxProblem> mistakes) implements ImportResult {
         public Refused {
             mistakes = List.copyOf(mistakes);
@@ -17,9 +17,9 @@ public sealed interface ImportResult {
     }
 
     /**
-     * It could be read, and yet heartbeat would not start with what comes of it.
+     * The input is valid, but heartbeat would not start with the generated files.
      *
-     * @param problems of the new files, which are not to be written either
+     * @param problems the errors in the generated files, which must not be written
      */
     record Unusable(List<Problem> problems) implements ImportResult {
         public Unusable {
@@ -28,10 +28,10 @@ public sealed interface ImportResult {
     }
 
     /**
-     * New files, by name and in the order in which people read them.
+     * The generated files, by name and in reading order.
      *
-     * @param remarks what acts in another way now, or is left out
-     * @param toDo what is left to the operator, in order
+     * @param remarks the settings that behave differently or were not imported
+     * @param toDo the operator's remaining tasks, in order
      */
     record Ready(Map<String, String> files, List<Remark> remarks, List<String> toDo)
             implements ImportResult {
@@ -40,7 +40,7 @@ public sealed interface ImportResult {
             toDo = List.copyOf(toDo);
         }
 
-        /** The names only: one of the files holds a key. */
+        /** Shows only the file names, because authkeys contains a secret. */
         @Override
         public String toString() {
             return "Ready" + files.keySet();

@@ -10,7 +10,7 @@ import java.util.Optional;
  * VRRP instances that move together and become one line of haresources.
  *
  * @param sync the vrrp_sync_group that binds them, if there is one
- * @param resources what moves, at least one
+ * @param resources the group's resources; at least one
  */
 record ImportedGroup(
         Optional<VrrpInstance> sync,
@@ -21,7 +21,7 @@ record ImportedGroup(
         return members.getFirst();
     }
 
-    /** As people call it. */
+    /** The name of the sync group, or else of the instance. */
     String title() {
         return sync.orElse(first()).name;
     }
@@ -34,7 +34,7 @@ record ImportedGroup(
         return all;
     }
 
-    /** What other lines call the group. */
+    /** The name by which ha.cf directives refer to the group. */
     String key() {
         return resources.getFirst();
     }

@@ -23,10 +23,10 @@ final class ImportedGroups {
     private final Remarks notes;
     private final List<Draft> drafts = new ArrayList<>();
 
-    /** Where each address stands that some group has. */
+    /** The first definition of each virtual IP that belongs to a group. */
     private final Map<IpAddress, Taken> taken = new HashMap<>();
 
-    /** Each needs a name of its own, and a delay of 00 s is one of 0 s. */
+    /** Counts placeholder resources. Each needs a unique name: Delay::0, Delay::00 and so on. */
     private int standIns;
 
     private ImportedGroups(List<KeepalivedConfig> hosts, List<String> nodes, Remarks notes) {
@@ -35,7 +35,7 @@ final class ImportedGroups {
         this.notes = notes;
     }
 
-    /** An address and who has it. */
+    /** A virtual IP and the host whose file defines it. */
     private record Taken(VirtualAddress address, KeepalivedConfig host) {}
 
     /** A group that may still grow. */
@@ -46,9 +46,9 @@ final class ImportedGroups {
     }
 
     /**
-     * Finds them.
+     * Builds the resource groups from the instances and sync groups of all hosts.
      *
-     * @param nodes all of the cluster; those behind the hosts have no file of their own
+     * @param nodes all cluster nodes; those after the hosts have no input file
      */
     static List<ImportedGroup> of(List<KeepalivedConfig> hosts, List<String> nodes, Remarks notes) {
         ImportedGroups found = new ImportedGroups(hosts, nodes, notes);
@@ -87,7 +87,8 @@ final class ImportedGroups {
                 if (known.isPresent()) {
                     notes.different(
                             member.place,
-                            "only %s has %s in %s; now it moves with the rest on all nodes",
+                            "only %s has %s in sync group %s; it now moves with that group on all"
+                                    + " nodes",
                             host.node,
                             member.name,
                             sync.name);
@@ -95,8 +96,8 @@ final class ImportedGroups {
             } else if (!home.get().equals(draft)) {
                 notes.different(
                         sync.place,
-                        "%s binds %s to %s, and elsewhere they move each for itself; so they do"
-                                + " here",
+                        "%s groups %s with %s, but they are separate elsewhere in the input; they"
+                                + " stay separate",
                         sync.name,
                         members.getFirst().name,
                         member.name);
@@ -134,8 +135,8 @@ final class ImportedGroups {
                     member ->
                             notes.leftOut(
                                     member.place,
-                                    "%s has no virtual_ipaddress and runs no command: there is"
-                                            + " nothing to move",
+                                    "%s has no virtual_ipaddress and no notify command, so there"
+                                            + " is nothing to fail over",
                                     member.name));
             return Optional.empty();
         }
@@ -145,7 +146,8 @@ final class ImportedGroups {
             if (!wanted.equals(rank.nodes().getFirst())) {
                 notes.different(
                         member.place,
-                        "%s prefers %s, unlike the rest of its sync group; a group has one node",
+                        "%s prefers %s, unlike the rest of its sync group; a group has only one"
+                                + " preferred node",
                         member.name,
                         wanted);
             }
@@ -153,7 +155,7 @@ final class ImportedGroups {
         return Optional.of(new ImportedGroup(draft.sync(), members, rank, resources));
     }
 
-    /** Where a command moves the address, something has to stand for it in haresources. */
+    /** If notify commands move the virtual IP, haresources needs a placeholder resource. */
     private List<String> resources(Draft draft) {
         List<String> addresses = addresses(draft);
         VrrpInstance first = draft.members().getFirst();
@@ -165,16 +167,15 @@ final class ImportedGroups {
         }
         notes.different(
                 first.place,
-                "%s has no virtual_ipaddress: a resource that does nothing (Delay) stands for it,"
-                        + " and its notify commands run as before. For a provider's reserved"
-                        + " address there is the resource floatip, which also checks that the"
-                        + " address arrived",
+                "%s has no virtual_ipaddress: it gets a placeholder resource (Delay), and its"
+                        + " notify commands run as before. For a cloud provider's floating IP,"
+                        + " use the floatip resource, which also verifies the assignment",
                 first.name);
         standIns++;
         return List.of("Delay::" + "0".repeat(standIns));
     }
 
-    /** Those of all hosts, each once. */
+    /** Returns the group's virtual IPs from all hosts, without duplicates. */
     private List<String> addresses(Draft draft) {
         List<String> resources = new ArrayList<>();
         for (VrrpInstance member : draft.members()) {
@@ -188,8 +189,8 @@ final class ImportedGroups {
                         if (!member.addresses.contains(address)) {
                             notes.different(
                                     address.place(),
-                                    "%s: only %s has this address in %s; now every node has it"
-                                            + " together with the others",
+                                    "%s: only %s has this virtual IP in %s; it is now part of the"
+                                            + " group on all nodes",
                                     address.address().text(),
                                     host.node,
                                     member.name);
@@ -210,7 +211,7 @@ final class ImportedGroups {
         if (here || !address.sameForm(first)) {
             notes.different(
                     address.place(),
-                    "%s: line %d%s has it too, as %s, and that counts",
+                    "%s: also defined on line %d%s, as %s; that definition is used",
                     address.resource(),
                     first.place().line(),
                     here ? "" : " of " + first.place().file(),
@@ -224,7 +225,7 @@ final class ImportedGroups {
                 .findFirst();
     }
 
-    /** The sync group that binds a group on this host. */
+    /** Returns the vrrp_sync_group that contains the group's instances on this host. */
     static Optional<VrrpInstance> syncGroup(ImportedGroup unit, KeepalivedConfig host) {
         List<String> names =
                 unit.members().stream()

@@ -10,7 +10,7 @@ import java.util.Optional;
 final class IneffectiveSettings {
     private IneffectiveSettings() {}
 
-    /** A weight only moves an address when it makes the other node's priority the higher one. */
+    /** In keepalived, a weight causes a failover only if it reverses the order of priorities. */
     static void weight(
             Remarks notes,
             ImportedGroup unit,
@@ -22,34 +22,33 @@ final class IneffectiveSettings {
         }
         String what = "%s %s weight %d".formatted(track.kind().word(), track.name(), weight);
         Optional<Integer> lead = unit.rank().lead();
-        String ignored = "in keepalived this never moved the address, because ";
-        String here = "; here it does: any other node that is less bad takes over";
+        String ignored = "this never caused a failover in keepalived, because ";
+        String here = "; now any healthier node takes over";
         if (unit.sync().filter(sync -> !sync.weighted).isPresent()) {
             notes.different(
                     track.place(),
-                    "%s: %sweights do not count in a sync group%s",
+                    "%s: %sweights are ignored in a sync group%s",
                     what,
                     ignored,
                     here);
         } else if (instance.effectivePriority() == VrrpInstance.PRIORITY_OWNER) {
             notes.different(
                     track.place(),
-                    "%s: %snothing lowers the priority 255 (state MASTER without priority means"
-                            + " 255)%s",
+                    "%s: %spriority 255 is never lowered (it is the default with state MASTER)%s",
                     what,
                     ignored,
                     here);
         } else if (instance.nopreempt.isPresent() && !instance.master) {
             notes.different(
                     track.place(),
-                    "%s: %swith nopreempt no node takes over from one of lower priority%s",
+                    "%s: %snopreempt prevents a takeover from a node with lower priority%s",
                     what,
                     ignored,
                     here);
         } else if (lead.isPresent() && Math.abs(weight) <= lead.get()) {
             notes.different(
                     track.place(),
-                    "%s: %sthe priorities are %d apart%s",
+                    "%s: %sthe priorities differ by %d%s",
                     what,
                     ignored,
                     lead.get(),
@@ -57,8 +56,8 @@ final class IneffectiveSettings {
         } else if (lead.isEmpty()) {
             notes.different(
                     track.place(),
-                    "%s: keepalived moves the address only when that makes the other priority the"
-                            + " higher one; here any other node that is less bad takes over",
+                    "%s: keepalived fails over only if the weight drops the priority below the"
+                            + " peer's; now any healthier node takes over",
                     what);
         }
     }
@@ -70,8 +69,8 @@ final class IneffectiveSettings {
                         place ->
                                 notes.different(
                                         place,
-                                        "nopreempt: keepalived ignores it beside state MASTER, and"
-                                                + " the address went back; here it stays. Write"
-                                                + " auto_failback on for the old behaviour"));
+                                        "nopreempt: keepalived ignores it with state MASTER, so"
+                                                + " the virtual IP failed back; now it does not."
+                                                + " Set auto_failback on for the old behaviour"));
     }
 }

@@ -10,7 +10,7 @@ import java.util.function.BiPredicate;
 
 /** Matches the VRRP instances of several hosts that are the same instance, and numbers them. */
 final class InstanceMatcher {
-    /** The surest signs first. Within one host no two instances are the same. */
+    /** Matching rules, most reliable first. Two instances of one host never match. */
     private static final List<BiPredicate<VrrpInstance, VrrpInstance>> SIGNS =
             List.of(
                     (one, other) -> sameName(one, other) && sameRouter(one, other),
@@ -51,8 +51,8 @@ final class InstanceMatcher {
         if (instance.router != other.router && instance.router != 0 && other.router != 0) {
             notes.different(
                     instance.place,
-                    "%s has virtual_router_id %d here and %d in line %d of %s, so that both hosts"
-                            + " had the address at once; now one has it",
+                    "%s has virtual_router_id %d here but %d on line %d of %s, so both hosts held"
+                            + " the virtual IP at once; now only one does",
                     instance.name,
                     instance.router,
                     other.router,
@@ -65,7 +65,7 @@ final class InstanceMatcher {
         return one.name.equals(other.name);
     }
 
-    /** Two hosts mean the same address by the same number, whatever the names are. */
+    /** VRRP identifies an instance by its router ID, whatever each host calls it. */
     private static boolean sameRouter(VrrpInstance one, VrrpInstance other) {
         return one.router != 0
                 && one.router == other.router

@@ -27,9 +27,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Makes heartbeat's files from the keepalived.conf of one host or of several. */
+/** Converts the keepalived.conf of one or more hosts into heartbeat's configuration files. */
 public final class KeepalivedImport {
-    /** For a host whose name is not known: no host is called that, so heartbeat starts on none. */
+    /**
+     * Placeholder for an unknown host name. It matches no host, so heartbeat cannot start as it.
+     */
     public static final String UNNAMED = "other-node";
 
     private final List<String> peers;
@@ -54,17 +56,17 @@ public final class KeepalivedImport {
     }
 
     /**
-     * A file and whose it is.
+     * The keepalived.conf of one node.
      *
-     * @param text its bytes, see {@link ConfigFiles#text}
+     * @param text the file's bytes, see {@link ConfigFiles#text}
      */
     public record Input(String node, String file, String text) {}
 
     /**
-     * Reads the files and writes new ones.
+     * Parses the inputs and generates the new files in memory.
      *
-     * @param peers names of further nodes, which have no file here
-     * @param key for authkeys
+     * @param peers the names of further nodes, which have no input file
+     * @param key the secret for authkeys
      */
     public static ImportResult run(
             List<Input> inputs, List<String> peers, IncludeResolver sources, String key) {
@@ -72,9 +74,9 @@ public final class KeepalivedImport {
     }
 
     /**
-     * The same for hosts on which keepalived was started with {@code -i ID}.
+     * Imports the files of hosts on which keepalived was started with {@code -i ID}.
      *
-     * @param ids by node; lines that begin with {@code @ID} are for it
+     * @param ids each node's ID, which selects the lines that begin with {@code @ID}
      */
     public static ImportResult run(
             List<Input> inputs,
@@ -96,7 +98,9 @@ public final class KeepalivedImport {
         return new KeepalivedImport(peers, ids, sources, key, coverage).imported(inputs);
     }
 
-    /** As heartbeat writes it; absent when no node can be called that. */
+    /**
+     * Returns the name in lower case, as heartbeat uses it; empty if it is not a valid node name.
+     */
     public static Optional<String> nodeName(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
         return NodeName.isValid(lower) ? Optional.of(lower) : Optional.empty();
@@ -113,8 +117,8 @@ public final class KeepalivedImport {
         List<String> toDo = new ArrayList<>();
         if (!coverage.missing().isEmpty()) {
             toDo.add(
-                    "bring along the files that are included and missing here, and import again;"
-                            + " what they hold is in none of the new files");
+                    "copy the missing included files to this host and import again; their"
+                            + " settings are not in the generated files");
         }
         List<String> nodes = nodes(hosts);
         nameUnknownHosts(nodes);
@@ -159,10 +163,11 @@ public final class KeepalivedImport {
         toDo.addAll(0, BalancerValidation.toDo(balancer.get(LdirectordImport.LDIRECTORD_CF)));
         toDo.add(
                 balancer.containsKey(CheckScript.NAME)
-                        ? "start the load balancer: with both files in /etc/ha.d, write"
-                                + " director::ldirectord.cf behind the address in haresources"
-                        : "start the load balancer: write director::ldirectord.cf behind the"
-                                + " address in haresources");
+                        ? "start the load balancer: put both files in /etc/ha.d and add"
+                                + " director::ldirectord.cf after the virtual IP in"
+                                + " haresources"
+                        : "start the load balancer: add director::ldirectord.cf after the"
+                                + " virtual IP in haresources");
     }
 
     private void nameUnusedGroups(KeepalivedConfig host) {
@@ -185,12 +190,12 @@ public final class KeepalivedImport {
         mistakes.at(
                 place,
                 coverage.missing().isEmpty()
-                        ? "expected a vrrp_instance or a virtual_server, found none to take over"
-                        : "expected a vrrp_instance or a virtual_server, found none to take over,"
-                                + " and no file that is included here");
+                        ? "expected a vrrp_instance or a virtual_server, found none to" + " import"
+                        : "expected a vrrp_instance or a virtual_server, found none to"
+                                + " import; the file included here is missing");
     }
 
-    /** Lines for a host that no node is would be lost. */
+    /** Reports {@code @ID} lines that match no node and would otherwise be dropped silently. */
     private void nameUnknownHosts(List<String> nodes) {
         List<String> known = nodes.stream().map(this::id).toList();
         coverage.conditions()
@@ -199,10 +204,9 @@ public final class KeepalivedImport {
                             if (!known.contains(id)) {
                                 notes.leftOut(
                                         place,
-                                        "@%s: such lines are for a host of that name, and no node"
-                                                + " is called so: name it with --peer %s, or with"
-                                                + " --peer NAME=%s where keepalived runs with"
-                                                + " \"-i %s\"",
+                                        "@%s: no node matches this condition; add the node with"
+                                                + " --peer %s, or with --peer NAME=%s if"
+                                                + " keepalived runs with \"-i %s\"",
                                         id,
                                         id,
                                         id,
@@ -217,7 +221,7 @@ public final class KeepalivedImport {
 
     private void read(Input input, List<KeepalivedConfig> hosts) {
         Preprocessor reader = readInto(input, hosts);
-        // With lines for certain nodes, one file speaks for all of them.
+        // A file with conditional lines describes the peers too.
         if (reader.conditional() && hosts.size() == 1) {
             peers.forEach(peer -> readInto(new Input(peer, input.file(), input.text()), hosts));
         }
@@ -251,15 +255,16 @@ public final class KeepalivedImport {
 
     private String authkeys() {
         return """
-                # All nodes sign what they send with this key. Copy the file to each of them over a
-                # channel that nobody else reads; only root may read it there (mode 600).
+                # Shared secret that authenticates cluster messages. Copy this file to each \
+                node
+                # over a secure channel, and keep it readable only by root (mode 600).
                 auth 1
                 1 sha256 %s
                 """
                 .formatted(key);
     }
 
-    /** heartbeat's own check has the last word. */
+    /** Validates the generated files as {@code ha check} would. */
     private static List<Problem> errors(Map<String, String> files, String node) {
         ConfigFiles config =
                 new ConfigFiles(
@@ -271,7 +276,7 @@ public final class KeepalivedImport {
                 .toList();
     }
 
-    /** That file is not written, so nobody could look there. */
+    /** Quotes the offending line, because the file is not written and cannot be consulted. */
     private static Problem withLine(Problem problem, String text) {
         if (problem.line() == 0) {
             return problem;
@@ -281,6 +286,6 @@ public final class KeepalivedImport {
                 problem.file(),
                 problem.line(),
                 problem.severity(),
-                problem.text() + "; the line would be: " + ConfigText.visible(line));
+                problem.text() + "; the generated line is: " + ConfigText.visible(line));
     }
 }

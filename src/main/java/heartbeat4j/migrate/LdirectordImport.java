@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Checks a ldirectord.cf and writes it in one form. */
+/** Validates an ldirectord.cf and rewrites it in canonical form. */
 public final class LdirectordImport {
     /** The file's usual name. */
     public static final String LDIRECTORD_CF = "ldirectord.cf";
@@ -23,14 +23,14 @@ public final class LdirectordImport {
 
     private LdirectordImport() {}
 
-    /** Whether a text is one, and not a keepalived.conf. */
+    /** Whether the file is an ldirectord.cf rather than a keepalived.conf. */
     public static boolean concerns(String file, String text) {
         return file.endsWith(LDIRECTORD_CF)
                 || TextNormalizer.lines(file, text).stream()
                         .anyMatch(line -> OWN_LINE.matcher(line.text()).lookingAt());
     }
 
-    /** Reads the file and writes it anew. */
+    /** Parses the file and returns its canonical form. */
     public static ImportResult run(String file, String text) {
         SyntaxProblems mistakes = new SyntaxProblems();
         Remarks notes = new Remarks();
@@ -43,8 +43,8 @@ public final class LdirectordImport {
         List<String> toDo = new ArrayList<>(BalancerValidation.toDo(written));
         if (!extended.equals(layout)) {
             toDo.add(
-                    "name the file as director::ldirectord.cf in haresources: it now has"
-                            + " \"dataplane = auto\", which ldirectord itself refuses");
+                    "use director::ldirectord.cf in haresources: the file now has \"dataplane ="
+                            + " auto\", which ldirectord itself rejects");
         }
         return new ImportResult.Ready(Map.of(LDIRECTORD_CF, written), notes.sorted(), toDo);
     }

@@ -15,10 +15,10 @@ import java.util.Set;
 
 /** Writes the heartbeat link directives of ha.cf. */
 final class LinkDirectiveWriter {
-    /** A group for each virtual router, so that two clusters do not hear each other. */
+    /** One multicast group per virtual router ID keeps the heartbeats of two clusters apart. */
     private static final String GROUP = "239.192.0.";
 
-    /** Each costs packets all the time, and heartbeat takes 63 lines at most. */
+    /** Each link adds constant traffic, and ha.cf allows at most 63 links. */
     static final int INTERFACES_MAX = 8;
 
     private final List<KeepalivedConfig> hosts;
@@ -41,8 +41,8 @@ final class LinkDirectiveWriter {
                 } else if (!before.device.equals(instance.device)) {
                     notes.different(
                             instance.place,
-                            "%s is on %s here and on %s elsewhere: write that name into ha.cf on"
-                                    + " %s, and leave the interface out of haresources"
+                            "%s uses interface %s here but %s on another host; correct the name"
+                                    + " in ha.cf on %s, and omit the interface in haresources"
                                     + " (192.0.2.10/24)",
                             instance.name,
                             instance.device,
@@ -58,8 +58,8 @@ final class LinkDirectiveWriter {
         if (!devices.contains(instance.device) && devices.size() == INTERFACES_MAX) {
             notes.different(
                     instance.place,
-                    "%s: the nodes hear each other by %d other interfaces, which is enough; ha.cf"
-                            + " has no link on this one",
+                    "%s: ha.cf has no heartbeat link on this interface, because it already has"
+                            + " links on %d others",
                     instance.device,
                     INTERFACES_MAX);
         } else if (instance.unicast && !instance.peers.isEmpty()) {
@@ -69,7 +69,7 @@ final class LinkDirectiveWriter {
         }
     }
 
-    /** A node ignores the line with its own address, so all have the same lines. */
+    /** A node ignores the line with its own address, so all nodes can share these lines. */
     private void unicast(VrrpInstance instance) {
         devices.add(instance.device);
         Set<IpAddress> addresses = new LinkedHashSet<>();

@@ -6,9 +6,9 @@ import java.util.Optional;
 /**
  * The nodes that may own a group, in order of priority.
  *
- * @param nodes all of them, best first
- * @param lead by how much the priority of the first is higher than that of the second; absent when
- *     only one is known
+ * @param nodes all nodes, most preferred first
+ * @param lead the priority difference between the first two nodes; empty if only one priority is
+ *     known
  */
 record NodeRanking(List<String> nodes, Optional<Integer> lead) {
     NodeRanking {

@@ -49,7 +49,7 @@ final class NotifyDirectiveWriter {
     }
 
     private void add(ImportedGroup unit, VrrpInstance instance, boolean group) {
-        // keepalived runs the command for all changes last.
+        // keepalived runs the generic notify command last.
         instance.told.stream()
                 .sorted(Comparator.comparing(NotifyCommand::forAll))
                 .forEach(told -> tell(unit, instance, group, told));
@@ -57,7 +57,7 @@ final class NotifyDirectiveWriter {
         routes(unit, "rule", instance.rules);
     }
 
-    /** keepalived adds four words to the command of a plain notify. */
+    /** keepalived appends four arguments to a generic notify command. */
     private void tell(
             ImportedGroup unit, VrrpInstance instance, boolean group, NotifyCommand told) {
         String user = told.user().map(u -> " user=" + u).orElse("");
@@ -76,8 +76,8 @@ final class NotifyDirectiveWriter {
         }
         notes.different(
                 told.place(),
-                "notify: the command gets the four words that keepalived adds; the last one, the"
-                        + " priority, is always %d",
+                "notify: the command gets the same four arguments as in keepalived, but the last"
+                        + " one, the priority, is always %d",
                 VrrpInstance.PRIORITY);
     }
 
@@ -97,7 +97,8 @@ final class NotifyDirectiveWriter {
             if (words.contains(" or ")) {
                 notes.leftOut(
                         line.place(),
-                        "%s %s: \"ip route\" knows no \"or\"; write nexthop via ADDRESS for each",
+                        "%s %s: \"ip route\" does not support \"or\"; use nexthop via ADDRESS for"
+                                + " each gateway",
                         kind,
                         ConfigText.visible(words));
                 continue;
@@ -109,7 +110,8 @@ final class NotifyDirectiveWriter {
             }
             notes.different(
                     line.place(),
-                    "%s %s: set and removed by notify lines, a moment after the address",
+                    "%s %s: now added and removed by notify commands, shortly after the virtual"
+                            + " IP",
                     kind,
                     ConfigText.visible(words));
         }
@@ -130,8 +132,7 @@ final class NotifyDirectiveWriter {
         if (!wanted || !host.globals.mailServer) {
             notes.leftOut(
                     place,
-                    "notification_email: keepalived sends no mail about %s without %s, and so it"
-                            + " stays",
+                    "notification_email: no mail is sent about %s, as in keepalived without %s",
                     unit.title(),
                     wanted ? "smtp_server" : "smtp_alert");
             return;
@@ -144,8 +145,8 @@ final class NotifyDirectiveWriter {
         }
         notes.different(
                 place,
-                "notification_email: notify lines call MailTo, which sends a mail when a group"
-                        + " comes to a node and when it leaves");
+                "notification_email: notify commands now run MailTo, which sends mail when a node"
+                        + " acquires or releases a group");
     }
 
     private static String quoted(String name) {

@@ -23,38 +23,38 @@ final class OperatorTasks {
             if (node.startsWith(KeepalivedImport.UNNAMED)) {
                 toDo.add(
                         """
-                        write the name of the other host, as "uname -n" prints it there, in place \
-                        of %s in ha.cf and haresources, or import again with --peer NAME"""
+                        replace %s in ha.cf and haresources with the peer's host name (uname \
+                        -n), or import again with --peer NAME"""
                                 .formatted(node));
             }
         }
         for (String device : links.unknown()) {
             toDo.add(
                     """
-                    ha.cf: write the address of %s on %s into the line #ucast and take the # away; \
-                    the other node does not reach %s without it"""
+                    ha.cf: enter the address of %s on %s in the #ucast line and uncomment it; \
+                    otherwise the peer cannot reach %s"""
                             .formatted(first, device, first));
         }
         if (hosts.size() == 1) {
             toDo.add(
                     """
-                    only the file of %s was read, and the rest follows from it: %s. Correct \
-                    haresources, or import the files of all hosts together"""
+                    only the file of %s was read, so the preferred nodes are inferred: %s. \
+                    Correct haresources if necessary, or import the files of all hosts \
+                    together"""
                             .formatted(first, owners(units)));
         }
         if (links.devices().size() == 1) {
             toDo.add(
                     """
-                    ha.cf: the nodes hear each other by %s only; add a second way (ucast, bcast or \
-                    mcast on another interface), since a cut there looks like the death of the \
-                    other node"""
+                    ha.cf: %s is the only heartbeat link, so its failure looks like a node \
+                    failure; add a second link (ucast, bcast or mcast on another interface)"""
                             .formatted(links.devices().getFirst()));
         }
         if (!timings.roomForLease()) {
             toDo.add(
                     """
-                    ha.cf: deadtime %s is as short as keepalived's and leaves no room for an \
-                    address lease; keepalive 250ms and deadtime 2600ms do"""
+                    ha.cf: deadtime %s matches keepalived but is too short for an address \
+                    lease; keepalive 250ms and deadtime 2600ms allow one"""
                             .formatted(TimeFormat.plain(timings.deadMillis())));
         }
         toDo.add("copy the files to /etc/ha.d on each node, and run \"ha check\" there");
@@ -67,7 +67,7 @@ final class OperatorTasks {
 
     private static String owners(List<ImportedGroup> units) {
         return units.stream()
-                .map(unit -> unit.title() + " belongs to " + unit.rank().nodes().getFirst())
+                .map(unit -> unit.title() + " prefers " + unit.rank().nodes().getFirst())
                 .collect(Collectors.joining(", "));
     }
 }

@@ -5,6 +5,6 @@ import heartbeat4j.migrate.syntax.SourcePosition;
 /**
  * A line of a generated file, with its origin.
  *
- * @param place where the old file says it
+ * @param place the position of the corresponding setting in the input
  */
 record OutputLine(SourcePosition place, String text) {}

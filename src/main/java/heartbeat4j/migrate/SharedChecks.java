@@ -15,15 +15,16 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Finds what is alike for all servers of a service, and stands there once. Where keepalived has a
- * way for each, the service has one that takes no good server out, for an ldirectord that reads the
- * file; what each server had stays in its own line.
+ * Determines the health check settings that all real servers of a service share, so that they are
+ * written once. Where the servers differ, the service gets a lenient value that fails no healthy
+ * server if ldirectord reads the file, and each server keeps its own value as an option on its
+ * line.
  */
 final class SharedChecks {
-    /** Words that say together what is asked. */
+    /** The directives that together define what a health check requests. */
     private static final List<String> QUESTION = List.of("checktype", "service", "virtualhost");
 
-    /** keepalived's own; ldirectord waits six times as long for an answer. */
+    /** keepalived's defaults; ldirectord's default timeout is six times as long. */
     private static final Map<String, String> DEFAULTS =
             Map.of(
                     "checktype", "on",
@@ -33,7 +34,7 @@ final class SharedChecks {
                     "status", "200-299",
                     "quiescent", "no");
 
-    /** What ldirectord.cf means without a word. */
+    /** Defaults of ldirectord.cf, which need not be written. */
     private static final Map<String, String> IMPLIED =
             Map.of("failurecount", "1", "status", "200-299");
 
@@ -45,10 +46,10 @@ final class SharedChecks {
     private final ServerPool pool;
     private final Remarks notes;
 
-    /** For all servers, by ldirectord's words. */
+    /** The service-level settings, by ldirectord.cf directive. */
     final Map<String, String> section = new LinkedHashMap<>();
 
-    /** For all servers, where they are asked for something. */
+    /** The service-level request, if the checks send one. */
     Optional<String> request = Optional.empty();
 
     SharedChecks(ServerPool pool, Remarks notes) {
@@ -89,7 +90,10 @@ final class SharedChecks {
                 .forEach(
                         name ->
                                 notes.leftOut(
-                                        name.place(), "%s: no page is asked for", name.said()));
+                                        name.place(),
+                                        "%s: has no effect, because the health check"
+                                                + " requests no URL",
+                                        name.said()));
         Server first = pool.servers.getFirst();
         boolean asked = alike(SharedChecks::checktype);
         boolean named =
@@ -121,15 +125,15 @@ final class SharedChecks {
             if (own != null && own.value().equals("connect")) {
                 notes.different(
                         own.place(),
-                        "%s of %s: the servers of a UDP service are pinged, so that they have"
-                                + " to answer that",
+                        "%s of %s: the real servers of a UDP service are checked by ping and must"
+                                + " answer it",
                         own.said(),
                         server.address());
             }
         }
     }
 
-    /** The value of all servers, or one for those that do not say their own. */
+    /** Sets the value that all servers share, or else the one that {@code otherwise} gives. */
     private void shared(String word, Function<String, Optional<String>> otherwise) {
         Optional<String> value = value(pool.servers.getFirst(), word);
         (alike(server -> value(server, word)) ? value : otherwise.apply(word))
@@ -148,7 +152,7 @@ final class SharedChecks {
         return pool.servers.stream().flatMap(server -> value(server, word).stream());
     }
 
-    /** The words in a server's line that are for it alone; ldirectord skips them. */
+    /** Returns the per-server options for a server's line; ldirectord ignores them. */
     String own(Server server) {
         StringBuilder text = new StringBuilder();
         boolean asks = checktype(server).equals(NEGOTIATE) && !section.containsKey("service");

@@ -14,12 +14,10 @@ import java.util.List;
 /**
  * The ha.cf times that detect a dead node as fast as keepalived did.
  *
- * @param advertMillis between two advertisements of the instance that finds a dead node first
+ * @param advertMillis the advertisement interval of the instance that detects a failure first
  */
 record TimingDirectives(long advertMillis, long keepaliveMillis, long deadMillis) {
-    /**
-     * A backup waits for so many 256ths of an advertisement longer as its priority is below that.
-     */
+    /** The VRRP skew time is (256 - priority) / 256 advertisement intervals. */
     private static final int PRIORITIES = 256;
 
     private static final long ROUNDED_MILLIS = 100;
@@ -36,7 +34,8 @@ record TimingDirectives(long advertMillis, long keepaliveMillis, long deadMillis
                     && of(instance).advertMillis() != fastest.advertMillis()) {
                 notes.different(
                         instance.advertPlace.get(),
-                        "advert_int %s: there is one keepalive for all, and the fastest counts, %s",
+                        "advert_int %s: keepalive is global, so the fastest instance's interval"
+                                + " is used, %s",
                         TimeFormat.seconds(instance.advertMillis),
                         TimeFormat.seconds(fastest.advertMillis()));
             }
@@ -45,8 +44,9 @@ record TimingDirectives(long advertMillis, long keepaliveMillis, long deadMillis
     }
 
     /**
-     * The backup may be on either host, so the usual priority of one counts. Heartbeats are twice
-     * as frequent as advertisements: several may be lost, and a lease of the address fits in.
+     * Either host may be the backup, so the priority is capped at the default. Heartbeats are twice
+     * as frequent as advertisements, which tolerates several losses and leaves time for an address
+     * lease.
      */
     private static TimingDirectives of(VrrpInstance instance) {
         long advert = instance.advertMillis;
@@ -60,7 +60,7 @@ record TimingDirectives(long advertMillis, long keepaliveMillis, long deadMillis
         return new TimingDirectives(advert, Math.max(1, advert / 2), rounded);
     }
 
-    /** Whether addresses can be given back by the kernel before another node takes them. */
+    /** Whether an address lease can expire in the kernel before a peer takes over. */
     boolean roomForLease() {
         Duration dead = Duration.ofMillis(deadMillis);
         Duration keepalive = Duration.ofMillis(keepaliveMillis);

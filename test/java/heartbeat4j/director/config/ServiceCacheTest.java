@@ -69,7 +69,7 @@ class ServiceCacheTest {
         DirectorFile.Read twice = read(FIRST + SECOND + "\n" + FIRST);
 
         assertEquals(
-                "192.0.2.100:80 tcp is the service of line 1 already",
+                "service 192.0.2.100:80 tcp is already defined on line 1",
                 assertInstanceOf(DirectorFile.Read.Refused.class, twice)
                         .findings()
                         .getFirst()

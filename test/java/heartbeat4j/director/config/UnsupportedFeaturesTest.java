@@ -97,7 +97,7 @@ class UnsupportedFeaturesTest {
                     ipvs | 80; masq | ip_vs | IPVS | ERROR dataplane = ipvs needs IPVS
                     ipvs | 80; masq | ip_vs_wrr | IPVS | ERROR no ip_vs_wrr module
                     ipvs | 21; masq | ip_vs_ftp | IPVS | WARNING ip_vs_ftp module
-                    nftables | 80; ipip | - | NFTABLES | ERROR write dataplane = ipvs
+                    nftables | 80; ipip | - | NFTABLES | ERROR set dataplane = ipvs
                     nftables | 80; masq; scheduler = lblc | - | NFTABLES | ERROR lblc needs IPVS
                     """)
     void dataPlaneDependsOnTheFileAndTheHost(
@@ -113,7 +113,7 @@ class UnsupportedFeaturesTest {
             delimiter = '|',
             textBlock =
                     """
-                    80; masq; scheduler = wrrr | ERROR none of that name | ERROR none of that name
+                    80; masq; scheduler = wrrr | ERROR unknown scheduler | ERROR unknown scheduler
                     80; masq; scheduler = random | | ERROR only nftables has it
                     80; masq; scheduler = ovf | WARNING never overflows |
                     80; gate; scheduler = wlc | WARNING cannot count |

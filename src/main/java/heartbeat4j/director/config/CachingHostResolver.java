@@ -20,7 +20,7 @@ final class CachingHostResolver implements HostResolver {
         this.host = host;
     }
 
-    /** The answers may be others next time. */
+    /** The number of host and port lookups so far; their results may differ at the next reload. */
     int questions() {
         return questions;
     }

@@ -62,7 +62,7 @@ public final class DataPlaneChoice {
     private void refuse(int line, String feature) {
         findings.error(
                 line,
-                "%s needs IPVS, but the file says dataplane = nftables; write dataplane = ipvs",
+                "%s needs IPVS, but the file sets dataplane = nftables; set dataplane = ipvs",
                 feature);
     }
 
@@ -77,7 +77,7 @@ public final class DataPlaneChoice {
         return missing.isPresent() ? DataPlaneKind.NFTABLES : DataPlaneKind.IPVS;
     }
 
-    /** The finding that says why {@code auto} chose nftables for a file. */
+    /** Returns the note that explains why {@code auto} chose nftables for a file. */
     public static Optional<String> fallback(DirectorFile file) {
         return file.limits().stream()
                 .map(Finding::text)

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  * would reject a service, a warning that traffic is handled differently, a note anything else.
  */
 final class DataPlaneLimits {
-    private static final String USE_IPVS = "; write dataplane = ipvs";
+    private static final String USE_IPVS = "; set dataplane = ipvs";
 
     private static final List<String> IPVS_SCHEDULERS =
             List.of(
@@ -35,7 +35,7 @@ final class DataPlaneLimits {
 
     private static final List<String> COUNTING = List.of("lc", "wlc", "sed", "nq", "twos");
 
-    /** Further services with the same finding are only counted. */
+    /** Beyond this many, further services with the same message are counted instead of listed. */
     private static final int LINES_MAX = 5;
 
     private record Message(Weight weight, String text) {}
@@ -129,9 +129,7 @@ final class DataPlaneLimits {
         String scheduler = service.scheduler();
         error(
                 !IPVS_SCHEDULERS.contains(scheduler) && !scheduler.equals("random"),
-                "scheduler "
-                        + scheduler
-                        + ": there is none of that name; write wrr, wlc, sh or mh");
+                "scheduler " + scheduler + ": unknown scheduler; use wrr, wlc, sh or mh");
         note(
                 service.clients().isPresent() && service.persistentSeconds().isEmpty(),
                 "netmask has no effect without persistent");
@@ -164,15 +162,15 @@ final class DataPlaneLimits {
         warn(
                 isWeightedRr(service),
                 "scheduler rr: nftables shares connections by weight, IPVS shares them equally;"
-                        + " write wrr, or dataplane = ipvs for equal shares");
+                        + " use wrr, or dataplane = ipvs for equal shares");
         warn(
                 service.scheduler().equals("ovf"),
-                "scheduler ovf: on nftables the heaviest server gets all connections and never"
-                        + " overflows to the next"
+                "scheduler ovf: on nftables the server with the highest weight gets all"
+                        + " connections and never overflows to the next"
                         + USE_IPVS);
         note(
                 service.persistentSeconds().isPresent() && !isHash(service),
-                "persistent: on nftables a client may get another server after a takeover; write"
+                "persistent: on nftables a client may get another server after a takeover; set"
                         + " dataplane = ipvs, which synchronises persistence, or scheduler = mh");
         warn(
                 service.virtual() instanceof ServiceAddress.Mark
@@ -224,7 +222,7 @@ final class DataPlaneLimits {
                 service.passive(),
                 "passive has no effect on IPVS, which does not report failed"
                         + " connections; remove it,"
-                        + " or write dataplane = nftables");
+                        + " or set dataplane = nftables");
         warn(
                 service.persistentSeconds().orElse(0) > IpvsService.PERSISTENT_SECONDS_MAX,
                 "persistent: IPVS uses its maximum of 31 days");
@@ -244,14 +242,14 @@ final class DataPlaneLimits {
                         || service.fallback()
                                 .filter(it -> isLoopbackMasq(it.endpoint(), it.forward()))
                                 .isPresent(),
-                "IPVS drops packets for a loopback address with masq; write gate, or"
+                "IPVS drops packets for a loopback address with masq; use gate, or"
                         + " another address"
-                        + " of the director");
+                        + " of the load balancer");
         warn(
                 service.fallback()
                         .filter(it -> !IpvsService.destination(service, it).equals(it.endpoint()))
                         .isPresent(),
-                "fallback: with gate and ipip IPVS keeps the port of the service; write that port,"
+                "fallback: with gate and ipip IPVS keeps the port of the service; use that port,"
                         + " or masq with an address other than loopback");
     }
 
@@ -260,7 +258,7 @@ final class DataPlaneLimits {
         String scheduler = "scheduler " + name;
         error(
                 name.equals("random"),
-                "scheduler random: only nftables has it; write wrr, or dataplane = nftables");
+                "scheduler random: only nftables has it; use wrr, or dataplane = nftables");
         error(
                 IPVS_SCHEDULERS.contains(name) && lacksModule("ip_vs_" + name),
                 scheduler
@@ -269,7 +267,7 @@ final class DataPlaneLimits {
                         + " module; choose another scheduler");
         note(
                 (name.equals("rr") || name.equals("lc")) && weightsDiffer(service),
-                scheduler + ": IPVS ignores weights other than 0; write w" + name + " to use them");
+                scheduler + ": IPVS ignores weights other than 0; use w" + name + " to use them");
         if (isHash(service) && (name.equals("dh") || !flags(service).contains("flag-1"))) {
             boolean expected =
                     service.servers().stream().anyMatch(it -> it.quiescent() || it.weight() == 0);
@@ -308,7 +306,7 @@ final class DataPlaneLimits {
                         && (!helper
                                 || service.uses(ForwardingMethod.GATE)
                                 || service.uses(ForwardingMethod.IPIP)),
-                "FTP: with gate, ipip or IPv6 a passive data connection needs persistence; write"
+                "FTP: with gate, ipip or IPv6 a passive data connection needs persistence; set"
                         + " persistent = 600");
         warn(
                 helper && lacksModule("ip_vs_ftp"),

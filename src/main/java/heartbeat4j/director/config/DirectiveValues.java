@@ -34,14 +34,14 @@ final class DirectiveValues {
         this.host = host;
     }
 
-    /** The value in its usual form; absent, with an error, when it is none. */
+    /** Returns the normalised value, or reports an error if it is invalid. */
     Optional<Setting> of(DirectorDirective word, int line, String value, Section section) {
         Optional<String> read = normal(word, line, value, section);
         read.ifPresent(text -> surplus(word, line, value, text));
         return read.map(text -> new Setting(line, text));
     }
 
-    /** Names what ldirectord does not look at. */
+    /** Warns about the parts of a value that ldirectord ignores. */
     private void surplus(DirectorDirective word, int line, String written, String read) {
         String known = " " + plain(read) + " ";
         List<String> left =
@@ -51,7 +51,7 @@ final class DirectiveValues {
         if (!left.isEmpty()) {
             findings.warn(
                     line,
-                    "%s: nobody reads \"%s\"; it is %s",
+                    "%s: ignoring \"%s\"; the value is %s",
                     word.name(),
                     String.join(" ", left),
                     read);
@@ -92,7 +92,7 @@ final class DirectiveValues {
             case METHOD -> method(word, line, first("\\w+", value));
             case STATES -> states(word, line, value);
             case MAIL_SERVER ->
-                    matching(word, line, value, "^[0-9A-Za-z._+-]+", "a mail server's name");
+                    matching(word, line, value, "^[0-9A-Za-z._+-]+", "a mail server's host name");
             case STATUS ->
                     StatusCodes.parse(value)
                             .map(StatusCodes::toString)
@@ -110,7 +110,7 @@ final class DirectiveValues {
         return Optional.empty();
     }
 
-    /** What ldirectord looks for in a value; empty when it is not there. */
+    /** Returns the first match in a value, as ldirectord extracts it, or an empty string. */
     private static String first(String pattern, String value) {
         Matcher found = Pattern.compile(pattern).matcher(value);
         return found.find() ? found.group() : "";
@@ -138,8 +138,8 @@ final class DirectiveValues {
         if (known.contains(value.replaceFirst("\\s*#.*", ""))) {
             findings.error(
                     line,
-                    "%s: at the top ldirectord takes a comment for a part of the value; give it a"
-                            + " line of its own",
+                    "%s: a comment after a global directive is read as part of the value; move it"
+                            + " to a line of its own",
                     word.name());
             return Optional.empty();
         }
@@ -164,8 +164,8 @@ final class DirectiveValues {
         if (value.startsWith("\"") && last > 1) {
             return Optional.of(value.substring(1, last));
         }
-        // An empty one at the top is no word at all for it, or a text that it never uses.
-        return wrong(word, line, "a text in quotation marks", value);
+        // ldirectord either rejects an empty global value or never uses it.
+        return wrong(word, line, "a quoted string", value);
     }
 
     private static String unquoted(String value) {
@@ -174,7 +174,7 @@ final class DirectiveValues {
     }
 
     private Optional<String> text(DirectorDirective word, int line, String value) {
-        return value.isEmpty() ? wrong(word, line, "a text", value) : Optional.of(value);
+        return value.isEmpty() ? wrong(word, line, "a non-empty value", value) : Optional.of(value);
     }
 
     private Optional<String> fallback(DirectorDirective word, int line, String value) {
@@ -190,7 +190,7 @@ final class DirectiveValues {
     }
 
     private Optional<String> checktype(DirectorDirective word, int line, String value) {
-        // A name with a digit in it is a slip; ldirectord would take the digit.
+        // Treat a name that contains a digit as a typo; ldirectord would use the digit.
         if (value.matches("(?s)\\d+(\\s.*)?")) {
             return number(word, line, value, 0, Integer.MAX_VALUE);
         }
@@ -200,7 +200,7 @@ final class DirectiveValues {
         }
         findings.error(
                 line,
-                "checktype: expected %s or a number of cheap checks, found \"%s\"%s",
+                "checktype: expected %s or a number of connect checks, found \"%s\"%s",
                 String.join(", ", CHECKTYPES),
                 value,
                 host.didYouMean(value, CHECKTYPES));

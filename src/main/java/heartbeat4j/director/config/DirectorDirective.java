@@ -9,32 +9,32 @@ import java.util.Map;
 /**
  * A directive of ldirectord.cf.
  *
- * @param places where it may stand
+ * @param places the scopes in which it is allowed
  */
 public record DirectorDirective(String name, List<Place> places, Kind kind) {
-    /** Where a word may stand. */
+    /** The scope in which a directive appears. */
     public enum Place {
         /** At the top, for all services. */
         GLOBAL,
         /** Indented below a virtual line. */
         SERVICE,
-        /** In the line of a server, for that alone, as {@code checkport:8081}: ours as well. */
+        /** An option of one real server, as in {@code checkport:8081}; a heartbeat4j extension. */
         SERVER
     }
 
-    /** What its value looks like. */
+    /** The syntax of a directive's value. */
     public enum Kind {
         POSITIVE,
         NUMBER,
         PORT,
         TRUTH,
-        /** Text that ldirectord finds only in quotation marks. */
+        /** Text that must be quoted. */
         QUOTED,
-        /** Text in quotation marks or without. */
+        /** Text, optionally quoted. */
         TEXT,
         /** Text that may be empty. */
         REMARK,
-        /** A host's name in quotation marks or without. */
+        /** A host name, optionally quoted. */
         HOST_HEADER,
         FALLBACK,
         CHECKTYPE,
@@ -54,7 +54,7 @@ public record DirectorDirective(String name, List<Place> places, Kind kind) {
         STATUS
     }
 
-    /** Name, where it may stand (Global, Service, sErver), kind. */
+    /** Name, allowed scopes (Global, Service, sErver) and value syntax. */
     private static final String TABLE =
             """
             agentport SE PORT
@@ -119,7 +119,7 @@ public record DirectorDirective(String name, List<Place> places, Kind kind) {
 
     public static final Map<String, DirectorDirective> ALL = all();
 
-    /** At them ldirectord stops. */
+    /** heartbeat4j extensions, which ldirectord rejects. */
     private static final List<String> OURS =
             List.of(
                     "dataplane",
@@ -161,12 +161,12 @@ public record DirectorDirective(String name, List<Place> places, Kind kind) {
         return places.contains(place);
     }
 
-    /** Its value is not shown. */
+    /** Whether the value must be kept out of messages. */
     boolean secret() {
         return name.equals("passwd") || name.equals("secret");
     }
 
-    /** A value as it stands in a file: with quotation marks where ldirectord wants them. */
+    /** Formats a value for the file, with quotation marks where ldirectord requires them. */
     String written(String read, String found) {
         return switch (kind) {
             case QUOTED -> '"' + read + '"';
@@ -175,7 +175,7 @@ public record DirectorDirective(String name, List<Place> places, Kind kind) {
         };
     }
 
-    /** Those that may stand at such a place. */
+    /** Returns the names of the directives that are allowed in a scope. */
     public static List<String> names(Place place) {
         return ALL.values().stream()
                 .filter(word -> word.mayStand(place))

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 
 /** Describes the meaning of an ldirectord.cf for {@code ha check}. */
 public final class DirectorExplanation {
-    /** Of more servers only the first and the last are named. */
+    /** With more real servers than this, only the first and the last are listed. */
     private static final int SERVERS_SHOWN = 6;
 
     private DirectorExplanation() {}
@@ -39,11 +39,11 @@ public final class DirectorExplanation {
             lines.addAll(looks(service));
             if (service.passive() && !ipvs) {
                 lines.add(
-                        "  one is also out when %d clients in a row fail"
-                                .formatted(PassiveHealthCheck.FAILURES));
+                        "  a real server is also removed after %d consecutive failed client"
+                                + " connections".formatted(PassiveHealthCheck.FAILURES));
             }
             if (!service.alerts().to().isEmpty()) {
-                lines.add("  mails about them go to " + String.join(", ", service.alerts().to()));
+                lines.add("  email alerts go to " + String.join(", ", service.alerts().to()));
             }
             lines.add("  when " + few(service) + ": " + lastResort(service));
         }
@@ -60,7 +60,7 @@ public final class DirectorExplanation {
                         .orElse("the network of the real servers, or else of the virtual IPs");
     }
 
-    /** What the file cannot say, since it is done at the servers. */
+    /** Lists the setup that the real servers need, which the file cannot express. */
     private static List<String> needs(DirectorFile file) {
         List<String> needs = new ArrayList<>();
         List<RealServer> all =
@@ -73,14 +73,12 @@ public final class DirectorExplanation {
                             + " as their default route");
         } else if (masq) {
             needs.add(
-                    "servers with masq need an address that moves with the virtual one as their"
-                            + " default route, and TCP keep-alive probes; then connections go on"
-                            + " when the director changes");
+                    "servers with masq need an address that moves with the virtual IP as their"
+                            + " default route, and TCP keep-alive probes; connections then"
+                            + " survive a failover");
         }
         if (all.stream().anyMatch(server -> server.forward() == ForwardingMethod.GATE)) {
-            needs.add(
-                    "servers with gate need the virtual address on lo, without answering ARP for"
-                            + " it");
+            needs.add("servers with gate need the virtual IP on lo and must not answer ARP for it");
         }
         if (all.stream().anyMatch(server -> server.forward() == ForwardingMethod.IPIP)) {
             needs.add(
@@ -90,8 +88,9 @@ public final class DirectorExplanation {
         List<Endpoint> lost = ipvs ? List.of() : new SharedServers(file).lost();
         if (!lost.isEmpty()) {
             needs.add(
-                    ("connections to %s end when the director changes: a mark and another service,"
-                                    + " or more than %d services, have it; give it a port for each")
+                    ("connections to %s do not survive a failover: it is shared by a"
+                                    + " firewall mark and another service, or by more than %d"
+                                    + " services; use a separate port for each service")
                             .formatted(few(lost), SharedServers.SERVICES_MAX));
         }
         return needs;
@@ -106,33 +105,31 @@ public final class DirectorExplanation {
 
     private static String sharing(VirtualService service, boolean ipvs) {
         if (service.servers().isEmpty()) {
-            return "has no server";
+            return "has no real server";
         }
         String stay =
                 service.persistentSeconds().isEmpty()
                         ? ""
-                        : "; a client stays at its server for "
-                                + service.persistentSeconds().getAsInt()
-                                + " s";
-        return "new connections go "
+                        : "; persistence timeout " + service.persistentSeconds().getAsInt() + " s";
+        return "balanced by "
                 + scheduler(
                         !ipvs && DataPlaneLimits.isWeightedRr(service)
                                 ? "wrr"
                                 : service.scheduler())
-                + " to "
+                + " across "
                 + servers(service.servers())
                 + stay;
     }
 
     private static String scheduler(String name) {
         return switch (name) {
-            case "rr" -> "in turn";
-            case "wrr" -> "in turn, by weight,";
-            case "lc" -> "where the fewest are open,";
-            case "wlc" -> "where the fewest are open for the weight,";
-            case "sh" -> "by the client's address";
-            case "mh" -> "by the client's address, with few moves when servers change,";
-            default -> "by the scheduler " + name;
+            case "rr" -> "round robin";
+            case "wrr" -> "weighted round robin";
+            case "lc" -> "least connections";
+            case "wlc" -> "weighted least connections";
+            case "sh" -> "source address hash";
+            case "mh" -> "consistent source address hash (Maglev)";
+            default -> "scheduler " + name;
         };
     }
 
@@ -154,24 +151,24 @@ public final class DirectorExplanation {
                         server.endpoint(),
                         server.forward().word(),
                         server.weight(),
-                        most == 0 ? "" : ", full with " + most + " connections");
+                        most == 0 ? "" : ", at most " + most + " connections");
     }
 
-    /** Servers that are looked at alike have one line. */
+    /** Describes the health checks; servers with identical checks share a line. */
     private static List<String> looks(VirtualService service) {
         Map<String, List<String>> hosts = new LinkedHashMap<>();
         for (RealServer server : service.servers()) {
             String fall =
                     server.fall() == 1
-                            ? "out at the first failure"
-                            : "out after " + server.fall() + " failures in a row";
+                            ? "removed after 1 failure"
+                            : "removed after " + server.fall() + " consecutive failures";
             if (server.rise() > 1) {
-                fall += ", in again after " + server.rise() + " successes";
+                fall += ", restored after " + server.rise() + " successes";
             }
             String words =
                     server.look() instanceof ServerCheck.Fixed(boolean good)
-                            ? "not looked at, and always " + (good ? "in" : "out")
-                            : "looked at every %s: %s; %s"
+                            ? "not checked and always " + (good ? "up" : "down")
+                            : "checked every %s: %s; %s"
                                     .formatted(
                                             seconds(server.interval()), look(server.look()), fall);
             words += server.agent().map(agent -> "; " + look(agent)).orElse("");
@@ -189,29 +186,29 @@ public final class DirectorExplanation {
 
     private static String look(ServerCheck check) {
         return switch (check) {
-            case ServerCheck.Fixed(boolean good) -> good ? "always good" : "always bad";
+            case ServerCheck.Fixed(boolean good) -> good ? "always up" : "always down";
             case ServerCheck.Ping p ->
                     (p.attempts() == 1
-                                    ? "an answer to ping"
-                                    : "an answer to one of %d pings, each".formatted(p.attempts()))
+                                    ? "a ping reply"
+                                    : "a reply to one of %d pings, each".formatted(p.attempts()))
                             + " within "
                             + seconds(p.timeout());
             case ServerCheck.Connect c ->
-                    "port %d takes a connection within %s"
+                    "port %d accepts a connection within %s"
                             .formatted(c.server().port(), seconds(c.timeout()));
             case ServerCheck.Program p ->
-                    "\"%s\" ends with exit code 0 within %s"
+                    "\"%s\" exits with status 0 within %s"
                             .formatted(p.command(), seconds(p.timeout()));
             case ServerCheck.Page p -> page(p);
             case ServerCheck.Talk t ->
-                    "%s at port %d is answered within %s%s"
+                    "%s on port %d responds within %s%s"
                             .formatted(
                                     t.kind().word(),
                                     t.server().port(),
                                     seconds(t.timeout()),
                                     matching(t.receive()));
             case ServerCheck.Agent a ->
-                    "its agent at port %d is heard".formatted(a.server().port());
+                    "its agent on port %d is polled".formatted(a.server().port());
             case ServerCheck.Alternating a ->
                     "%d times %s, then once %s"
                             .formatted(a.cheap(), look(a.often()), look(a.seldom()));
@@ -219,7 +216,7 @@ public final class DirectorExplanation {
     }
 
     private static String page(ServerCheck.Page page) {
-        return "%s %s by %s from port %d is answered with %s within %s%s"
+        return "%s %s over %s on port %d returns %s within %s%s"
                 .formatted(
                         page.method(),
                         page.request(),
@@ -237,19 +234,20 @@ public final class DirectorExplanation {
     private static String few(VirtualService service) {
         int least = Math.max(1, service.quorum() - service.hysteresis());
         if (service.quorum() + service.hysteresis() == 1) {
-            return "no server is left";
+            return "no real server is available";
         }
-        return "the servers that work weigh less than %d, until they weigh %d"
+        return "the total weight of healthy servers falls below %d, until it reaches %d"
                 .formatted(least, service.quorum() + service.hysteresis());
     }
 
     private static String lastResort(VirtualService service) {
         String told =
-                service.fallbackCommand()
-                        .map(command -> "; \"" + command + "\" is told")
-                        .orElse("");
-        String refused = service.quorum() == 1 ? "they are refused" : "the others go on alone";
-        return service.fallback().map(f -> "they go to " + f).orElse(refused) + told;
+                service.fallbackCommand().map(command -> "; \"" + command + "\" is run").orElse("");
+        String refused =
+                service.quorum() == 1
+                        ? "connections are refused"
+                        : "the remaining servers stay in service";
+        return service.fallback().map(f -> "connections go to " + f).orElse(refused) + told;
     }
 
     private static String seconds(Duration time) {

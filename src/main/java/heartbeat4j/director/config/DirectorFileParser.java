@@ -7,15 +7,15 @@ import heartbeat4j.director.model.DirectorFile.Read;
 public final class DirectorFileParser {
     private DirectorFileParser() {}
 
-    /** Reads a file and reports everything that is wrong in it at once. */
+    /** Parses a file and reports all its problems in one run. */
     public static Read read(String text, HostResolver host) {
         return read(text, host, new ServiceCache());
     }
 
     /**
-     * The same for one that is read again and again.
+     * Parses a file that is reloaded, reusing its unchanged services.
      *
-     * @param before of that file; warnings and notes on these services are not repeated
+     * @param before the file's cache; warnings and notes about cached services are not repeated
      */
     public static Read read(String text, HostResolver host, ServiceCache before) {
         Findings findings = new Findings();

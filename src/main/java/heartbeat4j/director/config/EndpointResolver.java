@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /** Resolves the addresses and ports that a file names. */
 final class EndpointResolver {
-    static final String DOWNWARD = "the range goes down: write the smaller address first";
+    static final String DOWNWARD = "invalid address range: the lower address must come first";
 
     private static final Pattern V4_LIKE = Pattern.compile("[\\d.]+");
     private static final Pattern NUMBER = Pattern.compile("\\d+");
@@ -24,13 +24,13 @@ final class EndpointResolver {
         this.findings = findings;
     }
 
-    /** An address or a name; brackets around IPv6. Absent with an error. */
+    /** Resolves an address (IPv6 in brackets) or a host name, or reports an error. */
     Optional<InetAddress> address(int line, String host, boolean v6) {
         Optional<InetAddress> found = find(host, v6);
         if (found.isEmpty()) {
             findings.error(
                     line,
-                    "%s is no %s address, and no host of that name is known",
+                    "%s is neither an %s address nor a known host name",
                     host,
                     SectionParser.family(v6));
         }
@@ -43,9 +43,9 @@ final class EndpointResolver {
     }
 
     /**
-     * A number or a service's name. Absent with an error.
+     * Resolves a port number or service name, or reports an error.
      *
-     * @param protocol of which the name must be; empty for any
+     * @param protocol the protocol of the service name; empty for any
      */
     OptionalInt port(int line, String port, String protocol) {
         OptionalInt found =
@@ -58,26 +58,26 @@ final class EndpointResolver {
             findings.error(
                     line,
                     port.matches("\\d+")
-                            ? "%s is no port: they end at 65535"
-                            : "no port is known as %s",
+                            ? "port %s is out of range; the maximum is 65535"
+                            : "unknown port name %s",
                     port);
         }
         return found;
     }
 
-    /** Whether the first one is not above the last. */
+    /** Whether {@code first} is less than or equal to {@code last}. */
     static boolean isRange(InetAddress first, InetAddress last) {
         return Arrays.compareUnsigned(first.getAddress(), last.getAddress()) <= 0;
     }
 
-    /** The one that follows; the first one after the last. */
+    /** Returns the next address, wrapping around after the highest. */
     static InetAddress next(InetAddress address) {
         byte[] bytes = address.getAddress();
         for (int i = bytes.length - 1; i >= 0 && ++bytes[i] == 0; i--) {}
         try {
             return InetAddress.getByAddress(bytes);
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("an address has a next one", e);
+            throw new IllegalStateException("invalid address length", e);
         }
     }
 }

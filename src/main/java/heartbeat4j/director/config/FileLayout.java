@@ -44,7 +44,7 @@ public record FileLayout(List<Entry> globals, List<Service> services) {
     }
 
     /**
-     * A file line by line, its hosts not looked up.
+     * The result of a syntax check, without host name resolution. @param findings in line order
      *
      * @param findings in the order of the lines
      */
@@ -54,14 +54,14 @@ public record FileLayout(List<Entry> globals, List<Service> services) {
         }
     }
 
-    /** Judges each line; whether the hosts exist is left open. */
+    /** Validates each line without resolving host names. */
     public static Judged read(String text, HostResolver host) {
         Findings findings = new Findings();
         FileLayout layout = SectionParser.of(text, findings, host).layout();
         return new Judged(layout, !findings.failed(), findings.sorted());
     }
 
-    /** The file, the same for all that mean the same. */
+    /** Returns the file in canonical form. */
     public String text() {
         List<String> lines = new ArrayList<>();
         globals.forEach(entry -> entry.addTo(lines, ""));

@@ -10,17 +10,17 @@ public interface HostResolver {
     /** This host's own name. */
     String name();
 
-    /** The address of a host's name. */
+    /** Resolves a host name. */
     Optional<InetAddress> resolve(String host, boolean v6);
 
     /**
-     * The port of a service's name.
+     * Resolves a service name to its port.
      *
      * @param protocol tcp or udp; empty for any
      */
     OptionalInt port(String service, String protocol);
 
-    /** Whether there is such a file. */
+    /** Whether the file exists. */
     boolean has(String file);
 
     /** Whether {@code ip_vs}, or a module that extends it, is loaded, built in or loadable. */

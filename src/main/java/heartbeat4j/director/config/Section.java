@@ -18,21 +18,21 @@ final class Section {
     final int line;
     final boolean v6;
 
-    /** What stands behind {@code virtual =}; empty at the top. */
+    /** The value of {@code virtual =}; empty for the global section. */
     final String title;
 
-    /** Of a word that is repeated the last one counts. */
+    /** By directive; if one is repeated, the last value wins. */
     private final Map<String, Setting> words = new LinkedHashMap<>();
 
     final List<ServerLine> servers = new ArrayList<>();
 
-    /** There are more, with mistakes. */
+    /** Whether any {@code real} line was invalid and is missing from {@link #servers}. */
     boolean wrongServers;
 
-    /** The comments above it, and its first line. */
+    /** The {@code virtual} line and the comments above it. */
     final List<Entry> head = new ArrayList<>();
 
-    /** All lines in their usual form. */
+    /** The section's lines in canonical form. */
     final List<Entry> entries = new ArrayList<>();
 
     Section(int line, boolean v6, String title) {
@@ -61,7 +61,7 @@ final class Section {
         return get(word).map(Setting::text);
     }
 
-    /** Of the global section. */
+    /** Returns the IPVS synchronisation settings; only for the global section. */
     SyncSettings syncSettings() {
         return new SyncSettings(
                 text("ipvs_sync").filter(value -> !value.equals("yes")),

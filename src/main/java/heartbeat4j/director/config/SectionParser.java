@@ -30,7 +30,7 @@ final class SectionParser {
     private final HostResolver host;
     private final DirectiveValues values;
 
-    /** Line by what tells a service from others. */
+    /** The line of each service, by address and protocol or by firewall mark. */
     private final Map<String, Integer> seen = new HashMap<>();
 
     /** Comments that belong to what follows them. */
@@ -39,7 +39,7 @@ final class SectionParser {
     /** The service that is being read. */
     private Optional<Section> open = Optional.empty();
 
-    /** Its virtual line was wrong; its other lines are judged all the same. */
+    /** False if the open service's virtual line is invalid; its other lines are still validated. */
     private boolean usable = true;
 
     private SectionParser(Findings findings, HostResolver host) {
@@ -74,7 +74,7 @@ final class SectionParser {
             boolean inside = open.isPresent() && text.startsWith(" ");
             (inside ? open.get().entries : comments).add(Entry.comment(words));
         } else if (words.isEmpty()) {
-            // Nobody sees blanks in it; ldirectord takes them for a word that it does not know.
+            // Skip a line of only whitespace, which ldirectord rejects as an unknown directive.
             if (raw.isEmpty()) {
                 close();
                 comments.add(Entry.comment(""));
@@ -100,11 +100,11 @@ final class SectionParser {
                         : service.title + " " + protocol(service);
         Integer before = seen.putIfAbsent(name, service.line);
         if (before != null) {
-            findings.error(service.line, "%s is the service of line %d already", name, before);
+            findings.error(service.line, "service %s is already defined on line %d", name, before);
         }
     }
 
-    /** Name service is by UDP unless said otherwise. */
+    /** Returns the service's protocol; the default is UDP for DNS and TCP otherwise. */
     static String protocol(Section service) {
         boolean names = NAME_SERVICE.matcher(service.title).matches();
         return service.text("protocol").orElse(names ? "udp" : "tcp");
@@ -118,7 +118,7 @@ final class SectionParser {
                             + " remove the one above, or the indentation",
                     words);
         } else if (!text.startsWith(INDENT)) {
-            findings.error(line, "begin the line with a tab or at least four blanks");
+            findings.error(line, "indent the line with a tab or at least four spaces");
             open.get().wrongServers |= words.startsWith("real");
         } else {
             comments.stream()
@@ -130,8 +130,8 @@ final class SectionParser {
             if (hash >= 0 && plain.chars().filter(c -> c == '"').count() % 2 == 1) {
                 findings.error(
                         line,
-                        "# begins a comment, in quotation marks too; in a regular expression write"
-                                + " \\x23, in a URL %%23");
+                        "# begins a comment even inside quotation marks; use \\x23 in a regular"
+                                + " expression, or %%23 in a URL");
                 return;
             }
             setting(
@@ -156,7 +156,7 @@ final class SectionParser {
         globals.entries.addAll(comments);
         comments.clear();
         if (words.equals("supervised")) {
-            findings.note(line, "supervised alone is outdated: write supervised = yes");
+            findings.note(line, "supervised without a value is deprecated; use supervised = yes");
             globals.put(words, new Setting(line, "yes"));
             globals.entries.add(Entry.of(words, "yes"));
         } else {
@@ -175,9 +175,9 @@ final class SectionParser {
                     v6 ? "[ADDRESS]:PORT" : "ADDRESS:PORT",
                     value);
         } else if (!usable) {
-            findings.error(line, "write virtual6 for an IPv6 address");
+            findings.error(line, "use virtual6 for an IPv6 address");
         } else if (!title.group(2).replaceFirst("(?s)#.*", "").isBlank()) {
-            findings.warn(line, "nobody reads \"%s\"", title.group(2).strip());
+            findings.warn(line, "ignoring \"%s\"", title.group(2).strip());
         }
         Section section =
                 new Section(line, v6 || value.startsWith("["), usable ? title.group(1) : "?:0");
@@ -198,7 +198,7 @@ final class SectionParser {
                 && OF_A_FAMILY.contains(name)
                 && name.endsWith("6") != section.v6) {
             String right = name.replace("6", "") + (section.v6 ? "6" : "");
-            findings.error(line.number(), "write %s: the service is %s", right, family(section.v6));
+            findings.error(line.number(), "use %s: the service is %s", right, family(section.v6));
             section.wrongServers |= name.startsWith("real");
             return;
         }
@@ -238,14 +238,16 @@ final class SectionParser {
     private void put(DirectorDirective word, Setting setting, Section section) {
         if (word.name().equals("checkcount")) {
             findings.note(
-                    setting.line(), "checkcount is outdated, and for ping alone; see failurecount");
+                    setting.line(),
+                    "checkcount is deprecated and applies only to ping checks; use"
+                            + " failurecount");
         }
         section.put(word.name(), setting)
                 .ifPresent(
                         before ->
                                 findings.warn(
                                         setting.line(),
-                                        "%s stands in line %d too; this one counts",
+                                        "%s is also set on line %d; this later value is used",
                                         word.name(),
                                         before.line()));
     }
@@ -256,17 +258,18 @@ final class SectionParser {
             findings.error(
                     line,
                     top
-                            ? "%s belongs to one service: indent it below a virtual line"
-                            : "%s counts for all services: write it at the top, not indented",
+                            ? "%s is a per-service directive; indent it below a virtual" + " line"
+                            : "%s is a global directive; move it to the top of the file,"
+                                    + " unindented",
                     name);
             return;
         }
         String hint =
                 switch (name) {
-                    case "timeout" -> "; write checktimeout or negotiatetimeout";
-                    case "connecttimeout" -> "; write negotiatetimeout";
+                    case "timeout" -> "; use checktimeout or negotiatetimeout";
+                    case "connecttimeout" -> "; use negotiatetimeout";
                     default -> host.didYouMean(name, DirectorDirective.names(place));
                 };
-        findings.error(line, "unknown word \"%s\"%s", name, hint);
+        findings.error(line, "unknown directive \"%s\"%s", name, hint);
     }
 }

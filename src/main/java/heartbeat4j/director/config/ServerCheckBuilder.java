@@ -31,7 +31,7 @@ final class ServerCheckBuilder {
     private final Findings findings;
     private final HostResolver host;
 
-    /** Expressions that have been compiled: thousands of servers may share one. */
+    /** The receive patterns validated so far; thousands of servers may share one. */
     private final Set<String> valid = new HashSet<>();
 
     ServerCheckBuilder(
@@ -76,7 +76,7 @@ final class ServerCheckBuilder {
         return line.own().text(word).or(() -> section.text(word));
     }
 
-    /** The two timeouts stand in for each other. */
+    /** checktimeout and negotiatetimeout default to each other. */
     private Duration cheapTimeout(ServerLine line) {
         return timeout(line, "checktimeout", "negotiatetimeout", CHEAP_SECONDS);
     }
@@ -133,7 +133,8 @@ final class ServerCheckBuilder {
         }
         Endpoint at = asked(line, server);
         if (at.port() == 0) {
-            findings.error(line.line(), "write checkport: which port of %s is looked at?", server);
+            findings.error(
+                    line.line(), "real server %s has no port to check; set checkport", server);
         }
         return new ServerCheck.Connect(at, cheapTimeout(line));
     }
@@ -163,7 +164,8 @@ final class ServerCheckBuilder {
         }
         Endpoint at = asked(line, server);
         if (at.port() == 0) {
-            findings.error(line.line(), "write checkport: which port of %s is asked?", server);
+            findings.error(
+                    line.line(), "real server %s has no port to check; set checkport", server);
         }
         String request =
                 line.question()
@@ -194,7 +196,7 @@ final class ServerCheckBuilder {
         };
     }
 
-    /** Of the others a good answer is enough. */
+    /** Whether the protocol's check evaluates {@code receive}; the others need only succeed. */
     private static boolean compares(ServiceKind kind) {
         return switch (kind) {
             case DNS, FTP, LDAP, LDAPS, REDIS, SIMPLETCP -> true;
@@ -202,7 +204,7 @@ final class ServerCheckBuilder {
         };
     }
 
-    /** Behind a mark both may stand; then names are asked for by packets. */
+    /** A firewall mark can cover both protocols; there, only DNS is checked over UDP. */
     private boolean udp(ServiceKind kind) {
         return switch (virtual) {
             case ServiceAddress.Address a -> a.protocol() == Protocol.UDP;
@@ -210,7 +212,7 @@ final class ServerCheckBuilder {
         };
     }
 
-    /** As ldirectord, which begins every request with a slash and takes it off where it is none. */
+    /** Follows ldirectord, which prepends a slash to every request and strips it from non-paths. */
     private static String request(ServiceKind kind, String written) {
         return switch (kind) {
             case FTP -> written.isEmpty() ? "" : path(written);
@@ -230,7 +232,7 @@ final class ServerCheckBuilder {
             int at = section.get("receive").map(Setting::line).orElse(line.line());
             findings.error(
                     line.question().isPresent() ? line.line() : at,
-                    "receive: \"%s\" is no regular expression: %s",
+                    "receive: invalid regular expression \"%s\": %s",
                     receive,
                     e.getDescription());
         }
@@ -251,7 +253,8 @@ final class ServerCheckBuilder {
             ServerLine line, Endpoint at, Scheme scheme, String request, Optional<String> receive) {
         if (scheme == Scheme.PROXY && !request.contains("://")) {
             findings.error(
-                    line.line(), "write request = \"http://...\": what is the proxy to fetch?");
+                    line.line(),
+                    "a proxy health check needs a full URL; set request = \"http://...\"");
         }
         int usual = scheme == Scheme.HTTPS ? 443 : 80;
         String name = (at.port() == usual ? at.withPort(0) : at).toString();

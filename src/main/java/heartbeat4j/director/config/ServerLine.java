@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
  *
  * @param last the end of a range of hosts
  * @param port a number or a service's name
- * @param own settings for this server alone, by their words
- * @param question request and answer for this server alone
+ * @param own the options of this real server
+ * @param question the request and receive pattern of this real server
  */
 record ServerLine(
         int line,
@@ -38,10 +38,10 @@ record ServerLine(
 
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
-    /** What is asked, and what the answer must contain. */
+    /** A health check's request, and the pattern that the response must match. */
     record Question(String request, String receive) {}
 
-    /** Behind {@code real =}, in the usual order. */
+    /** Returns the value of {@code real =} in canonical form. */
     String text() {
         StringBuilder text = new StringBuilder(host);
         last.ifPresent(end -> text.append("->").append(end));
@@ -102,7 +102,7 @@ record ServerLine(
                         parts.question));
     }
 
-    /** What follows the way to the server; filled from left to right. */
+    /** The fields after the forwarding method; filled from left to right. */
     private static final class Parts {
         private final int line;
         private final Findings findings;
@@ -139,7 +139,7 @@ record ServerLine(
                 good = expected(text.substring(end).strip());
             }
             if (good && weight.isEmpty() && !own.words().isEmpty()) {
-                findings.error(line, "write a weight behind what is for this server alone");
+                findings.error(line, "per-server options must be followed by a weight");
                 return false;
             }
             return good;
@@ -168,7 +168,7 @@ record ServerLine(
             if (weight.isEmpty() && rest.matches("(?s).*\\s\\d+.*")) {
                 findings.warn(
                         line,
-                        "nobody reads \"%s\"%s",
+                        "ignoring \"%s\"%s",
                         word,
                         host.didYouMean(parts[0], DirectorDirective.names(Place.SERVER)));
                 return true;

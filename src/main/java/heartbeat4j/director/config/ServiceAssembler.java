@@ -28,7 +28,7 @@ import java.util.TreeMap;
 
 /** Builds virtual services from the sections of a file, applying the global defaults. */
 final class ServiceAssembler {
-    /** In a whole file: more servers than this are a mistake in a range. */
+    /** The limit per file; exceeding it is an error, usually a mistyped address range. */
     private static final int SERVERS_MAX = 40_000;
 
     private static final int INTERVAL_SECONDS = 10;
@@ -40,19 +40,19 @@ final class ServiceAssembler {
     private final EndpointResolver hosts;
     private final UnsupportedFeatures ability;
 
-    /** By their lines. */
+    /** By line number. */
     private final SortedMap<Integer, VirtualService> services;
 
-    /** Those of them that depend on nothing but the file. */
+    /** The services that depend only on the file's text, and so can be cached. */
     private final Map<Integer, VirtualService> steady = new HashMap<>();
 
     private final Map<ServiceAddress, Integer> seen = new HashMap<>();
     private int servers;
 
     /**
-     * Of one file.
+     * Creates the assembler for one file.
      *
-     * @param known services that are not among the sections, by their lines
+     * @param known the cached services, which are not among the sections, by line number
      */
     ServiceAssembler(
             SectionParser sections,
@@ -69,7 +69,7 @@ final class ServiceAssembler {
     }
 
     DirectorFile file() {
-        // Judged even when all services have their own.
+        // Validate the global fallbacks even if every service overrides them.
         for (String six : List.of("", "6")) {
             globals.get("fallback" + six).ifPresent(f -> fallback(f, !six.isEmpty(), 0));
         }
@@ -101,7 +101,7 @@ final class ServiceAssembler {
                 ability.of(globals));
     }
 
-    /** Services that will be the same when the same lines are read again, by their lines. */
+    /** Returns the services that can be cached, by line number. */
     Map<Integer, VirtualService> steady() {
         return steady;
     }
@@ -112,7 +112,7 @@ final class ServiceAssembler {
         if (section.mark()) {
             long number = title.length() > 10 ? Long.MAX_VALUE : Long.parseLong(title);
             if (number == 0 || number > ServiceAddress.Mark.NUMBER_MAX) {
-                findings.error(line, "a firewall mark is a number from 1 to 4294967295");
+                findings.error(line, "a firewall mark must be a number from 1 to 4294967295");
                 return Optional.empty();
             }
             return Optional.of(new ServiceAddress.Mark(number, section.v6));
@@ -123,7 +123,9 @@ final class ServiceAssembler {
         Optional<InetAddress> address = hosts.address(line, title.substring(0, colon), section.v6);
         OptionalInt number = hosts.port(line, port, protocol);
         if (number.equals(OptionalInt.of(0))) {
-            findings.error(line, "port 0 is none; for all ports of an address mark its packets");
+            findings.error(
+                    line,
+                    "port 0 is invalid; use a firewall mark to cover all ports of an address");
             return Optional.empty();
         }
         return number.isEmpty()
@@ -174,7 +176,7 @@ final class ServiceAssembler {
     private boolean isNew(int line, ServiceAddress virtual) {
         Integer before = seen.putIfAbsent(virtual, line);
         if (before != null) {
-            findings.error(line, "%s is the service of line %d already", virtual, before);
+            findings.error(line, "service %s is already defined on line %d", virtual, before);
         }
         return before == null;
     }
@@ -186,19 +188,19 @@ final class ServiceAssembler {
                             if (DirectorDirective.isOurs(word)) {
                                 findings.note(
                                         setting.line(),
-                                        "%s is for heartbeat4j; ldirectord stops at it",
+                                        "%s is a heartbeat4j extension; ldirectord rejects it",
                                         word);
                             }
                         });
     }
 
-    /** What could never be reached becomes what all servers together reach. */
+    /** Caps a quorum setting at the value that the total server weight can reach. */
     private int possible(Section section, String word, int otherwise, int most) {
         int wanted = number(section, word, otherwise);
         if (wanted > most) {
             findings.warn(
                     section.get(word).orElseThrow().line(),
-                    "%s %d is more than all servers weigh; %d is used",
+                    "%s %d is unreachable with the total server weight; using %d",
                     word,
                     wanted,
                     most);
@@ -209,7 +211,7 @@ final class ServiceAssembler {
     private OptionalInt persistent(Section section) {
         Optional<Setting> seconds = section.get("persistent");
         if (seconds.filter(s -> s.number() == 0).isPresent()) {
-            findings.warn(seconds.get().line(), "persistent = 0 means that clients do not stay");
+            findings.warn(seconds.get().line(), "persistent = 0 disables persistence");
         }
         return seconds.filter(s -> s.number() > 0).stream().mapToInt(Setting::number).findFirst();
     }
@@ -241,7 +243,8 @@ final class ServiceAssembler {
                 if (before != null) {
                     findings.warn(
                             line.line(),
-                            "%s stands in line %d too; the kernel knows it once, with this weight",
+                            "real server %s is also defined on line %d; it is added once, with"
+                                    + " this line's weight",
                             server.endpoint(),
                             before);
                 }
@@ -250,7 +253,7 @@ final class ServiceAssembler {
         if (section.servers.isEmpty() && !section.wrongServers) {
             findings.warn(
                     section.line,
-                    "%s has no server: write real%s = below it",
+                    "%s has no real server; add a real%s = line below it",
                     virtual,
                     section.v6 ? "6" : "");
         }
@@ -269,7 +272,7 @@ final class ServiceAssembler {
                         (word, value) ->
                                 findings.note(
                                         line.line(),
-                                        "%s:%s is for heartbeat4j; ldirectord skips it",
+                                        "%s:%s is a heartbeat4j extension; ldirectord ignores it",
                                         word,
                                         value.text()));
         Optional<InetAddress> first = hosts.address(line.line(), line.host(), section.v6);
@@ -283,14 +286,14 @@ final class ServiceAssembler {
             return;
         }
         if (line.last().isPresent() && section.v6) {
-            findings.error(line.line(), "a range is possible with IPv4 alone");
+            findings.error(line.line(), "address ranges are supported only for IPv4");
             return;
         }
         int used = own.getAsInt() == 0 ? port : own.getAsInt();
         if (used != port && port > 0 && line.forward() != ForwardingMethod.MASQ) {
             findings.warn(
                     line.line(),
-                    "with %s packets keep their port, so it is %d here too",
+                    "%s cannot change the destination port; using the service's port %d",
                     line.forward().word(),
                     port);
             used = port;
@@ -307,7 +310,7 @@ final class ServiceAssembler {
             }
             address = EndpointResolver.next(address);
         }
-        findings.error(line.line(), "more than %d servers in this file", SERVERS_MAX);
+        findings.error(line.line(), "more than %d real servers in this file", SERVERS_MAX);
     }
 
     private RealServer server(

@@ -12,23 +12,23 @@ import java.util.Map;
  * those whose lines changed.
  */
 public final class ServiceCache {
-    /** What belongs to no service, and counts for all. */
+    /** The global directives; a change to them invalidates the cache. */
     private String top = "";
 
-    /** By their lines. */
+    /** By the text of their sections. */
     private Map<String, VirtualService> services = Map.of();
 
-    /** A file, cut where services begin and end. */
+    /** A file split into cached services and the text that must be parsed. */
     static final class Cut {
         private final String top;
 
-        /** The lines of each service, by the number of the first. */
+        /** The text of each service, by its first line number. */
         private final Map<Integer, String> blocks = new LinkedHashMap<>();
 
-        /** Those that need not be read, by the number of the first line. */
+        /** The cached services, by their first line number. */
         final Map<Integer, VirtualService> known = new LinkedHashMap<>();
 
-        /** What is to be read, with empty lines for the others. */
+        /** The text to parse, with empty lines in place of cached services. */
         final String left;
 
         private Cut(String text, ServiceCache before) {
@@ -57,7 +57,7 @@ public final class ServiceCache {
             left = known.isEmpty() ? text : String.join("\n", lines);
         }
 
-        /** An empty line, or one at the left margin that is no comment. */
+        /** A service ends at an empty line, or at an unindented line that is not a comment. */
         private static int end(String[] lines, int first) {
             int end = first + 1;
             while (end < lines.length
@@ -74,9 +74,9 @@ public final class ServiceCache {
     }
 
     /**
-     * The file is good.
+     * Updates the cache after the file was accepted.
      *
-     * @param steady those that are the same whenever they are read, by their first lines
+     * @param steady the newly parsed services that can be cached, by their first line number
      */
     void remember(Cut cut, Map<Integer, VirtualService> steady) {
         Map<String, VirtualService> all = new HashMap<>();

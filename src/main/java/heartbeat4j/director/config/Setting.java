@@ -3,7 +3,7 @@ package heartbeat4j.director.config;
 /**
  * A directive's value and its line number.
  *
- * @param text in its usual form: without quotation marks and without what ldirectord does not read
+ * @param text normalised: without quotation marks and without the parts that ldirectord ignores
  */
 record Setting(int line, String text) {
     int number() {

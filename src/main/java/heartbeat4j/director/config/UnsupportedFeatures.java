@@ -15,12 +15,12 @@ import java.util.SortedMap;
 
 /** Reports directives that are unsupported, or that behave differently than in ldirectord. */
 final class UnsupportedFeatures {
-    /** What ldirectord's own process needs to know. */
+    /** Directives that configure only the ldirectord process. */
     private static final Map<String, String> NOT_NEEDED =
             Map.of(
-                    "fork", "fork: servers are looked at side by side in any case",
-                    "logfile", "logfile: what happens stands in the log that ha.cf names",
-                    "supervised", "supervised: heartbeat itself does the work");
+                    "fork", "fork has no effect: health checks always run in parallel",
+                    "logfile", "logfile has no effect: events go to the log set in ha.cf",
+                    "supervised", "supervised has no effect: heartbeat runs the load balancer");
 
     private final Findings findings = new Findings();
     private final HostResolver host;
@@ -41,14 +41,15 @@ final class UnsupportedFeatures {
         return plane;
     }
 
-    /** Those of the whole file, in its order. */
+    /** Checks the global directives and returns all problems of the file, in line order. */
     List<Finding> of(Section globals) {
         globals.get("execute")
                 .ifPresent(
                         file ->
                                 findings.warn(
                                         file.line(),
-                                        "execute: %s is not run; name it in haresources too",
+                                        "execute: %s is not run; add it to haresources as a"
+                                                + " separate resource",
                                         file.text()));
         for (var word : NOT_NEEDED.entrySet()) {
             globals.get(word.getKey())
@@ -68,7 +69,7 @@ final class UnsupportedFeatures {
     }
 
     /**
-     * Judges a service without its servers.
+     * Checks a service, excluding its real servers.
      *
      * @param line where it begins
      */
@@ -78,7 +79,7 @@ final class UnsupportedFeatures {
                 && !host.has(AlertSettings.SENDMAIL.toString())) {
             findings.warn(
                     line,
-                    "emailalert: there is no %s here; install a mail server, or write smtp = HOST",
+                    "emailalert: %s not found; install a mail server, or set smtp = HOST",
                     AlertSettings.SENDMAIL);
         }
         if (service.monitorFile().isPresent()) {
@@ -89,11 +90,13 @@ final class UnsupportedFeatures {
         service.quorumCommands().down().ifPresent(it -> command(line, "quorum_down", it));
     }
 
-    /** Only where it has a whole path; of others the shell knows more. */
+    /**
+     * Checks that a program exists, but only if its path is absolute; the shell resolves others.
+     */
     private void command(int line, String word, String command) {
         String program = command.split("\\s+")[0];
         if (program.startsWith("/") && !host.has(program)) {
-            findings.warn(line, "%s: there is no %s", word, program);
+            findings.warn(line, "%s: %s not found", word, program);
         }
     }
 
@@ -101,7 +104,7 @@ final class UnsupportedFeatures {
         look(line, server.look());
     }
 
-    /** So many have been named. */
+    /** The number of problems reported so far. */
     int limits() {
         return findings.count();
     }
@@ -135,6 +138,6 @@ final class UnsupportedFeatures {
     private void authorities(int line, TlsTrust trust) {
         trust.authorities()
                 .filter(file -> !host.has(file))
-                .ifPresent(file -> findings.error(line, "cafile: there is no file %s", file));
+                .ifPresent(file -> findings.error(line, "cafile: %s not found", file));
     }
 }

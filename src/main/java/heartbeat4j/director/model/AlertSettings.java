@@ -7,10 +7,10 @@ import java.util.Optional;
 /**
  * The email alert settings of a virtual service.
  *
- * @param to nobody when empty
- * @param repeatSeconds so often while a server is out; 0 means once
- * @param when in which states of the director
- * @param smtp the mail server; absent: the one on this host
+ * @param to the recipients; empty disables alerts
+ * @param repeatSeconds the repeat interval while a real server is down; 0 means once
+ * @param when the load balancer states in which alerts are sent
+ * @param smtp the mail server; empty for the local sendmail
  */
 public record AlertSettings(
         List<String> to, int repeatSeconds, List<State> when, String from, Optional<String> smtp) {
@@ -25,13 +25,13 @@ public record AlertSettings(
         return !to.isEmpty() && when.contains(state);
     }
 
-    /** Of the director. */
+    /** The load balancer's state, as named by {@code emailalertstatus}. */
     public enum State {
-        /** Not all servers have been looked at. */
+        /** Not all real servers have been checked yet. */
         STARTING,
         RUNNING,
         STOPPING,
-        /** The file has been read anew. */
+        /** The file has just been reloaded. */
         RELOADING
     }
 }

@@ -6,11 +6,11 @@ import java.util.regex.Pattern;
 /**
  * The result of one health check of a real server.
  *
- * @param text what was seen, as "HTTP 500" or "connection refused"
- * @param took zero when clients have seen it, and nobody has looked
+ * @param text the observed outcome, such as "HTTP 500" or "connection refused"
+ * @param took the check's duration; zero for a passive check of client connections
  */
 public record CheckResult(boolean good, String text, Duration took) {
-    /** The rest is cut off: the daemon keeps one text for each of thousands of servers. */
+    /** Longer text is truncated: the daemon keeps one for each of thousands of servers. */
     private static final int TEXT_CHARS_MAX = 500;
 
     private static final Pattern UNPRINTABLE =
@@ -20,7 +20,9 @@ public record CheckResult(boolean good, String text, Duration took) {
         text = shown(text);
     }
 
-    /** A server's text as one short line, fit for a terminal, the log and a mail header. */
+    /**
+     * Returns a server's text as one short line, safe for a terminal, the log and a mail header.
+     */
     public static String shown(String text) {
         if (text.length() <= TEXT_CHARS_MAX) {
             return printable(text);

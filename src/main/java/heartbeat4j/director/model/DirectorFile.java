@@ -9,13 +9,14 @@ import java.util.stream.Collectors;
 /**
  * The validated content of one ldirectord.cf.
  *
- * @param autoreload a changed file is read without being asked
- * @param callback runs after a changed file was read
- * @param readdQuiescent a server that comes new by a reload waits for its first good check
- * @param maintenanceFolder a file there with the name of a server takes it out
+ * @param autoreload whether the file is reloaded automatically when it changes
+ * @param callback the command to run after a changed file was reloaded
+ * @param readdQuiescent whether a server added by a reload waits for its first successful check
+ * @param maintenanceFolder the directory in which a file named after a real server takes that
+ *     server out of service
  * @param dataPlane the dataplane directive, resolved for this host
  * @param sync how IPVS connections are synchronised between the nodes
- * @param limits what {@code Director} does not do, or in another way than ldirectord
+ * @param limits the features that are unsupported or behave differently than in ldirectord
  */
 public record DirectorFile(
         boolean autoreload,
@@ -31,7 +32,7 @@ public record DirectorFile(
         services = List.copyOf(services);
     }
 
-    /** The services of several files, which have none in common. */
+    /** Merges several files, which must have no service in common. */
     public static DirectorFile together(Collection<DirectorFile> files) {
         return files.size() == 1
                 ? files.iterator().next()
@@ -48,31 +49,31 @@ public record DirectorFile(
                         files.stream().flatMap(file -> file.limits().stream()).toList());
     }
 
-    /** A service of this file that the other one has too. */
+    /** Returns a service that both files define, if any. */
     public Optional<ServiceAddress> common(DirectorFile other) {
         Set<ServiceAddress> known =
                 other.services().stream().map(VirtualService::virtual).collect(Collectors.toSet());
         return services.stream().map(VirtualService::virtual).filter(known::contains).findFirst();
     }
 
-    /** Of all services. */
+    /** The number of real servers in all services. */
     public int servers() {
         return services.stream().mapToInt(service -> service.servers().size()).sum();
     }
 
-    /** This program can be its load balancer. */
+    /** Whether the built-in load balancer can run this file on this host. */
     public boolean possible() {
         return limits.stream().noneMatch(limit -> limit.weight() == Finding.Weight.ERROR);
     }
 
-    /** The verdict on a file. */
+    /** The result of parsing a file. */
     public sealed interface Read {
         List<Finding> findings();
 
-        /** It can be used; the findings are warnings and notes. */
+        /** The file is valid; the findings are warnings and notes. */
         record Accepted(DirectorFile file, List<Finding> findings) implements Read {}
 
-        /** It cannot; at least one finding is an error. */
+        /** The file is invalid; at least one finding is an error. */
         record Refused(List<Finding> findings) implements Read {}
     }
 }

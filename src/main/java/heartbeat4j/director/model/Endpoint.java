@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 /**
  * An address and a port.
  *
- * @param port 0 behind a firewall mark: the one that the client wrote
+ * @param port 0 in a firewall mark service, meaning the client's destination port
  */
 public record Endpoint(InetAddress address, int port) {
     public static final int PORT_MAX = 65_535;
@@ -31,14 +31,14 @@ public record Endpoint(InetAddress address, int port) {
         return new Endpoint(address, other);
     }
 
-    /** As the file writes a host. */
+    /** Formats an address as in ldirectord.cf, with brackets around IPv6. */
     public static String shown(InetAddress address) {
         return address instanceof Inet6Address
                 ? "[" + compressed(address.getHostAddress()) + "]"
                 : address.getHostAddress();
     }
 
-    /** With two colons for the longest run of zeros, the first of equals. */
+    /** Replaces the first longest run of zeros with "::". */
     private static String compressed(String address) {
         Matcher zeros = ZEROS.matcher(address);
         String longest = "";
@@ -62,7 +62,7 @@ public record Endpoint(InetAddress address, int port) {
         return shown(address) + (port == 0 ? "" : ":" + port);
     }
 
-    /** An address, not a name; with brackets around IPv6 or without. */
+    /** Parses an address literal without a DNS lookup; brackets around IPv6 are optional. */
     public static Optional<InetAddress> literal(String text, boolean v6) {
         String host = text.startsWith("[") ? text.substring(1, text.length() - 1) : text;
         try {

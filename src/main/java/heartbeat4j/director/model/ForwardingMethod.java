@@ -6,11 +6,11 @@ import java.util.Locale;
 
 /** How packets are forwarded to a real server. */
 public enum ForwardingMethod {
-    /** As they are, by its MAC address; the server has the virtual address too. */
+    /** Direct routing: only the MAC address changes; the real server also has the virtual IP. */
     GATE,
-    /** With its address written into them; answers come back through the director. */
+    /** NAT: the destination is rewritten, and replies return through the load balancer. */
     MASQ,
-    /** Packed into another packet. */
+    /** IP-in-IP tunnelling. */
     IPIP;
 
     public String word() {

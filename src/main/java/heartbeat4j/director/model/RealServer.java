@@ -10,14 +10,15 @@ import java.util.OptionalInt;
  * A server behind a virtual service.
  *
  * @param weight its share of new connections; 0 means none
- * @param least below so many connections a full server gets new ones again
- * @param most a server with so many connections is full
- * @param look how it is found to be good
- * @param interval so often it is looked at
- * @param agent says how much the server wants to do
- * @param fall so many failed checks in a row take it out
- * @param rise so many good ones put it in again
- * @param quiescent when out it keeps its persistent clients' connections, with weight 0
+ * @param least the lower connection threshold, below which a full server gets new connections again
+ * @param most the upper connection threshold, at which the server is full
+ * @param look its health check
+ * @param interval the time between health checks
+ * @param agent the agent that reports the server's desired weight
+ * @param fall the number of consecutive failed checks that remove it
+ * @param rise the number of consecutive successful checks that restore it
+ * @param quiescent whether a failed server stays with weight 0, keeping its persistent clients'
+ *     connections
  */
 public record RealServer(
         Endpoint endpoint,

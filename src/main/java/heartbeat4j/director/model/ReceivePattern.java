@@ -21,7 +21,7 @@ import java.util.regex.PatternSyntaxException;
  * interrupted.
  */
 public final class ReceivePattern {
-    /** {@link #begins} decides on so many start positions. */
+    /** The number of start positions that one call of {@link #begins} covers. */
     public static final int BLOCK_BYTES = 16 << 10;
 
     /** Text is a copy of the response, so only this much of it is decoded. */
@@ -30,7 +30,7 @@ public final class ReceivePattern {
     /** An incomplete character or line ending may lie this close to the end of a buffer. */
     private static final int EDGE = 4;
 
-    /** A search of a block pauses after reading so many characters. */
+    /** A search of a block pauses after reading this many characters. */
     private static final int SLICE_READS = 1 << 20;
 
     /** The cache is emptied when it is full. */

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The definition of a real server's health check. Equal checks have equal results, so that each is
- * made once however many virtual services ask for it.
+ * The definition of a real server's health check. Equal checks have equal results, so each runs
+ * once however many virtual services use it.
  */
 public sealed interface ServerCheck {
     /** The time after which the check has failed. */
@@ -27,23 +27,23 @@ public sealed interface ServerCheck {
         };
     }
 
-    /** Nobody looks: the server is always in, or always out. */
+    /** No check: the server is always healthy or always unhealthy. */
     record Fixed(boolean good) implements ServerCheck {}
 
     /**
-     * It answers one of several pings.
+     * Succeeds if the host answers one of several pings.
      *
      * @param timeout for each attempt
      */
     record Ping(InetAddress host, int attempts, Duration timeout) implements ServerCheck {}
 
-    /** Its port takes a connection. */
+    /** Succeeds if the port accepts a TCP connection. */
     record Connect(Endpoint server, Duration timeout) implements ServerCheck {}
 
     /**
-     * A command says so by exit code 0.
+     * Succeeds if an external command exits with status 0.
      *
-     * @param perl it is a Perl script, whether or not it can be executed
+     * @param perl whether to run it with Perl, so that it need not be executable
      */
     record Program(String command, List<String> arguments, boolean perl, Duration timeout)
             implements ServerCheck {
@@ -56,10 +56,10 @@ public sealed interface ServerCheck {
     }
 
     /**
-     * Its web server gives a page.
+     * An HTTP or HTTPS request.
      *
-     * @param request a path; a whole URL when the server is a proxy, or its line names one
-     * @param host the name that the server is asked for
+     * @param request a path; a full URL for a proxy, or if the server's own line gives one
+     * @param host the Host header
      * @param receive what the page must contain, as a regular expression
      */
     record Page(
@@ -74,18 +74,18 @@ public sealed interface ServerCheck {
             Duration timeout)
             implements ServerCheck {}
 
-    /** How a web server is asked. */
+    /** How an HTTP check connects to the server. */
     enum Scheme {
         HTTP,
         HTTPS,
-        /** The server fetches the page from elsewhere. */
+        /** The server is an HTTP proxy. */
         PROXY
     }
 
     /**
-     * It speaks its protocol well.
+     * An exchange in a protocol other than HTTP.
      *
-     * @param udp by packets, where the protocol has both ways
+     * @param udp whether to use UDP, for protocols that support both transports
      */
     record Talk(
             Endpoint server,
@@ -98,27 +98,27 @@ public sealed interface ServerCheck {
             Duration timeout)
             implements ServerCheck {}
 
-    /** Who logs in, and where; texts are empty when there is none. */
+    /** The credentials and database of a check; unset values are empty. */
     record Account(String login, String password, String database, String secret) {
         static final Account NONE = new Account("", "", "", "");
 
-        /** A text without what is secret. */
+        /** Masks the password and the secret in a text. */
         public String hidden(String text) {
             String hidden = password.isEmpty() ? text : text.replace(password, "***");
             return secret.isEmpty() ? hidden : hidden.replace(secret, "***");
         }
 
-        /** The name only: the rest is secret. */
+        /** Shows only the login, to keep secrets out of logs. */
         @Override
         public String toString() {
             return "Account[" + login + "]";
         }
     }
 
-    /** Not a check: a program on the server says how much it wants to do. */
+    /** Polls an agent on the server for its desired weight; not a health check itself. */
     record Agent(Endpoint server, Duration timeout) implements ServerCheck {}
 
-    /** Many cheap looks, then a thorough one. */
+    /** Runs a number of cheap checks, then one thorough check. */
     record Alternating(int cheap, ServerCheck often, ServerCheck seldom) implements ServerCheck {
         public Alternating {
             check(cheap > 0, "%d cheap checks", cheap);

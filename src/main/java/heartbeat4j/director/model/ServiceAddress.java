@@ -44,7 +44,7 @@ public sealed interface ServiceAddress {
         }
     }
 
-    /** Of the packets. */
+    /** The transport protocol. */
     enum Protocol {
         TCP,
         UDP;

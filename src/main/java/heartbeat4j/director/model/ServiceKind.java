@@ -37,7 +37,7 @@ public enum ServiceKind {
         this.port = port;
     }
 
-    /** 0 when it has none. */
+    /** The default port; 0 if there is none. */
     public int port() {
         return port;
     }
@@ -51,7 +51,8 @@ public enum ServiceKind {
     }
 
     /**
-     * What ldirectord takes for granted there; NONE when that is nothing. It does not know Redis.
+     * Returns the protocol that ldirectord assumes for a port, or NONE. Redis is excluded because
+     * ldirectord does not know it.
      */
     public static ServiceKind at(int port) {
         return Arrays.stream(values())

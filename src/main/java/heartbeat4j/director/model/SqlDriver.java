@@ -5,9 +5,9 @@ import java.util.Optional;
 /**
  * An optional JDBC driver for database health checks.
  *
- * @param remedy how it comes here
- * @param url of a server and a database
- * @param usual query
+ * @param remedy how to install the driver
+ * @param url the JDBC URL, as a format for the server and the database
+ * @param usual the default query
  */
 public record SqlDriver(String file, String remedy, String className, String url, String usual) {
     private static final String FOLDER = "/usr/share/java/";
@@ -34,7 +34,7 @@ public record SqlDriver(String file, String remedy, String className, String url
                     Optional.of(
                             new SqlDriver(
                                     FOLDER + "ojdbc.jar",
-                                    "put Oracle's driver there under this name",
+                                    "install Oracle's JDBC driver at this path",
                                     "oracle.jdbc.OracleDriver",
                                     "jdbc:oracle:thin:@%s:%s",
                                     "SELECT 1 FROM dual"));

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /** The HTTP status codes and ranges that count as healthy. */
 public record StatusCodes(List<Range> ranges) {
-    /** What ldirectord takes for good. */
+    /** The codes that ldirectord accepts. */
     public static final StatusCodes SUCCESS = new StatusCodes(List.of(new Range(200, 299)));
 
     private static final Pattern RANGE = Pattern.compile("([1-5]\\d\\d)(?:-([1-5]\\d\\d))?");
@@ -21,7 +21,7 @@ public record StatusCodes(List<Range> ranges) {
         check(!ranges.isEmpty(), "no status code");
     }
 
-    /** Both ends are good too. */
+    /** An inclusive range of status codes. */
     public record Range(int first, int last) {
         public Range {
             check(first <= last, "range %d-%d", first, last);
@@ -33,7 +33,7 @@ public record StatusCodes(List<Range> ranges) {
         }
     }
 
-    /** {@code 200-299,301}; absent when it is something else. */
+    /** Parses a list like {@code 200-299,301}; empty if it is invalid. */
     public static Optional<StatusCodes> parse(String text) {
         List<Range> ranges = new ArrayList<>();
         for (String part : text.strip().split("\\s*,\\s*", -1)) {

@@ -25,9 +25,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /**
  * Which certificates a TLS health check accepts.
  *
- * @param name that the server is asked for; empty for none
- * @param authorities a file with those that may have signed; absent: any certificate will do, since
- *     a look asks whether the server works, not who it is
+ * @param name the server name for SNI and host name verification; empty for none
+ * @param authorities the CA file; without one any certificate is accepted, because a health check
+ *     tests availability, not identity
  */
 public record TlsTrust(String name, Optional<String> authorities) {
     public SSLParameters parameters() {
@@ -39,7 +39,7 @@ public record TlsTrust(String name, Optional<String> authorities) {
         return parameters;
     }
 
-    /** An address is no name. */
+    /** Whether the name is a host name rather than an IP address. */
     private boolean named() {
         return name.matches("(?=.*[A-Za-z])[A-Za-z0-9.-]+");
     }
@@ -72,7 +72,7 @@ public record TlsTrust(String name, Optional<String> authorities) {
         return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     }
 
-    /** Asks for the name only where one was given: the server itself is known by its address. */
+    /** Verifies the chain if there is a CA file, and also the host name if one is configured. */
     private static final class Signed extends X509ExtendedTrustManager {
         private final Optional<X509ExtendedTrustManager> judge;
         private final String name;
@@ -93,16 +93,16 @@ public record TlsTrust(String name, Optional<String> authorities) {
                     while (cause.getCause() != null) {
                         cause = cause.getCause();
                     }
-                    throw new CertificateException("its certificate: " + cause.getMessage(), e);
+                    throw new CertificateException("invalid certificate: " + cause.getMessage(), e);
                 }
             }
         }
 
-        /** Java names the address that was used, not the name that was asked for. */
+        /** Java's own message names the IP address instead of the requested host name. */
         private CertificateException foreign(X509Certificate[] chain, CertificateException e) {
             String subject = chain[0].getSubjectX500Principal().getName();
             return new CertificateException(
-                    "its certificate is for %s, not for %s".formatted(subject, name), e);
+                    "the certificate is for %s, not for %s".formatted(subject, name), e);
         }
 
         @Override
@@ -146,7 +146,7 @@ public record TlsTrust(String name, Optional<String> authorities) {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type)
                 throws CertificateException {
-            throw new CertificateException("a look has no clients");
+            throw new CertificateException("a health check does not accept TLS clients");
         }
 
         @Override

@@ -6,8 +6,8 @@ import java.util.Optional;
 /**
  * The real servers and weights that currently get a virtual service's new connections.
  *
- * @param members in the order of the file; servers that are out are missing
- * @param fallback gets all new connections
+ * @param members in file order; removed servers are omitted
+ * @param fallback if present, gets all new connections
  */
 public record TrafficDistribution(
         VirtualService service, List<Member> members, Optional<VirtualService.Fallback> fallback) {
@@ -16,7 +16,7 @@ public record TrafficDistribution(
     }
 
     /**
-     * A server that keeps what it has.
+     * A real server that keeps its established connections.
      *
      * @param weight its part of the new connections; 0 means none
      * @param undecided its health checks have no certain result since the daemon started
@@ -32,12 +32,12 @@ public record TrafficDistribution(
         }
     }
 
-    /** By servers of its own. */
+    /** Whether real servers, rather than the fallback, get new connections. */
     public boolean served() {
         return !refuses() && fallback.isEmpty();
     }
 
-    /** Nobody takes new connections. */
+    /** Whether no server accepts new connections. */
     public boolean refuses() {
         return fallback.isEmpty() && members.stream().allMatch(member -> member.weight() == 0);
     }

@@ -10,13 +10,13 @@ import java.util.OptionalInt;
 /**
  * A virtual service: the address that clients use and the real servers behind it.
  *
- * @param persistentSeconds so long a client stays at its server after its last connection
- * @param clients clients that are alike under this mask count as one
- * @param fallback gets the connections when no server is left
- * @param fallbackCommand is told when no server is left, and when one is back
- * @param passive servers are also judged by the connections of their clients
- * @param quorum so much weight has to be alive, or the service counts as down
- * @param hysteresis so far beyond the quorum it changes between up and down
+ * @param persistentSeconds how long a client stays with its real server after its last connection
+ * @param clients the persistence netmask; clients in the same subnet count as one
+ * @param fallback gets the connections when no real server is available
+ * @param fallbackCommand runs when the last real server fails, and when one recovers
+ * @param passive whether failed client connections also count against a server's health
+ * @param quorum the total weight of healthy servers that the service needs to be up
+ * @param hysteresis the margin around the quorum that must be crossed to change state
  */
 public record VirtualService(
         ServiceAddress virtual,
@@ -47,9 +47,9 @@ public record VirtualService(
     }
 
     /**
-     * Commands that are told of the quorum.
+     * The commands that run when the service gains or loses quorum.
      *
-     * @param atEnd the daemon's end counts as a loss
+     * @param atEnd whether stopping the daemon counts as a loss of quorum (omega)
      */
     public record QuorumCommands(Optional<String> up, Optional<String> down, boolean atEnd) {}
 

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 final class CheckReader {
     private static final double SECONDS_MAX = 1_000_000;
 
-    /** keepalived's checks and ldirectord's words for them; what says most about a server first. */
+    /** keepalived's checkers and their ldirectord equivalents, most thorough first. */
     private static final List<Kind> KINDS =
             List.of(
                     new Kind("MISC_CHECK", "external", "", 0),
@@ -32,7 +32,7 @@ final class CheckReader {
     private final StatementValues values;
     private final Remarks notes;
 
-    /** Where the check names a host for all its pages. */
+    /** The checker's virtualhost statement, which applies to all its URLs. */
     private Optional<Statement> host = Optional.empty();
 
     CheckReader(ServerPool.Server server, StatementValues values, Remarks notes) {
@@ -48,7 +48,7 @@ final class CheckReader {
         return KINDS.stream().filter(k -> k.keyword().equals(block.keyword())).findFirst();
     }
 
-    /** ldirectord makes one check for each server. */
+    /** Imports the most thorough checker, because ldirectord runs one check per server. */
     void read(List<Statement> checks) {
         checks.stream()
                 .filter(check -> kind(check).isEmpty())
@@ -61,7 +61,8 @@ final class CheckReader {
             if (kind(check).isPresent() && check != best.get()) {
                 notes.leftOut(
                         check,
-                        "%s: ldirectord makes one check for each server, and that is %s of line %d",
+                        "%s: only one health check per real server is supported; %s on line %d is"
+                                + " used",
                         check.keyword(),
                         best.get().keyword(),
                         best.get().place().line());
@@ -82,7 +83,7 @@ final class CheckReader {
         retries(check, kind);
         if (kind.keyword().equals("DNS_CHECK")
                 && check.inside().stream().noneMatch(line -> line.keyword().equals("type"))) {
-            connectOnly(check, "keepalived asks for SOA, and ldirectord for an address (A) alone");
+            connectOnly(check, "keepalived queries SOA records, ldirectord only A records");
         }
         if (!kind.checktype().equals(server.settings.get("checktype").value())) {
             check.named();
@@ -109,7 +110,7 @@ final class CheckReader {
         settings.put(word, new Setting(value, line.place(), line.title()));
     }
 
-    /** What may be said for all servers, for one, and for one check. */
+    /** Reads a setting that is valid at service, server and checker level; false for any other. */
     static boolean common(Statement line, Map<String, Setting> settings, StatementValues values) {
         switch (line.keyword()) {
             case "virtualhost" ->
@@ -118,7 +119,7 @@ final class CheckReader {
             case "delay_loop" -> time(line, settings, "checkinterval", values);
             case "connect_timeout", "misc_timeout" -> time(line, settings, "checktimeout", values);
             case "retry", "nb_get_retry" ->
-                    // keepalived counts what comes after the first try.
+                    // keepalived's retry count excludes the first attempt.
                     values.number(line, 0, 1_000_000)
                             .ifPresent(n -> set(settings, "failurecount", "" + (n + 1), line));
             case "inhibit_on_failure" ->
@@ -130,7 +131,7 @@ final class CheckReader {
         return true;
     }
 
-    /** ldirectord knows whole seconds only. */
+    /** Rounds up, because ldirectord.cf takes whole seconds. */
     private static void time(
             Statement line, Map<String, Setting> settings, String word, StatementValues values) {
         values.seconds(line, SECONDS_MAX)
@@ -164,8 +165,8 @@ final class CheckReader {
             case "misc_dynamic" ->
                     notes.different(
                             line.place(),
-                            "misc_dynamic: the server stays in with the exit codes 0 and from 2 on,"
-                                    + " and its weight stays as it is");
+                            "misc_dynamic: exit codes 0, and 2 or higher, count as healthy, but"
+                                    + " no longer change the weight");
             case "name" -> server.request = values.first(line, "a name").map(Word::text);
             default -> {
                 host = line.keyword().equals("virtualhost") ? Optional.of(line) : host;
@@ -176,17 +177,17 @@ final class CheckReader {
         }
     }
 
-    /** ldirectord asks for an address, and is content with any only when it is told so. */
+    /** ldirectord can query only A records. */
     private void type(Statement line) {
         if (!values.first(line, "a type").map(Word::text).equals(Optional.of("A"))) {
-            connectOnly(line, "ldirectord asks name servers for an address (A) alone");
+            connectOnly(line, "ldirectord queries only A records");
         }
     }
 
-    /** Else it would take good servers out. */
+    /** Falls back to a connect check, because a different query could fail healthy servers. */
     private void connectOnly(Statement line, String reason) {
         notes.different(
-                line.place(), "%s: %s; so it only looks if the port answers", line.title(), reason);
+                line.place(), "%s: %s; a connect check is used instead", line.title(), reason);
         set("checktype", "connect", line);
         server.settings.remove("service");
         server.request = Optional.empty();
@@ -194,7 +195,8 @@ final class CheckReader {
 
     private void url(Statement block) {
         if (server.request.isPresent()) {
-            notes.leftOut(block, "url: ldirectord asks for one page; the first one counts");
+            notes.leftOut(
+                    block, "url: only one URL per health check is supported; the first is used");
             return;
         }
         server.request = Optional.of("/");
@@ -206,7 +208,7 @@ final class CheckReader {
                             other ->
                                     notes.leftOut(
                                             other.place(),
-                                            "%s: its url has its own",
+                                            "%s: overridden by the virtualhost in the url block",
                                             other.title()));
                     common(line, server.settings, values);
                 }

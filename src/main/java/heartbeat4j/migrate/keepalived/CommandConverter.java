@@ -12,28 +12,28 @@ import java.util.stream.Collectors;
 final class CommandConverter {
     private CommandConverter() {}
 
-    /** A command in quotation marks with its arguments, or a path alone. */
+    /** Converts the first value: a quoted command with its arguments, or a bare path. */
     static Optional<String> of(Statement line, Remarks notes) {
         return line.value(0).flatMap(word -> checked(line, word.text(), notes));
     }
 
-    /** A command for a shell script, where a number sign does no harm. */
+    /** Converts a command for a shell script, where a number sign is harmless. */
     static Optional<String> inScript(Statement line, Remarks notes) {
         Optional<ShellText> text = line.value(0).flatMap(word -> ShellText.of(word.text()));
         if (text.isEmpty()) {
-            notes.leftOut(line.place(), "%s: a quotation mark in it is not closed", line.title());
+            notes.leftOut(line.place(), "%s: unclosed quotation mark", line.title());
         }
         return text.map(ShellText::line);
     }
 
-    /** All words: what follows a command without quotation marks was meant as its arguments. */
+    /** Converts all values, treating those after an unquoted command as its arguments. */
     static Optional<String> whole(Statement line, Remarks notes) {
         List<Word> words = line.values();
         if (words.size() > 1 && !words.getFirst().quoted()) {
             notes.different(
                     line.place(),
-                    "%s: keepalived runs %s without its arguments, because they are not in"
-                            + " quotation marks; here they are taken over",
+                    "%s: keepalived runs %s without its arguments, because the command is not"
+                            + " quoted; they are now passed",
                     line.title(),
                     words.getFirst().text());
         }
@@ -46,25 +46,25 @@ final class CommandConverter {
         if (command.contains("#")) {
             notes.leftOut(
                     line.place(),
-                    "%s: \"#\" begins a comment in ha.cf; put the command into a script and name"
-                            + " that in ha.cf",
+                    "%s: \"#\" begins a comment in ha.cf; put the command in a script and use"
+                            + " that script in ha.cf",
                     line.title());
             return Optional.empty();
         }
         Optional<ShellText> shell = ShellText.of(command);
         if (shell.isEmpty()) {
-            notes.leftOut(line.place(), "%s: a quotation mark in it is not closed", line.title());
+            notes.leftOut(line.place(), "%s: unclosed quotation mark", line.title());
             return Optional.empty();
         }
         if (command.matches("(?s)[^/<\\s]+/.*")) {
-            notes.leftOut(line.place(), "%s: write the full path of the program", line.title());
+            notes.leftOut(line.place(), "%s: use the absolute path of the program", line.title());
             return Optional.empty();
         }
         if (shell.get().signs()) {
             notes.different(
                     line.place(),
-                    "%s: keepalived starts no shell for it, so that signs like | and > are"
-                            + " arguments; here one is started",
+                    "%s: keepalived runs it without a shell and passes characters like | and > as"
+                            + " arguments; a shell now interprets them",
                     line.title());
         }
         return command.isEmpty() ? Optional.empty() : Optional.of(shell.get().line());

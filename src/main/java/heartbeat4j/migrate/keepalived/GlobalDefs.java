@@ -11,7 +11,7 @@ public final class GlobalDefs {
     public final List<String> mailTo = new ArrayList<>();
     public Optional<SourcePosition> mailPlace = Optional.empty();
 
-    /** keepalived sends none without a server for it. */
+    /** Whether smtp_server is set; keepalived sends no mail without it. */
     public boolean mailServer;
 
     public Optional<Boolean> mail = Optional.empty();
@@ -22,7 +22,7 @@ public final class GlobalDefs {
     int version = 2;
     int downAdverts = 3;
 
-    /** Unlike one about an address, a mail about a server needs no word that asks for it. */
+    /** Mail about real servers is on by default, unlike mail about VRRP instances. */
     public boolean mailsAboutServers() {
         return mailServer && !mailTo.isEmpty() && mailOfServers.or(() -> mail).orElse(true);
     }

@@ -17,7 +17,7 @@ public final class KeepalivedConfig {
     public final Map<String, TrackedItem> processes = new LinkedHashMap<>();
     public final Map<String, TrackedItem> files = new LinkedHashMap<>();
 
-    /** Blocks of which nothing can be taken over, as {@code track_script NAME}. */
+    /** Blocks that cannot be imported, keyed as {@code track_script NAME}. */
     public final Map<String, SourcePosition> unusable = new LinkedHashMap<>();
 
     public final List<VrrpInstance> instances = new ArrayList<>();
@@ -25,7 +25,7 @@ public final class KeepalivedConfig {
     public final List<Statement> virtualServers = new ArrayList<>();
     public final Map<String, Statement> serverGroups = new LinkedHashMap<>();
 
-    /** All that stands in the file. */
+    /** All top-level statements of the file. */
     public final List<Statement> statements;
 
     KeepalivedConfig(String node, String file, List<Statement> statements) {
@@ -34,7 +34,7 @@ public final class KeepalivedConfig {
         this.statements = List.copyOf(statements);
     }
 
-    /** Without its folder: new files say the same wherever the old ones were. */
+    /** The file name without its directory, so that the output does not depend on the path. */
     public String shortFile() {
         return file.substring(file.lastIndexOf('/') + 1);
     }

@@ -30,7 +30,7 @@ public final class KeepalivedConfigReader {
             String node, String file, List<Statement> all, SyntaxProblems mistakes, Remarks notes) {
         KeepalivedConfig host = new KeepalivedConfig(node, file, all);
         KeepalivedConfigReader reader = new KeepalivedConfigReader(host, mistakes, notes);
-        // Instances go back to what global_defs says, wherever it stands.
+        // global_defs supplies the instances' defaults, wherever it is in the file.
         all.stream().filter(s -> s.keyword().equals("global_defs")).forEach(reader::globals);
         all.forEach(reader::top);
         return host;
@@ -48,13 +48,15 @@ public final class KeepalivedConfigReader {
                 case "notification_email_from" ->
                         notes.leftOut(
                                 line.place(),
-                                "notification_email_from: the sender is that of this host's mail"
-                                        + " program");
+                                "notification_email_from: this host's mail program sets the"
+                                        + " sender");
                 case "smtp_alert" -> {
                     globals.mail = Optional.of(values.truth(line));
                     if (block.inside().stream()
                             .anyMatch(other -> other.title().startsWith("smtp_alert_vrrp"))) {
-                        notes.leftOut(line, "smtp_alert: smtp_alert_vrrp says it for addresses");
+                        notes.leftOut(
+                                line,
+                                "smtp_alert: smtp_alert_vrrp overrides it for VRRP instances");
                     }
                 }
                 case "smtp_server" -> {
@@ -64,7 +66,7 @@ public final class KeepalivedConfigReader {
                 case "smtp_alert_checker" -> mailAboutServers(line);
                 case "smtp_alert_vrrp" -> globals.mailOfGroups = Optional.of(values.truth(line));
                 case "script_user" -> {
-                    values.first(line, "the name of a user");
+                    values.first(line, "a user name");
                     globals.user = values.user(line, 0, notes);
                 }
                 case "default_interface" ->
@@ -82,7 +84,9 @@ public final class KeepalivedConfigReader {
     private void mailAboutServers(Statement line) {
         host.globals.mailOfServers = Optional.of(values.truth(line));
         notes.different(
-                line.place(), "%s: it says whether ldirectord.cf has an emailalert", line.title());
+                line.place(),
+                "%s: now decides whether ldirectord.cf has an emailalert",
+                line.title());
     }
 
     private void top(Statement block) {

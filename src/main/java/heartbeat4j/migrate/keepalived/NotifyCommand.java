@@ -11,7 +11,7 @@ import java.util.Optional;
  */
 public record NotifyCommand(
         SourcePosition place, String word, String command, Optional<String> user) {
-    /** Whatever the instance becomes. */
+    /** Whether this is the generic {@code notify}, which runs on every state change. */
     public boolean forAll() {
         return word.equals("notify");
     }

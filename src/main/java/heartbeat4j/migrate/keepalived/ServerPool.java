@@ -12,26 +12,26 @@ import java.util.Optional;
 /** The settings of a virtual_server, as ldirectord.cf directives; filled during parsing. */
 public final class ServerPool {
     /**
-     * How one server is looked at: a setting of ldirectord.cf.
+     * A health check setting, as an ldirectord.cf value.
      *
-     * @param said keepalived's words for it
+     * @param said the original keepalived statement
      */
     public record Setting(String value, SourcePosition place, String said) {}
 
     /**
-     * A command that looks at one server.
+     * A MISC_CHECK command for one real server.
      *
-     * @param dynamic its exit codes from 2 on are weights, and good
+     * @param dynamic whether misc_dynamic is set: exit codes from 2 up are weights and mean healthy
      */
     public record Check(String command, boolean dynamic) {}
 
-    /** A server behind it, and the way it is looked at. */
+    /** A real server and its health check. */
     public static final class Server {
         public final SourcePosition place;
         public final IpAddress host;
         public final Optional<String> port;
 
-        /** By ldirectord's words for them, in the order in which they are written. */
+        /** By ldirectord.cf directive, in output order. */
         public final Map<String, Setting> settings;
 
         public String forward;
@@ -52,7 +52,7 @@ public final class ServerPool {
             this.settings = new LinkedHashMap<>(pool.settings);
         }
 
-        /** As ldirectord writes it. */
+        /** The address in ldirectord.cf syntax. */
         public String address() {
             return host(host) + port.map(number -> ":" + number).orElse("");
         }
@@ -62,7 +62,7 @@ public final class ServerPool {
     public final List<Server> servers = new ArrayList<>();
     public final List<String> flags = new ArrayList<>();
 
-    /** What servers go back to. */
+    /** The defaults that real servers inherit. */
     final Map<String, Setting> settings = new LinkedHashMap<>();
 
     public String forward = "masq";
@@ -75,7 +75,7 @@ public final class ServerPool {
     public Optional<String> netmask = Optional.empty();
     public boolean onePacket;
 
-    /** What has a word of the same meaning in ldirectord.cf, by that word. */
+    /** The quorum settings, which have the same names in ldirectord.cf. */
     public final Map<String, String> quorum = new LinkedHashMap<>();
 
     ServerPool(SourcePosition place) {

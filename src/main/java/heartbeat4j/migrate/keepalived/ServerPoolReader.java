@@ -40,7 +40,7 @@ public final class ServerPoolReader {
     }
 
     public ServerPool read() {
-        // Servers go back to what the whole says, wherever it stands.
+        // Real servers inherit the service's settings, wherever those are in the block.
         List<Statement> lines = block.inside();
         lines.stream().filter(l -> !l.keyword().equals("real_server")).forEach(this::setting);
         lines.stream().filter(l -> l.keyword().equals("real_server")).forEach(this::server);
@@ -50,7 +50,8 @@ public final class ServerPoolReader {
                             || pool.servers.stream()
                                     .anyMatch(s -> s.settings.containsValue(setting));
             if (!counts) {
-                notes.leftOut(setting.place(), "%s: each server has its own", setting.said());
+                notes.leftOut(
+                        setting.place(), "%s: every real server overrides it", setting.said());
             }
         }
         return pool;
@@ -75,7 +76,7 @@ public final class ServerPoolReader {
             case "quorum" -> quorum(line, 1);
             case "hysteresis" -> quorum(line, 0);
             case "omega" -> pool.quorum.put("omega", "yes");
-            // No server gets anything before it has answered well.
+            // Always the case: a server gets no traffic before its first successful check.
             case "alpha" -> line.used();
             case "quorum_up", "quorum_down" ->
                     CommandConverter.whole(line, notes)
@@ -116,7 +117,7 @@ public final class ServerPoolReader {
         if (pool.protocol.isEmpty()) {
             notes.leftOut(
                     line.place(),
-                    "%s: ldirectord balances TCP and UDP only; this virtual_server is left out",
+                    "%s: only TCP and UDP are supported; this virtual_server is not imported",
                     line.title());
             block.named();
         }
@@ -126,7 +127,8 @@ public final class ServerPoolReader {
         if (line.size() == 0) {
             pool.persistent = Optional.of(PERSISTENT);
         } else if (line.value(0).orElseThrow().text().matches("0+")) {
-            notes.leftOut(line.place(), "persistence_timeout 0: there is none, as in keepalived");
+            notes.leftOut(
+                    line.place(), "persistence_timeout 0: persistence stays off, as in keepalived");
         } else {
             pool.persistent = values.number(line, 1, PERSISTENT_MAX);
         }
@@ -138,7 +140,7 @@ public final class ServerPoolReader {
                         .map(Word::text)
                         .filter(mask -> mask.matches("\\d+(\\.\\d+){3}|\\d{1,3}"));
         if (pool.netmask.isEmpty()) {
-            notes.leftOut(line.place(), "%s: that is no netmask", line.title());
+            notes.leftOut(line.place(), "%s: invalid netmask", line.title());
         }
     }
 
@@ -152,7 +154,7 @@ public final class ServerPoolReader {
                     ConfigText.quoted(word.get().text()));
         }
         if (line.size() > 1 && !line.title().endsWith("TUN type ipip")) {
-            notes.leftOut(line, "%s: ldirectord tunnels by ipip alone", line.title());
+            notes.leftOut(line, "%s: only ipip tunnels are supported", line.title());
         } else {
             line.used();
         }
@@ -174,7 +176,7 @@ public final class ServerPoolReader {
         }
         ServerPool.Server server =
                 new ServerPool.Server(line.place(), address.get(), port(line), pool);
-        // Its checks go back to what the server says.
+        // Checkers inherit the real server's settings, so read those first.
         line.inside().stream().filter(l -> !isCheck(l)).forEach(l -> detail(server, l));
         new CheckReader(server, values, notes)
                 .read(line.inside().stream().filter(ServerPoolReader::isCheck).toList());

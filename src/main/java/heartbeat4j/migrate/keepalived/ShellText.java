@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * command.
  *
  * @param line one program with its arguments, for {@code exec}
- * @param signs some of it was meant for a shell, and works only now
+ * @param signs whether the command has shell syntax that keepalived did not interpret
  */
 public record ShellText(String line, boolean signs) {
     private static final String QUOTED = "'[^']*'|\"(?:\\\\.|[^\"\\\\])*\"";
@@ -19,13 +19,13 @@ public record ShellText(String line, boolean signs) {
             Pattern.compile("(?s)(?:" + QUOTED + "|\\\\.|\\$\\([^()]*\\)|`[^`]*`|[^\\s'\"\\\\])+");
     private static final Pattern KEPT = Pattern.compile("(?s)" + QUOTED + "|\\\\.|\\$\\([^()]*\\)");
 
-    /** {@code 2>&1}, {@code >FILE}, {@code &>FILE}, also with a blank in front of the file. */
+    /** {@code 2>&1}, {@code >FILE} or {@code &>FILE}; a space may precede the file name. */
     private static final Pattern REDIRECTION =
             Pattern.compile("(?s)(\\d?|&)(>>?|<)(&\\d|&-|[^<>|;&]*)");
 
     private static final Pattern FOR_SHELL = Pattern.compile("[;|()]|&&|^&$|[<>]");
 
-    /** A name as one word that needs no quotation marks. */
+    /** Replaces the characters of a name that would need quoting. */
     public static String word(String name) {
         return name.replaceAll("[^\\w.:+-]", "-");
     }
@@ -48,7 +48,7 @@ public record ShellText(String line, boolean signs) {
     }
 
     private static ShellText of(List<String> pieces, String command) {
-        // In the background it would be good for ever.
+        // Drop a trailing "&": a background command would always succeed.
         boolean background = pieces.size() > 1 && pieces.getLast().equals("&");
         List<String> kept = background ? pieces.subList(0, pieces.size() - 1) : pieces;
         List<String> words = new ArrayList<>();
@@ -71,7 +71,7 @@ public record ShellText(String line, boolean signs) {
         String line = ordered(words);
         boolean bash = command.contains("/dev/tcp/") || command.contains("/dev/udp/");
         boolean wrapped = several || line.startsWith("<") || (bash && signs);
-        // What begins so is the one thing that keepalived gives to a shell.
+        // keepalived itself uses a shell only for commands that begin with "<".
         signs &= !command.startsWith("<");
         return new ShellText(
                 wrapped
@@ -80,7 +80,7 @@ public record ShellText(String line, boolean signs) {
                 signs);
     }
 
-    /** sh takes {@code &>} for the end of a command that goes on in the background. */
+    /** Rewrites {@code &>}, which sh would parse as a background command and a redirection. */
     private static List<String> redirected(Matcher redirection) {
         if (!redirection.group(1).equals("&")) {
             return List.of(redirection.group());
@@ -89,12 +89,12 @@ public record ShellText(String line, boolean signs) {
         return redirection.group(3).isEmpty() ? List.of("2>&1", to) : List.of(to, "2>&1");
     }
 
-    /** {@code &> FILE}: the file comes first, and then what goes there too. */
+    /** For {@code &> FILE}, stdout must be redirected before stderr is joined to it. */
     private static String ordered(List<String> words) {
         return String.join(" ", words).replaceAll("2>&1 (>>?) (\\S+)", "$1$2 2>&1");
     }
 
-    /** As it is, where a shell sees nothing in it; and else in quotation marks. */
+    /** Quotes an argument if it contains shell metacharacters. */
     private static String literal(String text, String bare) {
         return bare.matches("(?s).*[&;|()<>*?#].*") && !text.contains("'")
                 ? "'" + text + "'"

@@ -8,12 +8,12 @@ public final class TimeFormat {
         return millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
     }
 
-    /** For the directives that Heartbeat 3 has too: seconds have no unit there. */
+    /** Formats seconds without a unit, for directives that Heartbeat 3 also reads. */
     public static String plain(long millis) {
         return millis % 1000 == 0 ? "" + millis / 1000 : millis + "ms";
     }
 
-    /** As keepalived writes them. */
+    /** Formats decimal seconds, as in keepalived.conf. */
     public static String seconds(long millis) {
         return "%d.%03d".formatted(millis / 1000, millis % 1000).replaceFirst("\\.?0+$", "");
     }

@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * An instance's reference to a tracked script, process, file or interface.
  *
- * @param weight in place of its own; absent: its own
+ * @param weight overrides the tracked item's weight, if present
  */
 public record TrackReference(
         SourcePosition place,

@@ -8,12 +8,13 @@ import java.util.Optional;
 /**
  * A script, process, file or interface that keepalived tracks and instances refer to by name.
  *
- * @param block what says it; an interface has none
+ * @param block the defining block; an interface has none
  * @param target the command, program or file
- * @param settings of the directive that watches it here, each with a blank in front
- * @param weight points; 0 means that a node where it is bad owns nothing
- * @param weightPlace where that is said
- * @param reverse good and bad are exchanged
+ * @param settings the options of the generated directive, each with a leading space
+ * @param weight the priority adjustment; 0 means that the node cannot run the instance while the
+ *     check fails
+ * @param weightPlace the position of the weight statement
+ * @param reverse whether the weight applies to the opposite result
  */
 public record TrackedItem(
         SourcePosition place,
@@ -25,7 +26,7 @@ public record TrackedItem(
         int weight,
         Optional<SourcePosition> weightPlace,
         boolean reverse) {
-    /** By the words that refer to it. */
+    /** The type of a tracked item. */
     public enum Kind {
         SCRIPT("track_script"),
         PROCESS("track_process"),
@@ -38,7 +39,7 @@ public record TrackedItem(
             this.word = word;
         }
 
-        /** The same in both programs. */
+        /** The keyword, which is the same in keepalived.conf and ha.cf. */
         public String word() {
             return word;
         }

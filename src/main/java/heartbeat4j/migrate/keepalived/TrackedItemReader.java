@@ -38,7 +38,7 @@ final class TrackedItemReader {
     }
 
     Optional<TrackedItem> read(Statement block, String name, TrackedItem.Kind kind) {
-        // Only a file counts with its number unless told otherwise.
+        // keepalived's default weight is 1 for files and 0 otherwise.
         weight = kind == TrackedItem.Kind.FILE ? 1 : 0;
         String table =
                 switch (kind) {
@@ -50,7 +50,10 @@ final class TrackedItemReader {
         block.inside().forEach(line -> line(table, line));
         if (target.isEmpty()) {
             if (block.inside().stream().noneMatch(line -> line.title().matches(TARGET))) {
-                notes.leftOut(block.place(), "%s: it names nothing to look at", block.title());
+                notes.leftOut(
+                        block.place(),
+                        "%s: no script, process or file is specified",
+                        block.title());
             }
             return Optional.empty();
         }
@@ -76,8 +79,7 @@ final class TrackedItemReader {
     private void line(String table, Statement line) {
         switch (line.keyword()) {
             case "script" -> target = CommandConverter.whole(line, notes);
-            case "process", "file" ->
-                    target = values.first(line, "what to look at").map(Word::text);
+            case "process", "file" -> target = values.first(line, "a name").map(Word::text);
             case "interval" ->
                     values.seconds(line, TIME_MAX)
                             .ifPresent(time -> intervalMillis = interval(line, time));
@@ -90,7 +92,7 @@ final class TrackedItemReader {
             case "quorum" ->
                     values.number(line, 1, 10_000).ifPresent(n -> others += " quorum=" + n);
             case "user" -> {
-                values.first(line, "the name of a user");
+                values.first(line, "a user name");
                 user = values.user(line, 0, notes);
             }
             case "weight" -> weight(line);
@@ -116,7 +118,7 @@ final class TrackedItemReader {
                             if (!reverse) {
                                 notes.leftOut(
                                         word.place(),
-                                        "%s behind a weight says nothing",
+                                        "%s after the weight has no effect",
                                         ConfigText.quoted(word.text()));
                             }
                         });

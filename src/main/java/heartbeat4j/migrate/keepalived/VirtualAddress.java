@@ -15,9 +15,9 @@ import java.util.Optional;
 /**
  * A virtual IP of a VRRP instance.
  *
- * @param place where the file says it
- * @param device where it is put
- * @param named that interface stands beside the address
+ * @param place its position in the input
+ * @param device the interface to which it is added
+ * @param named whether the line names the interface explicitly
  * @param label name of the alias, as {@code eth0:1}; may be absent
  * @param broadcast may be absent
  */
@@ -29,7 +29,7 @@ public record VirtualAddress(
         boolean named,
         Optional<String> label,
         Optional<String> broadcast) {
-    /** Options that take a value, and change nothing that a client sees. */
+    /** Options with a value that have no effect visible to clients. */
     private static final List<String> WITH_VALUE = List.of("scope", "peer", "preferred_lft");
 
     private static final List<String> ALONE =
@@ -115,12 +115,12 @@ public record VirtualAddress(
         if (!value.equals("global")) {
             notes.leftOut(
                     option.place(),
-                    "%s of an address: the address script has no such setting",
+                    "%s: this option of a virtual IP is not supported",
                     option.text());
         }
     }
 
-    /** Whether it is put up in the same way; interfaces of two hosts may differ in their names. */
+    /** Whether both have the same options; the instances' interface names may differ by host. */
     public boolean sameForm(VirtualAddress other) {
         boolean place = device.equals(other.device) || (!named && !other.named);
         return place
@@ -129,7 +129,7 @@ public record VirtualAddress(
                 && broadcast.equals(other.broadcast);
     }
 
-    /** As haresources names it. */
+    /** The resource in haresources syntax. */
     public String resource() {
         if (!address.v4()) {
             return "IPv6addr::" + address.text() + "/" + prefix + "/" + device;

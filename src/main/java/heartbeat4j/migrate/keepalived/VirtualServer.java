@@ -17,14 +17,14 @@ import java.util.stream.Stream;
 /**
  * The address and port, or the firewall mark, of a virtual_server.
  *
- * @param title as ldirectord writes it
- * @param forScript as ldirectord tells it to a command
+ * @param title in ldirectord.cf syntax
+ * @param forScript as ldirectord passes it to a check command
  */
 public record VirtualServer(SourcePosition place, String title, String forScript, boolean mark) {
-    /** A range becomes so many services at most. */
+    /** A larger address range is not imported. */
     private static final int RANGE_MAX = 256;
 
-    /** Those of a block: one, or those of its group. */
+    /** Returns the address of a virtual_server block, or the addresses of its group. */
     public static List<VirtualServer> of(
             Statement block, KeepalivedConfig host, SyntaxProblems mistakes, Remarks notes) {
         if (!block.value(0).map(Word::text).equals(Optional.of("group"))) {
@@ -60,8 +60,8 @@ public record VirtualServer(SourcePosition place, String title, String forScript
         if (range.isEmpty() && first.matches(".*[-/].*")) {
             notes.leftOut(
                     line.place(),
-                    "%s: ldirectord has no such range of services; write one virtual for each"
-                            + " address, or mark the packets (fwmark)",
+                    "%s: this address range is not supported; add one virtual line per address,"
+                            + " or use a firewall mark (fwmark)",
                     first);
             return Stream.empty();
         }
@@ -78,7 +78,7 @@ public record VirtualServer(SourcePosition place, String title, String forScript
                 place, ServerPool.host(address) + ":" + port, compressed + ":" + port, false);
     }
 
-    /** {@code 192.0.2.10-20} and {@code 2001:db8::a-f}; nothing when it is none, or too long. */
+    /** Expands {@code 192.0.2.10-20} or {@code 2001:db8::a-f}; empty if invalid or too large. */
     private static List<IpAddress> range(String text) {
         String[] ends = text.split("-", 2);
         Optional<IpAddress> first = IpAddress.parse(ends[0]);

@@ -11,10 +11,10 @@ import java.util.Optional;
 
 /** A vrrp_instance or vrrp_sync_group of one host; filled during parsing. */
 public final class VrrpInstance {
-    /** keepalived's own default, also where the other host's file is not at hand. */
+    /** keepalived's default priority; also assumed for a host whose file is not given. */
     public static final int PRIORITY = 100;
 
-    /** Of the owner of the address: nothing lowers it. */
+    /** The priority of the VRRP address owner, which weights never lower. */
     public static final int PRIORITY_OWNER = 255;
 
     public final SourcePosition place;
@@ -30,7 +30,7 @@ public final class VrrpInstance {
     public final List<Statement> routes = new ArrayList<>();
     public final List<Statement> rules = new ArrayList<>();
 
-    /** The same for what two hosts mean by one and the same; see {@code InstanceMatcher}. */
+    /** Equal for the same instance on different hosts; see {@code InstanceMatcher}. */
     public int identity;
 
     public String device;
@@ -63,13 +63,13 @@ public final class VrrpInstance {
         return priority.orElse(master ? PRIORITY_OWNER : PRIORITY);
     }
 
-    /** Whether this host, as far as its file alone tells, is the one that steps in. */
+    /** Whether this host's file alone suggests that it is the backup. */
     public boolean second() {
         int own = effectivePriority();
         return !master && (own < PRIORITY || (backup && own == PRIORITY));
     }
 
-    /** So many other hosts are told of it; some write their own address among them. */
+    /** The number of unicast peers, excluding this host's own address if it is listed. */
     public int others() {
         return (int) peers.stream().filter(peer -> !source.equals(Optional.of(peer))).count();
     }

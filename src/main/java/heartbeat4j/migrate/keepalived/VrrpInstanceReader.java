@@ -21,7 +21,7 @@ final class VrrpInstanceReader {
     private final SyntaxProblems mistakes;
     private final Remarks notes;
 
-    /** Peers are named, before or after that which is read. */
+    /** Whether the block has a unicast_peer list anywhere. */
     private boolean unicast;
 
     VrrpInstanceReader(
@@ -40,7 +40,7 @@ final class VrrpInstanceReader {
     void read(Statement block) {
         notes.repeated(block.inside(), "state|notify.*");
         unicast = block.inside().stream().anyMatch(l -> l.title().startsWith("unicast_peer"));
-        // Addresses without an interface of their own go to that of the instance.
+        // The instance's interface is the default for its virtual IPs, so read it first.
         block.inside().stream()
                 .filter(line -> line.keyword().equals("interface"))
                 .forEach(line -> device(line));
@@ -78,7 +78,8 @@ final class VrrpInstanceReader {
             case "mcast_src_ip", "unicast_src_ip" -> source(line);
             case "mcast_dst_ip" ->
                     notes.different(
-                            line.place(), "mcast_dst_ip: heartbeats go to a group of their own");
+                            line.place(),
+                            "mcast_dst_ip: heartbeats use a different multicast group");
             case "nopreempt" -> instance.nopreempt = Optional.of(line.place());
             case "preempt_delay" -> {
                 instance.preemptDelayMillis = values.seconds(line, 1000);
@@ -100,20 +101,21 @@ final class VrrpInstanceReader {
         if (!instance.unicast && !unicast) {
             notes.different(
                     line.place(),
-                    "mcast_src_ip: multicast goes out with the interface's own address");
+                    "mcast_src_ip: multicast heartbeats are sent from the interface's own address");
         }
     }
 
     private void state(Statement line) {
         String word = values.first(line, "MASTER or BACKUP").map(Word::text).orElse("");
         if (word.equals("BACKUP") && instance.master) {
-            notes.leftOut(line.place(), "state BACKUP: keepalived keeps to MASTER, told before");
+            notes.leftOut(
+                    line.place(), "state BACKUP: ignored after state MASTER, as in keepalived");
             return;
         }
         if (!word.matches("MASTER|BACKUP|")) {
             notes.different(
                     line.place(),
-                    "state %s: keepalived takes everything but MASTER for BACKUP",
+                    "state %s: treated as BACKUP, as in keepalived",
                     ConfigText.visible(word));
         }
         instance.master = word.equals("MASTER");
@@ -124,7 +126,7 @@ final class VrrpInstanceReader {
         values.first(line, "a command");
         if (instance.told.stream().anyMatch(told -> told.word().equals(line.keyword()))) {
             notes.leftOut(
-                    line, "%s: keepalived runs the first one only, and so it stays", line.title());
+                    line, "%s: only the first such command runs, as in keepalived", line.title());
             return;
         }
         Optional<String> user = values.user(line, 1, notes).or(() -> globals.user);
@@ -160,14 +162,16 @@ final class VrrpInstanceReader {
         }
     }
 
-    /** An address, and perhaps limits for the hops of its packets. */
+    /** Reads a peer's address and its optional TTL limits. */
     private void peer(Statement line) {
         for (Iterator<Word> words = line.used().iterator(); words.hasNext(); ) {
             Word word = words.next();
             if (word.text().matches("min_ttl|max_ttl") && words.hasNext()) {
                 words.next();
                 notes.leftOut(
-                        word.place(), "%s: heartbeats are known by their signature", word.text());
+                        word.place(),
+                        "%s: not needed, because heartbeats are authenticated",
+                        word.text());
             } else {
                 values.withoutPrefix(word).ifPresent(instance.peers::add);
             }

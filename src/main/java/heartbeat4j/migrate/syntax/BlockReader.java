@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes a tree of statements and blocks from the lines of a keepalived.conf. */
+/** Parses the lines of a keepalived.conf into a tree of statements and blocks. */
 public final class BlockReader {
     /** keepalived's own blocks are five deep. */
     private static final int DEPTH_MAX = 20;
@@ -40,14 +40,14 @@ public final class BlockReader {
         return statements;
     }
 
-    /** Up to the brace that ends their block, which stays, or to the end. */
+    /** Reads up to the closing brace, which is not consumed, or to the end of the input. */
     private List<Statement> statements(int depth) {
         List<Statement> statements = new ArrayList<>();
         while (next < tokens.size() && !(tokens.get(next) instanceof Token.Close)) {
             switch (tokens.get(next)) {
                 case Token.Text _ -> statements.add(statement(depth));
                 case Token.Open(SourcePosition place) -> {
-                    mistakes.at(place, "expected a keyword, found \"{\" of a block without name");
+                    mistakes.at(place, "expected a keyword before \"{\"");
                     block("{", place, depth);
                 }
                 case Token.End _, Token.Close _ -> next++;
@@ -78,7 +78,7 @@ public final class BlockReader {
     private List<Statement> block(String title, SourcePosition place, int depth) {
         next++;
         if (depth == DEPTH_MAX) {
-            mistakes.at(place, "more than %d blocks inside each other", DEPTH_MAX);
+            mistakes.at(place, "blocks are nested more than %d levels deep", DEPTH_MAX);
             next = tokens.size();
             return List.of();
         }

@@ -12,25 +12,25 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Tracks every word of the input, so that none is dropped silently: each is used, named in a
- * remark, or mere structure. What is none of these gets a remark at the end.
+ * Tracks every word of the input, so that none is dropped silently. Each word must be used, covered
+ * by a remark, or consumed by the preprocessor; any other gets a remark at the end.
  */
 public final class ImportCoverage {
-    /** What became of a word, the worst first. */
+    /** The outcome for a word, worst first. */
     public enum Fate {
-        /** Nobody read it; a remark of the account itself names it. */
+        /** Never read; {@link #close} reports it. */
         OVERLOOKED,
-        /** It stands behind all that its keyword takes. */
+        /** An extra argument that its keyword does not take. */
         SURPLUS,
-        /** A remark names its line. */
+        /** A remark covers its line. */
         NAMED,
-        /** It was read, and says what is written or how. */
+        /** Read and used for the output. */
         USED,
-        /** It was worked off before there were statements, as a definition is. */
+        /** Consumed by the preprocessor, like a definition. */
         STRUCTURE
     }
 
-    /** By place and text: words that came out of one definition share their place. */
+    /** By position and text, because the words expanded from one definition share a position. */
     private final Map<SourcePosition, Map<String, Fate>> words = new HashMap<>();
 
     private final Set<String> lines = new HashSet<>();
@@ -39,12 +39,12 @@ public final class ImportCoverage {
     private final Map<String, SourcePosition> conditions = new LinkedHashMap<>();
     private final Set<SourcePosition> missing = new TreeSet<>();
 
-    /** A line of which nothing is left, or of which the words have other places now. */
+    /** Records a line that the preprocessor consumed or rewrote. */
     void workedOff(SourceLine line) {
         lines.add(key(line.place(0)));
     }
 
-    /** A definition; one that nobody uses is named. */
+    /** Records a definition, which is reported if it stays unused. */
     void defined(String name, SourceLine line) {
         workedOff(line);
         definitions.putIfAbsent(name, line.place(0));
@@ -54,33 +54,33 @@ public final class ImportCoverage {
         usedDefinitions.add(name);
     }
 
-    /** A line that includes files of which there is none. */
+    /** Records an include whose files are missing or unreadable. */
     void missing(SourceLine line) {
         missing.add(line.place(0));
     }
 
-    /** Where files are included that are not there. */
+    /** The positions of includes whose files are missing or unreadable. */
     public Set<SourcePosition> missing() {
         return missing;
     }
 
-    /** A line that is for one host only. */
+    /** Records a conditional ({@code @ID}) line. */
     void condition(String host, SourceLine line) {
         workedOff(line);
         conditions.putIfAbsent(host, line.place(0));
     }
 
-    /** For whom there are lines, each with the first of them. */
+    /** The IDs of conditional lines, each with its first position. */
     public Map<String, SourcePosition> conditions() {
         return conditions;
     }
 
-    /** Names what is left. */
+    /** Adds a remark for each unused definition and each word that is not accounted for. */
     public void close(List<Statement> statements, Remarks notes) {
         definitions.forEach(
                 (name, place) -> {
                     if (!usedDefinitions.contains(name)) {
-                        notes.leftOut(place, "$%s: nothing uses this definition", name);
+                        notes.leftOut(place, "$%s: this definition is unused", name);
                     }
                 });
         Set<String> named = notes.lines();
@@ -88,7 +88,7 @@ public final class ImportCoverage {
         statements.forEach(statement -> name(statement, notes));
     }
 
-    /** One file may have been read for several hosts; a word has to be used for one of them. */
+    /** A file may be read for several hosts; a word counts as used if any of them uses it. */
     private void enter(Statement statement, Set<String> named) {
         boolean read = statement.words().getFirst().used();
         Fate unused =
@@ -115,11 +115,11 @@ public final class ImportCoverage {
                 statement.words().stream().map(w -> words.get(w.place()).get(w.text())).toList();
         int surplus = fates.indexOf(Fate.SURPLUS);
         if (fates.contains(Fate.OVERLOOKED)) {
-            notes.leftOut(statement.place(), "%s: it is not taken over", statement.title());
+            notes.leftOut(statement.place(), "%s: not imported", statement.title());
         } else if (surplus > 0) {
             notes.leftOut(
                     statement.place(),
-                    "%s: nothing is read behind %s",
+                    "%s: arguments after %s are ignored",
                     statement.title(),
                     ConfigText.quoted(statement.words().get(surplus - 1).text()));
         }
@@ -130,7 +130,7 @@ public final class ImportCoverage {
         return place.file() + ":" + place.line();
     }
 
-    /** What became of the word at that place, once the account is closed. */
+    /** The outcome for the word at a position; valid after {@link #close}. */
     public Fate fate(SourcePosition place) {
         Map<String, Fate> found = words.getOrDefault(place, Map.of());
         Fate without = lines.contains(key(place)) ? Fate.STRUCTURE : Fate.OVERLOOKED;

@@ -9,7 +9,7 @@ public interface IncludeResolver {
     IncludeResolver NONE = (_, _) -> List.of();
 
     /**
-     * A file and what stands in it.
+     * An included file and its text.
      *
      * @param problem why it cannot be read
      */
@@ -22,7 +22,7 @@ public interface IncludeResolver {
     /**
      * The files that match a pattern, sorted by name.
      *
-     * @param from the file that includes them; a relative pattern counts from its folder
+     * @param from the including file; a relative pattern is resolved against its directory
      */
     List<Source> matching(String pattern, String from);
 }

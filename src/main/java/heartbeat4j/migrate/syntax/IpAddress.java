@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 /**
  * An IP address.
  *
- * @param text in full, without the "::" that would cut a line of haresources apart
+ * @param text uncompressed, because "::" separates arguments in haresources
  */
 public record IpAddress(String text, boolean v4) {
     private static final Pattern ZEROS = Pattern.compile("\\b0(?::0\\b)+");
@@ -31,11 +31,11 @@ public record IpAddress(String text, boolean v4) {
         }
     }
 
-    /** The one behind it. */
+    /** Returns the next higher address. */
     public IpAddress next() {
         byte[] bytes = bytes();
         for (int i = bytes.length - 1; i >= 0 && ++bytes[i] == 0; i--) {
-            // The one in front of it grows too.
+            // Carry into the next byte.
         }
         List<String> parts = new ArrayList<>();
         for (int i = 0; i < bytes.length; i += v4 ? 1 : 2) {
@@ -45,7 +45,7 @@ public record IpAddress(String text, boolean v4) {
         return new IpAddress(String.join(v4 ? "." : ":", parts), v4);
     }
 
-    /** With the longest row of zeros as "::", as programs print it. */
+    /** Returns the usual notation, with "::" for the longest run of zeros. */
     public String compressed() {
         if (v4) {
             return text;

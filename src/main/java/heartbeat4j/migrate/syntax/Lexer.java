@@ -2,7 +2,7 @@ package heartbeat4j.migrate.syntax;
 
 import java.util.List;
 
-/** Cuts a line into words and braces. */
+/** Splits a line into words and braces. */
 final class Lexer {
     /** Typographic quotation marks in UTF-8, as web pages and word processors make them. */
     private static final List<String> TYPOGRAPHIC =
@@ -37,8 +37,8 @@ final class Lexer {
             } else if (text.startsWith("{{", at) || text.startsWith("{%", at)) {
                 mistakes.at(
                         line.place(at),
-                        "expected a value, found \"%s\" of a template; import the file that is made"
-                                + " from it",
+                        "expected a value, found the template syntax \"%s\"; import the rendered"
+                                + " file",
                         text.substring(at, at + 2));
                 at = text.length();
             } else if (c == '{') {
@@ -52,7 +52,7 @@ final class Lexer {
         tokens.add(new Token.End(line.place(text.length())));
     }
 
-    /** Parts in quotation marks belong to the word that they touch. */
+    /** Reads one word; quoted parts belong to the word that they adjoin. */
     private Word word() {
         SourcePosition place = line.place(at);
         StringBuilder word = new StringBuilder();

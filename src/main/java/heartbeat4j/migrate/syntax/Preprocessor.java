@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * definitions, conditions and sequences.
  */
 public final class Preprocessor {
-    /** A definition that contains itself would go on for ever. */
+    /** Stops recursive definitions and includes with an error. */
     static final int LINES_MAX = 100_000;
 
     private static final int REPLACED_MAX = 1000;
@@ -42,9 +42,9 @@ public final class Preprocessor {
     private boolean conditional;
 
     /**
-     * Reads for one node.
+     * Creates a preprocessor for one node.
      *
-     * @param id what {@code @name} lines are compared with
+     * @param id the ID that {@code @ID} conditions are compared with
      */
     public Preprocessor(
             String id,
@@ -79,7 +79,7 @@ public final class Preprocessor {
         return ready;
     }
 
-    /** Some lines are for one node only, so that the file says something about others too. */
+    /** Whether the file has conditional lines, and so describes other nodes too. */
     public boolean conditional() {
         return conditional;
     }
@@ -142,7 +142,7 @@ public final class Preprocessor {
         definitions.put(name, value);
     }
 
-    /** The next line of a definition: one that only has a comment does not end it. */
+    /** Returns the next line of a multi-line definition, skipping comment lines. */
     private String continued() {
         while (!waiting.isEmpty()) {
             SourceLine next = waiting.removeFirst();
@@ -166,8 +166,8 @@ public final class Preprocessor {
             coverage.missing(line);
             notes.leftOut(
                     line.place(0),
-                    "include %s: there is no such file here, and whatever it holds is missing in"
-                            + " the new files; bring it along and import again",
+                    "include %s: file not found, so its settings are not imported; copy it to"
+                            + " this host and import again",
                     ConfigText.visible(plain));
         }
         files += found.size();
@@ -182,8 +182,7 @@ public final class Preprocessor {
                                 coverage.missing(line);
                                 notes.leftOut(
                                         line.place(0),
-                                        "include: %s %s, and whatever it holds is missing in the"
-                                                + " new files",
+                                        "include: %s %s, so its settings are not imported",
                                         ConfigText.visible(source.file()),
                                         problem);
                             });
@@ -213,7 +212,7 @@ public final class Preprocessor {
         all.reversed().forEach(waiting::addFirst);
     }
 
-    /** Puts values in; those of several lines make several lines, which are worked off anew. */
+    /** Expands definitions and queues the result for another pass; false if there are none. */
     private boolean replaced(SourceLine line) {
         String text = line.text();
         for (int i = 0; i < REPLACED_MAX; i++) {
@@ -239,11 +238,11 @@ public final class Preprocessor {
             }
             text = before + value.getFirst() + after;
         }
-        mistakes.at(line.place(0), "a definition contains itself");
+        mistakes.at(line.place(0), "recursive definition");
         return true;
     }
 
-    /** With the values that have one line. */
+    /** Expands single-line definitions only. */
     private String filled(String file, String text) {
         return USED.matcher(text)
                 .replaceAll(
@@ -275,7 +274,7 @@ public final class Preprocessor {
         return Optional.ofNullable(definitions.get(name));
     }
 
-    /** keepalived itself continues definitions only, and what is meant is plain. */
+    /** Joins continued lines. keepalived does so only in definitions, but the intent is clear. */
     private SourceLine joined(SourceLine line) {
         SourceLine whole = line;
         while (whole.text().stripTrailing().endsWith("\\") && !waiting.isEmpty()) {

@@ -2,7 +2,7 @@ package heartbeat4j.migrate.syntax;
 
 import java.util.Comparator;
 
-/** What an operator should know about one line that was read. */
+/** Reports an input line that behaves differently after the import, or was not imported. */
 public record Remark(SourcePosition place, Kind kind, String text) implements Comparable<Remark> {
     private static final Comparator<Remark> ORDER =
             Comparator.comparing(Remark::place)
@@ -11,9 +11,9 @@ public record Remark(SourcePosition place, Kind kind, String text) implements Co
 
     /** What became of the line. */
     public enum Kind {
-        /** It is taken over, and acts in another way here. */
+        /** Imported, with different behaviour. */
         DIFFERENT,
-        /** Nothing stands for it in the new files. */
+        /** Not imported. */
         LEFT_OUT
     }
 
@@ -22,7 +22,7 @@ public record Remark(SourcePosition place, Kind kind, String text) implements Co
         return ORDER.compare(this, other);
     }
 
-    /** As compilers print it; a column would not help here. */
+    /** Formats the remark as {@code file:line: text}; a column would not help here. */
     @Override
     public String toString() {
         return place.file() + ":" + place.line() + ": " + text;

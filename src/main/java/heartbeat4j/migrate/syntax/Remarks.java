@@ -28,24 +28,20 @@ public final class Remarks {
         remarks.add(new Remark(place, Remark.Kind.LEFT_OUT, String.format(format, values)));
     }
 
-    /** Everything in the statement and its block. */
+    /** Reports a statement, including its block, as not imported. */
     @FormatMethod
     public void leftOut(Statement statement, @FormatString String format, Object... values) {
         statement.named();
         leftOut(statement.place(), format, values);
     }
 
-    /** Settings that the same block has again further down; keepalived takes the last one. */
+    /** Reports settings that are repeated later in the block; keepalived uses the last one. */
     public void repeated(List<Statement> lines, String others) {
         Map<String, Statement> last = new HashMap<>();
         for (Statement line : lines.reversed()) {
             Statement later = last.putIfAbsent(line.keyword(), line);
             if (later != null && !line.hasBlock() && !line.keyword().matches(others)) {
-                leftOut(
-                        line,
-                        "%s: line %d says it again, and that counts",
-                        line.title(),
-                        later.place().line());
+                leftOut(line, "%s: overridden by line %d", line.title(), later.place().line());
             }
         }
     }
@@ -57,7 +53,7 @@ public final class Remarks {
                 .collect(Collectors.toSet());
     }
 
-    /** For a statement that no rule takes over: the table says why, or nobody knows the word. */
+    /** Reports an unhandled statement, with the reason from {@link KnownKeywords} or as unknown. */
     public void unused(String block, Statement statement) {
         statement.named();
         String word = statement.keyword();
@@ -65,7 +61,7 @@ public final class Remarks {
         if (reason.isEmpty()) {
             leftOut(
                     statement.place(),
-                    "unknown word %s%s",
+                    "unknown keyword %s%s",
                     ConfigText.quoted(word),
                     KnownKeywords.hint(block, word));
         } else if (!reason.get().isEmpty()) {
@@ -73,13 +69,13 @@ public final class Remarks {
         } else {
             leftOut(
                     statement.place(),
-                    "%s: keepalived does not read it in this form, %s a block in braces",
+                    "%s: keepalived does not accept it %s a block in braces",
                     ConfigText.visible(statement.title()),
                     statement.hasBlock() ? "with" : "without");
         }
     }
 
-    /** What the files of two hosts have in common is said once. */
+    /** Returns the remarks by position; one that several files share is listed once. */
     public List<Remark> sorted() {
         Map<String, Remark> said = new LinkedHashMap<>();
         for (Remark remark : remarks) {

@@ -9,14 +9,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A line that stands for several: {@code ~SEQ(N, 1, 3) text ${N}} or {@code ~LST(N, a, b) text
+ * A line that expands to several: {@code ~SEQ(N, 1, 3) text ${N}} or {@code ~LST(N, a, b) text
  * ${N}}.
  *
  * @param rounds the values of each repetition
  * @param rest what is repeated
  */
 record Repetition(List<Map<String, String>> rounds, String rest) {
-    /** More are a slip in the numbers. */
+    /** A longer sequence is rejected as a probable typo. */
     static final int ROUNDS_MAX = 65_536;
 
     private static final Pattern FORM =

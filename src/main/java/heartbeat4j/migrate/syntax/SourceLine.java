@@ -4,14 +4,14 @@ package heartbeat4j.migrate.syntax;
  * A line of input, before or after preprocessing.
  *
  * @param column where its text begins in the file
- * @param changed its text is not that of the file any more, so that only its beginning has a place
+ * @param changed whether the text was rewritten, so that only its start has a known position
  */
 public record SourceLine(String file, int number, int column, String text, boolean changed) {
     SourcePosition place(int index) {
         return new SourcePosition(file, number, changed ? column : column + index);
     }
 
-    /** The rest of it from that character on. */
+    /** Returns the rest of the line from an index. */
     SourceLine from(int index) {
         return new SourceLine(
                 file, number, changed ? column : column + index, text.substring(index), changed);

@@ -9,15 +9,15 @@ import java.util.stream.Collectors;
 /**
  * A keyword with its values, and the block that belongs to it, if there is one.
  *
- * <p>Who asks for a word uses it. What nobody has asked for in the end is named by {@link
- * ImportCoverage}.
+ * <p>Reading a word marks it as used. {@link ImportCoverage} reports the words that were never
+ * read.
  */
 public final class Statement {
     private final List<Word> words;
     private final Optional<List<Statement>> block;
 
     Statement(List<Word> words, Optional<List<Statement>> block) {
-        check(!words.isEmpty(), "a statement without a word");
+        check(!words.isEmpty(), "empty statement");
         this.words = List.copyOf(words);
         this.block = block.map(List::copyOf);
     }
@@ -43,13 +43,13 @@ public final class Statement {
         return index < size() ? Optional.of(words.get(index + 1).use()) : Optional.empty();
     }
 
-    /** All words of a line that has no keyword, as those of a list. */
+    /** Returns all words and marks them as used; for lines without a keyword, as in a list. */
     public List<Word> used() {
         words.forEach(Word::use);
         return words;
     }
 
-    /** Its words, of which none counts as used by that. */
+    /** Returns all words without marking them as used. */
     List<Word> words() {
         return words;
     }
@@ -58,7 +58,7 @@ public final class Statement {
         return block.isPresent();
     }
 
-    /** What stands in the block; nothing when there is none. */
+    /** Returns the statements in the block; empty if there is no block. */
     public List<Statement> inside() {
         return block.orElse(List.of());
     }
@@ -68,13 +68,13 @@ public final class Statement {
         return inside().stream().flatMap(line -> line.used().stream()).toList();
     }
 
-    /** A remark speaks about all of it. */
+    /** Marks the statement and its block as covered by a remark. */
     public void named() {
         words.forEach(Word::name);
         inside().forEach(Statement::named);
     }
 
-    /** As it stands in the file, without its block. */
+    /** The statement's text, without its block. */
     public String title() {
         return words.stream().map(Word::text).collect(Collectors.joining(" "));
     }

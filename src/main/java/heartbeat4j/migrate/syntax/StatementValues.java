@@ -12,7 +12,7 @@ public final class StatementValues {
         this.mistakes = mistakes;
     }
 
-    /** The first value, or a mistake that says what is missing. */
+    /** Returns the first value, or reports that it is missing. */
     public Optional<Word> first(Statement statement, String expected) {
         Optional<Word> word = statement.value(0);
         if (word.isEmpty()) {
@@ -82,13 +82,13 @@ public final class StatementValues {
         return address;
     }
 
-    /** A prefix behind the address says nothing. */
+    /** Parses an address and ignores any prefix length. */
     public Optional<IpAddress> withoutPrefix(Word word) {
         String text = ConfigText.untilFirst("/", word.text());
         return address(new Word(text, word.quoted(), word.place()));
     }
 
-    /** The name of an account, and a group behind it, which is that of the account here. */
+    /** Returns a user name. A different group after it is reported as not imported. */
     public Optional<String> user(Statement line, int index, Remarks notes) {
         Optional<String> user = line.value(index).map(Word::text);
         line.value(index + 1)
@@ -97,12 +97,12 @@ public final class StatementValues {
                         group ->
                                 notes.leftOut(
                                         group.place(),
-                                        "group %s: a command runs with the groups of its user",
+                                        "group %s: commands run with the groups of their user",
                                         group.text()));
         return user;
     }
 
-    /** Truth of a word that may stand alone. */
+    /** Parses a boolean; a keyword without a value means true. */
     public boolean truth(Statement statement) {
         Optional<Word> word = statement.value(0);
         String text = word.map(Word::text).orElse("on");

@@ -36,7 +36,7 @@ public final class SyntaxProblems {
         List<SyntaxProblem> sorted = new ArrayList<>(list);
         sorted.sort(null);
         if (dropped > 0) {
-            String text = dropped + " more mistakes are not shown; repair these first";
+            String text = dropped + " more problems are not shown; fix these first";
             sorted.add(new SyntaxProblem(sorted.getLast().place(), text));
         }
         return List.copyOf(sorted);

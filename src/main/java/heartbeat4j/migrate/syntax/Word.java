@@ -1,6 +1,6 @@
 package heartbeat4j.migrate.syntax;
 
-/** One word of a configuration; it knows whether the import has made use of it. */
+/** One word of a configuration file, with a record of whether the import used it. */
 public final class Word {
     private final String text;
     private final boolean quoted;
@@ -9,10 +9,10 @@ public final class Word {
     private boolean named;
 
     /**
-     * A word that nobody has used.
+     * Creates an unused word.
      *
      * @param text without its quotation marks
-     * @param quoted some of it stood in quotation marks
+     * @param quoted whether any part of it was quoted
      */
     Word(String text, boolean quoted, SourcePosition place) {
         this.text = text;
@@ -32,13 +32,13 @@ public final class Word {
         return place;
     }
 
-    /** It is taken over, or says how the rest is to be read. */
+    /** Marks the word as used. */
     Word use() {
         used = true;
         return this;
     }
 
-    /** A remark speaks about it, or about the block that it stands in. */
+    /** Marks the word as covered by a remark about it or its block. */
     void name() {
         named = true;
     }
