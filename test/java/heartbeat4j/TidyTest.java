@@ -113,7 +113,7 @@ class TidyTest {
             daemon.config       core.* diagnostics auth config.* director.* engine host.* link log \
                                 wire
             daemon.resource     core.* config.* control.* director.* engine host.* log runtime vip \
-                                daemon.config
+                                diagnostics daemon.config
             daemon              core.* config.* control.* engine fencing health host.* link log \
                                 runtime vip wire diagnostics daemon.*
             daemon.observer     core.* config.* control.* engine host.* link log runtime \

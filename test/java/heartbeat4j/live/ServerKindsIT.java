@@ -100,7 +100,7 @@ class ServerKindsIT {
                             CERTIFICATE + "virtualhost = \"www.example.org\"",
                             "TLSv1.3, certificate expires 20",
                             CERTIFICATE + "virtualhost = \"other.example.org\"",
-                            "its certificate is for CN=www.example.org, not for other.example.org"),
+                            "the certificate is for CN=www.example.org, not for other.example.org"),
                     Look.of(
                             "ldap",
                             389,

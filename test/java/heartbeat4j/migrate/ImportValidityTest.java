@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.syntax.PlainText;
+import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.diagnostics.Severity;
 import heartbeat4j.director.config.DirectorFileParser;
 import heartbeat4j.director.config.HostResolver;
 import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.Finding;
 import heartbeat4j.migrate.KeepalivedImport.Input;
 import heartbeat4j.migrate.syntax.ImportCoverage;
 import heartbeat4j.migrate.syntax.IncludeResolver;
@@ -88,13 +88,13 @@ class ImportValidityTest {
         assertClusterFilesAreValid(ready);
         String text = ready.files().getOrDefault(LdirectordImport.LDIRECTORD_CF, "");
         DirectorFile.Read read = DirectorFileParser.read(PlainText.of(text), node);
-        List<Finding> errors = new ArrayList<>(read.findings());
+        List<Problem> errors = new ArrayList<>(read.findings());
         if (read instanceof DirectorFile.Read.Accepted accepted) {
             errors.addAll(accepted.file().limits());
         }
-        errors.removeIf(finding -> finding.weight() != Finding.Weight.ERROR);
+        errors.removeIf(finding -> finding.severity() != Severity.ERROR);
         String toDo = String.join("\n", ready.toDo()) + "\n";
-        for (Finding error : errors) {
+        for (Problem error : errors) {
             boolean byLine =
                     toDo.matches("(?s).*ldirectord.cf:(\\d+,)*" + error.line() + "[, ].*")
                             && toDo.contains(ConfigText.visible(error.text()));

@@ -1,9 +1,9 @@
 package heartbeat4j.migrate;
 
+import heartbeat4j.diagnostics.SourcePosition;
 import heartbeat4j.migrate.KeepalivedImport.Input;
 import heartbeat4j.migrate.syntax.ImportCoverage;
 import heartbeat4j.migrate.syntax.IncludeResolver;
-import heartbeat4j.migrate.syntax.SourcePosition;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

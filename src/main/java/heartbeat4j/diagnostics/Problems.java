@@ -8,21 +8,44 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Collects the errors, warnings and notes of one validation run. */
 public final class Problems {
-    /**
-     * The limit for errors, and separately for warnings and notes; further ones are only counted.
-     */
-    static final int PROBLEMS_MAX = 400;
+    private static final int PROBLEMS_MAX = 400;
 
+    private final String mainFile;
+    private final int errorsMax;
+    private final int remarksMax;
     private final Set<Problem> errors = new LinkedHashSet<>();
     private final Set<Problem> remarks = new LinkedHashSet<>();
     private final Set<String> failed = new HashSet<>();
     private int dropped;
 
-    /** A line of a file, to which problems are attached. */
-    public record Place(Problems problems, String file, int line) {
+    /** Creates a collector for ha.cf and the files that are validated with it. */
+    public Problems() {
+        this("ha.cf", PROBLEMS_MAX, PROBLEMS_MAX);
+    }
+
+    /**
+     * Creates a collector that only counts the problems beyond its limits. Errors have their own
+     * limit, so that warnings cannot displace the reason for a refusal.
+     *
+     * @param mainFile the file of problems that name none
+     * @param remarksMax the limit for warnings and notes together
+     */
+    public Problems(String mainFile, int errorsMax, int remarksMax) {
+        this.mainFile = mainFile;
+        this.errorsMax = errorsMax;
+        this.remarksMax = remarksMax;
+    }
+
+    /** A position to which problems are attached; column 0 means the whole line. */
+    public record Place(Problems problems, String file, int line, int column) {
+        public Place(Problems problems, String file, int line) {
+            this(problems, file, line, 0);
+        }
+
         @FormatMethod
         public void error(@FormatString String format, Object... values) {
             problems.add(this, Severity.ERROR, String.format(format, values));
@@ -43,14 +66,23 @@ public final class Problems {
         return new Place(this, file, line);
     }
 
+    /** A line of the main file. */
+    public Place at(int line) {
+        return at(mainFile, line);
+    }
+
+    public Place at(SourcePosition position) {
+        return new Place(this, position.file(), position.line(), position.column());
+    }
+
     private void add(Place place, Severity severity, String text) {
         boolean error = severity == Severity.ERROR;
         if (error) {
             failed.add(place.file());
         }
         Set<Problem> kept = error ? errors : remarks;
-        Problem problem = new Problem(place.file(), place.line(), severity, text);
-        if (kept.size() < PROBLEMS_MAX) {
+        Problem problem = new Problem(place.file(), place.line(), place.column(), severity, text);
+        if (kept.size() < (error ? errorsMax : remarksMax)) {
             kept.add(problem);
         } else if (!kept.contains(problem)) {
             dropped++;
@@ -59,7 +91,7 @@ public final class Problems {
 
     /** Whether further errors are only counted, so that costly suggestions can be skipped. */
     public boolean full() {
-        return errors.size() >= PROBLEMS_MAX;
+        return errors.size() >= errorsMax;
     }
 
     public boolean failed() {
@@ -70,14 +102,22 @@ public final class Problems {
         return failed.contains(file);
     }
 
-    /** Returns the problems by file and line, followed by a count of any that were dropped. */
+    /** The number of problems that were kept. */
+    public int count() {
+        return errors.size() + remarks.size();
+    }
+
+    /** Returns the problems within the limits, by position. */
+    public List<Problem> kept() {
+        return Stream.concat(errors.stream(), remarks.stream()).sorted().toList();
+    }
+
+    /** Returns {@link #kept}, followed by a note that counts any dropped problems. */
     public List<Problem> sorted() {
-        List<Problem> sorted = new ArrayList<>(errors);
-        sorted.addAll(remarks);
-        sorted.sort(null);
+        List<Problem> sorted = new ArrayList<>(kept());
         if (dropped > 0) {
             String text = dropped + " more problems are not shown; fix these first";
-            sorted.add(new Problem("ha.cf", 0, Severity.NOTE, text));
+            sorted.add(new Problem(mainFile, 0, Severity.NOTE, text));
         }
         return List.copyOf(sorted);
     }

@@ -1,6 +1,7 @@
 package heartbeat4j.migrate;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.diagnostics.Problems;
 import heartbeat4j.director.config.FileLayout;
 import heartbeat4j.director.config.FileLayout.Entry;
 import heartbeat4j.director.config.FileLayout.Service;
@@ -9,7 +10,6 @@ import heartbeat4j.migrate.keepalived.GlobalDefs;
 import heartbeat4j.migrate.keepalived.KeepalivedConfig;
 import heartbeat4j.migrate.keepalived.ServerPool;
 import heartbeat4j.migrate.syntax.Remarks;
-import heartbeat4j.migrate.syntax.SyntaxProblems;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,21 +28,20 @@ final class BalancerFiles {
             compensate""";
 
     private final List<KeepalivedConfig> hosts;
-    private final SyntaxProblems mistakes;
+    private final Problems mistakes;
     private final Remarks notes;
     private final CheckScript script = new CheckScript();
     private final Map<String, Made> services = new LinkedHashMap<>();
     private final List<ServerPool> pools = new ArrayList<>();
 
-    private BalancerFiles(List<KeepalivedConfig> hosts, SyntaxProblems mistakes, Remarks notes) {
+    private BalancerFiles(List<KeepalivedConfig> hosts, Problems mistakes, Remarks notes) {
         this.hosts = hosts;
         this.mistakes = mistakes;
         this.notes = notes;
     }
 
     /** Returns the generated files by name; empty if no virtual server can be imported. */
-    static Map<String, String> of(
-            List<KeepalivedConfig> hosts, SyntaxProblems mistakes, Remarks notes) {
+    static Map<String, String> of(List<KeepalivedConfig> hosts, Problems mistakes, Remarks notes) {
         BalancerFiles files = new BalancerFiles(hosts, mistakes, notes);
         hosts.forEach(files::add);
         files.noteRetryDelay();

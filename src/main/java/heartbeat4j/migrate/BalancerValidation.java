@@ -2,9 +2,10 @@ package heartbeat4j.migrate;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.syntax.PlainText;
+import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.diagnostics.Severity;
 import heartbeat4j.director.config.DirectorFileParser;
 import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.Finding;
 import heartbeat4j.migrate.TargetHost.Lacks;
 
 import java.util.ArrayList;
@@ -26,9 +27,9 @@ final class BalancerValidation {
     /** Empty if the file is valid on every node. */
     static List<String> toDo(String text) {
         TargetHost complete = new TargetHost(Lacks.NOTHING);
-        List<Finding> withIpvs = errors(text, complete);
-        List<Finding> withoutIpvs = errors(text, new TargetHost(Lacks.IPVS));
-        List<Finding> onSomeNodes =
+        List<Problem> withIpvs = errors(text, complete);
+        List<Problem> withoutIpvs = errors(text, new TargetHost(Lacks.IPVS));
+        List<Problem> onSomeNodes =
                 Stream.concat(
                                 withoutIpvs.stream(),
                                 errors(text, new TargetHost(Lacks.FILES)).stream())
@@ -36,7 +37,7 @@ final class BalancerValidation {
                         .distinct()
                         .toList();
         List<String> toDo = new ArrayList<>();
-        Map<Boolean, List<Finding>> always =
+        Map<Boolean, List<Problem>> always =
                 withIpvs.stream().collect(Collectors.partitioningBy(withoutIpvs::contains));
         toDo.addAll(tasks("correct %s, which \"ha check\" refuses: %s", always.get(true), text));
         toDo.addAll(
@@ -52,24 +53,24 @@ final class BalancerValidation {
         return toDo;
     }
 
-    private static List<Finding> errors(String text, TargetHost host) {
+    private static List<Problem> errors(String text, TargetHost host) {
         DirectorFile.Read read = DirectorFileParser.read(PlainText.of(text), host);
-        List<Finding> findings =
+        List<Problem> findings =
                 switch (read) {
                     case DirectorFile.Read.Accepted accepted -> accepted.file().limits();
                     case DirectorFile.Read.Refused refused -> refused.findings();
                 };
-        return findings.stream().filter(it -> it.weight() == Finding.Weight.ERROR).toList();
+        return findings.stream().filter(it -> it.severity() == Severity.ERROR).toList();
     }
 
     /** Returns one task per cause, listing all affected lines. */
-    private static List<String> tasks(String format, List<Finding> errors, String text) {
+    private static List<String> tasks(String format, List<Problem> errors, String text) {
         List<String> lines = text.lines().toList();
-        Map<String, List<Finding>> byCause =
+        Map<String, List<Problem>> byCause =
                 errors.stream()
                         .collect(
                                 Collectors.groupingBy(
-                                        Finding::text, LinkedHashMap::new, Collectors.toList()));
+                                        Problem::text, LinkedHashMap::new, Collectors.toList()));
         return byCause.entrySet().stream()
                 .map(cause -> format.formatted(place(cause.getValue(), lines), cause.getKey()))
                 .map(ConfigText::visible)
@@ -77,7 +78,7 @@ final class BalancerValidation {
     }
 
     /** {@code ldirectord.cf:4,9 (virtual = 192.0.2.10:80)}; the first line is quoted. */
-    private static String place(List<Finding> errors, List<String> lines) {
+    private static String place(List<Problem> errors, List<String> lines) {
         return "%s:%s (%s)"
                 .formatted(
                         LdirectordImport.LDIRECTORD_CF,

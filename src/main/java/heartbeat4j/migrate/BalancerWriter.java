@@ -1,6 +1,7 @@
 package heartbeat4j.migrate;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.diagnostics.Problems;
 import heartbeat4j.director.config.FileLayout.Entry;
 import heartbeat4j.director.config.FileLayout.Service;
 import heartbeat4j.migrate.keepalived.KeepalivedConfig;
@@ -9,7 +10,6 @@ import heartbeat4j.migrate.keepalived.ServerPoolReader;
 import heartbeat4j.migrate.keepalived.VirtualServer;
 import heartbeat4j.migrate.syntax.Remarks;
 import heartbeat4j.migrate.syntax.Statement;
-import heartbeat4j.migrate.syntax.SyntaxProblems;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -22,12 +22,12 @@ final class BalancerWriter {
 
     private final KeepalivedConfig host;
     private final CheckScript script;
-    private final SyntaxProblems mistakes;
+    private final Problems mistakes;
     private final Remarks notes;
     private final List<Made> made = new ArrayList<>();
 
     private BalancerWriter(
-            KeepalivedConfig host, CheckScript script, SyntaxProblems mistakes, Remarks notes) {
+            KeepalivedConfig host, CheckScript script, Problems mistakes, Remarks notes) {
         this.host = host;
         this.script = script;
         this.mistakes = mistakes;
@@ -48,7 +48,7 @@ final class BalancerWriter {
      * @param script collects the MISC_CHECK commands
      */
     static List<Made> of(
-            KeepalivedConfig host, CheckScript script, SyntaxProblems mistakes, Remarks notes) {
+            KeepalivedConfig host, CheckScript script, Problems mistakes, Remarks notes) {
         BalancerWriter writer = new BalancerWriter(host, script, mistakes, notes);
         host.virtualServers.forEach(writer::add);
         return writer.made;

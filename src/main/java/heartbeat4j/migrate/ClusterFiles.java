@@ -3,11 +3,11 @@ package heartbeat4j.migrate;
 import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.diagnostics.SourcePosition;
 import heartbeat4j.migrate.keepalived.KeepalivedConfig;
 import heartbeat4j.migrate.keepalived.TimeFormat;
 import heartbeat4j.migrate.keepalived.VrrpInstance;
 import heartbeat4j.migrate.syntax.Remarks;
-import heartbeat4j.migrate.syntax.SourcePosition;
 
 import java.util.ArrayList;
 import java.util.HashMap;

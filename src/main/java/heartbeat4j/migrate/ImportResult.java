@@ -2,7 +2,6 @@ package heartbeat4j.migrate;
 
 import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.migrate.syntax.Remark;
-import heartbeat4j.migrate.syntax.SyntaxProblem;
 
 import java.util.List;
 import java.util.Map;
@@ -10,7 +9,7 @@ import java.util.Map;
 /** The result of an import. */
 public sealed interface ImportResult {
     /** The input has errors; nothing must be written. */
-    record Refused(List<SyntaxProblem> mistakes) implements ImportResult {
+    record Refused(List<Problem> mistakes) implements ImportResult {
         public Refused {
             mistakes = List.copyOf(mistakes);
         }

@@ -172,7 +172,7 @@ final class ImportedGroups {
                         + " use the floatip resource, which also verifies the assignment",
                 first.name);
         standIns++;
-        return List.of("Delay::" + "0".repeat(standIns));
+        return List.of("Delay::0".repeat(standIns));
     }
 
     /** Returns the group's virtual IPs from all hosts, without duplicates. */

@@ -6,7 +6,9 @@ import heartbeat4j.config.ConfigFiles;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.diagnostics.Problems;
 import heartbeat4j.diagnostics.Severity;
+import heartbeat4j.diagnostics.SourcePosition;
 import heartbeat4j.migrate.keepalived.KeepalivedConfig;
 import heartbeat4j.migrate.keepalived.KeepalivedConfigReader;
 import heartbeat4j.migrate.keepalived.VrrpInstance;
@@ -16,9 +18,7 @@ import heartbeat4j.migrate.syntax.IncludeResolver;
 import heartbeat4j.migrate.syntax.Preprocessor;
 import heartbeat4j.migrate.syntax.Remarks;
 import heartbeat4j.migrate.syntax.SourceLine;
-import heartbeat4j.migrate.syntax.SourcePosition;
 import heartbeat4j.migrate.syntax.Statement;
-import heartbeat4j.migrate.syntax.SyntaxProblems;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,20 +34,25 @@ public final class KeepalivedImport {
      */
     public static final String UNNAMED = "other-node";
 
+    /** Further errors are only counted; they mostly follow from the first. */
+    private static final int ERRORS_MAX = 50;
+
     private final List<String> peers;
     private final Map<String, String> ids;
     private final IncludeResolver sources;
     private final String key;
-    private final SyntaxProblems mistakes = new SyntaxProblems();
+    private final Problems mistakes;
     private final Remarks notes = new Remarks();
     private final ImportCoverage coverage;
 
     private KeepalivedImport(
+            String file,
             List<String> peers,
             Map<String, String> ids,
             IncludeResolver sources,
             String key,
             ImportCoverage coverage) {
+        this.mistakes = newProblems(file);
         this.coverage = coverage;
         this.peers = peers;
         this.ids = ids;
@@ -95,7 +100,8 @@ public final class KeepalivedImport {
             String key,
             ImportCoverage coverage) {
         check(!inputs.isEmpty(), "no file");
-        return new KeepalivedImport(peers, ids, sources, key, coverage).imported(inputs);
+        return new KeepalivedImport(inputs.getFirst().file(), peers, ids, sources, key, coverage)
+                .imported(inputs);
     }
 
     /**
@@ -106,10 +112,15 @@ public final class KeepalivedImport {
         return NodeName.isValid(lower) ? Optional.of(lower) : Optional.empty();
     }
 
+    /** Collects the errors in the input; anything less serious goes to {@link Remarks}. */
+    static Problems newProblems(String file) {
+        return new Problems(file, ERRORS_MAX, 0);
+    }
+
     private ImportResult imported(List<Input> inputs) {
         List<KeepalivedConfig> hosts = new ArrayList<>();
         inputs.forEach(input -> read(input, hosts));
-        if (!mistakes.none()) {
+        if (mistakes.failed()) {
             return new ImportResult.Refused(mistakes.sorted());
         }
         InstanceMatcher.number(hosts, notes);
@@ -140,11 +151,11 @@ public final class KeepalivedImport {
             }
         }
         balance(hosts, files, toDo);
-        if (files.isEmpty() && mistakes.none()) {
+        if (files.isEmpty() && !mistakes.failed()) {
             nothing(hosts.getFirst());
         }
         coverage.close(hosts.stream().flatMap(host -> host.statements.stream()).toList(), notes);
-        return mistakes.none()
+        return !mistakes.failed()
                 ? new ImportResult.Ready(files, notes.sorted(), toDo)
                 : new ImportResult.Refused(mistakes.sorted());
     }
@@ -187,12 +198,13 @@ public final class KeepalivedImport {
                 coverage.missing().stream()
                         .findFirst()
                         .orElse(new SourcePosition(first.file, 1, 1));
-        mistakes.at(
-                place,
-                coverage.missing().isEmpty()
-                        ? "expected a vrrp_instance or a virtual_server, found none to" + " import"
-                        : "expected a vrrp_instance or a virtual_server, found none to"
-                                + " import; the file included here is missing");
+        mistakes.at(place)
+                .error(
+                        coverage.missing().isEmpty()
+                                ? "expected a vrrp_instance or a virtual_server, found none to"
+                                        + " import"
+                                : "expected a vrrp_instance or a virtual_server, found none to"
+                                        + " import; the file included here is missing");
     }
 
     /** Reports {@code @ID} lines that match no node and would otherwise be dropped silently. */

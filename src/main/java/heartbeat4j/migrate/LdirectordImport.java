@@ -1,12 +1,12 @@
 package heartbeat4j.migrate;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.diagnostics.Problems;
+import heartbeat4j.diagnostics.SourcePosition;
 import heartbeat4j.director.config.FileLayout;
-import heartbeat4j.director.model.Finding;
 import heartbeat4j.migrate.syntax.Remarks;
 import heartbeat4j.migrate.syntax.SourceLine;
-import heartbeat4j.migrate.syntax.SourcePosition;
-import heartbeat4j.migrate.syntax.SyntaxProblems;
 import heartbeat4j.migrate.syntax.TextNormalizer;
 
 import java.util.ArrayList;
@@ -32,10 +32,10 @@ public final class LdirectordImport {
 
     /** Parses the file and returns its canonical form. */
     public static ImportResult run(String file, String text) {
-        SyntaxProblems mistakes = new SyntaxProblems();
+        Problems mistakes = KeepalivedImport.newProblems(file);
         Remarks notes = new Remarks();
         FileLayout layout = read(file, text, mistakes, notes);
-        if (!mistakes.none()) {
+        if (mistakes.failed()) {
             return new ImportResult.Refused(mistakes.sorted());
         }
         FileLayout extended = DataPlaneDirective.addTo(layout);
@@ -49,19 +49,19 @@ public final class LdirectordImport {
         return new ImportResult.Ready(Map.of(LDIRECTORD_CF, written), notes.sorted(), toDo);
     }
 
-    static FileLayout read(String file, String text, SyntaxProblems mistakes, Remarks notes) {
+    static FileLayout read(String file, String text, Problems mistakes, Remarks notes) {
         List<String> lines =
                 TextNormalizer.lines(file, text).stream().map(SourceLine::text).toList();
         FileLayout.Judged judged =
                 FileLayout.read(
                         String.join("\n", lines) + "\n", new TargetHost(TargetHost.Lacks.NOTHING));
-        for (Finding finding : judged.findings()) {
+        for (Problem finding : judged.findings()) {
             String line = lines.get(finding.line() - 1);
             int column = line.length() - line.stripLeading().length() + 1;
             SourcePosition place = new SourcePosition(file, finding.line(), column);
             String said = ConfigText.visible(finding.text());
-            switch (finding.weight()) {
-                case ERROR -> mistakes.at(place, "%s", said);
+            switch (finding.severity()) {
+                case ERROR -> mistakes.at(place).error("%s", said);
                 case WARNING -> notes.leftOut(place, "%s", said);
                 case NOTE -> notes.different(place, "%s", said);
             }

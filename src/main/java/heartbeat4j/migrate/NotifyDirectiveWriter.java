@@ -1,11 +1,11 @@
 package heartbeat4j.migrate;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.diagnostics.SourcePosition;
 import heartbeat4j.migrate.keepalived.KeepalivedConfig;
 import heartbeat4j.migrate.keepalived.NotifyCommand;
 import heartbeat4j.migrate.keepalived.VrrpInstance;
 import heartbeat4j.migrate.syntax.Remarks;
-import heartbeat4j.migrate.syntax.SourcePosition;
 import heartbeat4j.migrate.syntax.Statement;
 import heartbeat4j.migrate.syntax.Word;
 

@@ -1,6 +1,6 @@
 package heartbeat4j.migrate;
 
-import heartbeat4j.migrate.syntax.SourcePosition;
+import heartbeat4j.diagnostics.SourcePosition;
 
 /**
  * A line of a generated file, with its origin.

@@ -192,7 +192,7 @@ class CheckCommandTest {
         String text = out.toString();
         check("--node", "alice", "--json");
 
-        assertTrue(text.contains("service 192.0.2.100:80 tcp: new connections go"), text);
+        assertTrue(text.contains("service 192.0.2.100:80 tcp: balanced by"), text);
         String json = out.toString().substring(text.length());
         JsonObject first =
                 JsonParser.parseString(json)

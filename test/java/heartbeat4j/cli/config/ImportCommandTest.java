@@ -149,8 +149,8 @@ class ImportCommandTest {
 
         assertEquals(0, exit, out.toString());
         assertTrue(
-                out.toString().contains("include conf.d/*.conf: there is no such file"), "" + out);
-        assertTrue(out.toString().contains("  1. bring along the files"), out.toString());
+                out.toString().contains("include conf.d/*.conf: file not found"), "" + out);
+        assertTrue(out.toString().contains("  1. copy the missing"), out.toString());
     }
 
     @Test

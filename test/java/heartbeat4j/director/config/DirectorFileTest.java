@@ -71,7 +71,12 @@ class DirectorFileTest {
                     .forEach(
                             f ->
                                     actual.append(
-                                            f.line() + ": " + f.weight() + " " + f.text() + "\n"));
+                                            f.line()
+                                                    + ": "
+                                                    + f.severity()
+                                                    + " "
+                                                    + f.text()
+                                                    + "\n"));
             if (read instanceof DirectorFile.Read.Accepted(DirectorFile file, _)) {
                 DirectorExplanation.of(file).forEach(line -> actual.append(line + "\n"));
             }

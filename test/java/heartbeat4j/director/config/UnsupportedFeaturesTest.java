@@ -3,9 +3,9 @@ package heartbeat4j.director.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.director.model.DataPlaneKind;
 import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.Finding;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,13 +66,13 @@ class UnsupportedFeaturesTest {
                 .file();
     }
 
-    /** Expects exactly one finding, as its weight and a part of its text, or none. */
+    /** Expects exactly one finding, as its severity and a part of its text, or none. */
     private static void assertFinding(String expected, DirectorFile file) {
-        List<Finding> limits = file.limits();
+        List<Problem> limits = file.limits();
         assertEquals(expected == null ? 0 : 1, limits.size(), limits::toString);
         if (expected != null) {
             String[] parts = expected.split(" ", 2);
-            assertEquals(parts[0], limits.getFirst().weight().name(), limits::toString);
+            assertEquals(parts[0], limits.getFirst().severity().name(), limits::toString);
             assertTrue(limits.getFirst().text().contains(parts[1]), limits::toString);
             assertEquals(!parts[0].equals("ERROR"), file.possible());
         }

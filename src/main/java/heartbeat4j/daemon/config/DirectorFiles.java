@@ -12,7 +12,6 @@ import heartbeat4j.director.config.DirectorFileParser;
 import heartbeat4j.director.config.ServiceCache;
 import heartbeat4j.director.model.DataPlaneKind;
 import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.Finding;
 import heartbeat4j.director.nft.Firewall;
 
 import java.io.IOException;
@@ -128,7 +127,7 @@ public final class DirectorFiles {
                                     name, 0, Severity.ERROR, "cannot be read: " + e.getMessage());
             return new Verdict(file, used, false, List.of(problem), List.of());
         }
-        List<Finding> findings = new ArrayList<>(read.findings());
+        List<Problem> findings = new ArrayList<>(read.findings());
         boolean valid = read instanceof DirectorFile.Read.Accepted;
         List<String> words = List.of();
         List<Problem> firewall = List.of();
@@ -139,9 +138,10 @@ public final class DirectorFiles {
             firewall = nftables && live ? firewall(name, all) : firewall;
             if (nftables && NFT.stream().noneMatch(Files::isExecutable)) {
                 findings.add(
-                        new Finding(
+                        new Problem(
+                                name,
                                 1,
-                                Finding.Weight.WARNING,
+                                Severity.WARNING,
                                 "nft is not installed, so the load balancer cannot forward"
                                         + " connections; install nftables"));
             }
@@ -149,7 +149,7 @@ public final class DirectorFiles {
         }
         List<Problem> problems =
                 Stream.concat(
-                                findings.stream().sorted().map(finding -> problem(name, finding)),
+                                findings.stream().map(finding -> problem(name, finding)).sorted(),
                                 firewall.stream())
                         .toList();
         return new Verdict(file, used, valid, problems, words);
@@ -168,13 +168,8 @@ public final class DirectorFiles {
         return lines.stream().map(ConfigText::visible).toList();
     }
 
-    private static Problem problem(String file, Finding finding) {
-        Severity severity =
-                switch (finding.weight()) {
-                    case ERROR -> Severity.ERROR;
-                    case WARNING -> Severity.WARNING;
-                    case NOTE -> Severity.NOTE;
-                };
-        return new Problem(file, finding.line(), severity, ConfigText.visible(finding.text()));
+    private static Problem problem(String file, Problem finding) {
+        return new Problem(
+                file, finding.line(), finding.severity(), ConfigText.visible(finding.text()));
     }
 }

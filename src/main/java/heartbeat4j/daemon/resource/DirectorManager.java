@@ -18,11 +18,12 @@ import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.daemon.config.DirectorFiles;
+import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.diagnostics.Severity;
 import heartbeat4j.director.Director;
 import heartbeat4j.director.config.ServiceCache;
 import heartbeat4j.director.health.WeightOverride;
 import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.Finding;
 import heartbeat4j.director.runtime.DirectorContext;
 import heartbeat4j.director.runtime.ProgramRunner;
 import heartbeat4j.engine.Engine;
@@ -247,17 +248,19 @@ public final class DirectorManager implements AutoCloseable {
             return DirectorFiles.read(file, known.computeIfAbsent(file, _ -> new ServiceCache()));
         } catch (IOException e) {
             return new DirectorFile.Read.Refused(
-                    List.of(new Finding(1, Finding.Weight.ERROR, "cannot be read: " + e)));
+                    List.of(
+                            new Problem(
+                                    file.toString(), 1, Severity.ERROR, "cannot be read: " + e)));
         }
     }
 
     private static String first(DirectorFile.Read refused) {
-        List<Finding> findings =
+        List<Problem> findings =
                 refused instanceof DirectorFile.Read.Accepted(DirectorFile file, _)
                         ? file.limits()
                         : refused.findings();
         return findings.stream()
-                .filter(finding -> finding.weight() == Finding.Weight.ERROR)
+                .filter(finding -> finding.severity() == Severity.ERROR)
                 .findFirst()
                 .map(
                         finding ->

@@ -1,9 +1,10 @@
 package heartbeat4j.director.config;
 
+import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.diagnostics.Problems;
 import heartbeat4j.director.ipvs.LinuxIpvs;
 import heartbeat4j.director.model.DataPlaneKind;
 import heartbeat4j.director.model.DirectorFile;
-import heartbeat4j.director.model.Finding;
 import heartbeat4j.director.model.ForwardingMethod;
 import heartbeat4j.director.model.VirtualService;
 
@@ -18,9 +19,9 @@ public final class DataPlaneChoice {
     private static final String FALLBACK = "dataplane = auto uses nftables here because ";
 
     private final HostResolver host;
-    private final Findings findings;
+    private final Problems findings;
 
-    DataPlaneChoice(HostResolver host, Findings findings) {
+    DataPlaneChoice(HostResolver host, Problems findings) {
         this.host = host;
         this.findings = findings;
     }
@@ -60,27 +61,28 @@ public final class DataPlaneChoice {
     }
 
     private void refuse(int line, String feature) {
-        findings.error(
-                line,
-                "%s needs IPVS, but the file sets dataplane = nftables; set dataplane = ipvs",
-                feature);
+        findings.at(line)
+                .error(
+                        "%s needs IPVS, but the file sets dataplane = nftables; set dataplane ="
+                                + " ipvs",
+                        feature);
     }
 
     private DataPlaneKind requireIpvs(int line, String feature) {
-        missing().ifPresent(why -> findings.error(line, "%s needs IPVS, but %s", feature, why));
+        missing().ifPresent(why -> findings.at(line).error("%s needs IPVS, but %s", feature, why));
         return DataPlaneKind.IPVS;
     }
 
     private DataPlaneKind auto(int line) {
         Optional<String> missing = missing();
-        missing.ifPresent(why -> findings.note(line, "%s%s", FALLBACK, why));
+        missing.ifPresent(why -> findings.at(line).note("%s%s", FALLBACK, why));
         return missing.isPresent() ? DataPlaneKind.NFTABLES : DataPlaneKind.IPVS;
     }
 
     /** Returns the note that explains why {@code auto} chose nftables for a file. */
     public static Optional<String> fallback(DirectorFile file) {
         return file.limits().stream()
-                .map(Finding::text)
+                .map(Problem::text)
                 .filter(it -> it.startsWith(FALLBACK))
                 .findFirst();
     }

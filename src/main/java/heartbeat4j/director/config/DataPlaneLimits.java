@@ -1,10 +1,11 @@
 package heartbeat4j.director.config;
 
+import heartbeat4j.diagnostics.Problems;
+import heartbeat4j.diagnostics.Severity;
 import heartbeat4j.director.ipvs.IpvsHostSetup;
 import heartbeat4j.director.ipvs.IpvsService;
 import heartbeat4j.director.model.DataPlaneKind;
 import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.Finding.Weight;
 import heartbeat4j.director.model.ForwardingMethod;
 import heartbeat4j.director.model.RealServer;
 import heartbeat4j.director.model.ServerCheck;
@@ -38,7 +39,7 @@ final class DataPlaneLimits {
     /** Beyond this many, further services with the same message are counted instead of listed. */
     private static final int LINES_MAX = 5;
 
-    private record Message(Weight weight, String text) {}
+    private record Message(Severity severity, String text) {}
 
     private final HostResolver host;
     private final SyncSettings sync;
@@ -63,7 +64,7 @@ final class DataPlaneLimits {
             Section globals,
             SortedMap<Integer, VirtualService> services,
             HostResolver host,
-            Findings findings) {
+            Problems findings) {
         DataPlaneLimits limits = new DataPlaneLimits(host, globals.syncSettings());
         services.forEach(
                 (line, service) -> {
@@ -80,20 +81,18 @@ final class DataPlaneLimits {
                 globals.get(directive)
                         .ifPresent(
                                 it ->
-                                        findings.note(
-                                                it.line(),
-                                                "%s has no effect on nftables",
-                                                directive));
+                                        findings.at(it.line())
+                                                .note("%s has no effect on nftables", directive));
             }
         }
     }
 
-    private static void report(Message message, List<Integer> lines, Findings findings) {
+    private static void report(Message message, List<Integer> lines, Problems findings) {
         String text = message.text() + others(lines.subList(1, lines.size()));
-        switch (message.weight()) {
-            case ERROR -> findings.error(lines.getFirst(), "%s", text);
-            case WARNING -> findings.warn(lines.getFirst(), "%s", text);
-            case NOTE -> findings.note(lines.getFirst(), "%s", text);
+        switch (message.severity()) {
+            case ERROR -> findings.at(lines.getFirst()).error("%s", text);
+            case WARNING -> findings.at(lines.getFirst()).warn("%s", text);
+            case NOTE -> findings.at(lines.getFirst()).note("%s", text);
         }
     }
 
@@ -107,22 +106,22 @@ final class DataPlaneLimits {
                 : lines.stream().map(String::valueOf).collect(Collectors.joining(", ", start, ")"));
     }
 
-    private void add(Weight weight, boolean applies, String text) {
+    private void add(Severity severity, boolean applies, String text) {
         if (applies) {
-            messages.computeIfAbsent(new Message(weight, text), _ -> new ArrayList<>()).add(line);
+            messages.computeIfAbsent(new Message(severity, text), _ -> new ArrayList<>()).add(line);
         }
     }
 
     private void error(boolean applies, String text) {
-        add(Weight.ERROR, applies, text);
+        add(Severity.ERROR, applies, text);
     }
 
     private void warn(boolean applies, String text) {
-        add(Weight.WARNING, applies, text);
+        add(Severity.WARNING, applies, text);
     }
 
     private void note(boolean applies, String text) {
-        add(Weight.NOTE, applies, text);
+        add(Severity.NOTE, applies, text);
     }
 
     private void onBoth(VirtualService service) {
@@ -272,7 +271,7 @@ final class DataPlaneLimits {
             boolean expected =
                     service.servers().stream().anyMatch(it -> it.quiescent() || it.weight() == 0);
             add(
-                    expected ? Weight.WARNING : Weight.NOTE,
+                    expected ? Severity.WARNING : Severity.NOTE,
                     true,
                     scheduler
                             + ": IPVS refuses connections that hash to a drained,"

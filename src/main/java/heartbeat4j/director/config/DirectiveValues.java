@@ -1,5 +1,6 @@
 package heartbeat4j.director.config;
 
+import heartbeat4j.diagnostics.Problems;
 import heartbeat4j.director.model.Endpoint;
 import heartbeat4j.director.model.ForwardingMethod;
 import heartbeat4j.director.model.ServiceKind;
@@ -26,10 +27,10 @@ final class DirectiveValues {
     private static final List<String> STATES =
             List.of("all", "none", "starting", "running", "stopping", "reloading");
 
-    private final Findings findings;
+    private final Problems findings;
     private final HostResolver host;
 
-    DirectiveValues(Findings findings, HostResolver host) {
+    DirectiveValues(Problems findings, HostResolver host) {
         this.findings = findings;
         this.host = host;
     }
@@ -49,12 +50,10 @@ final class DirectiveValues {
                         .filter(part -> !part.isEmpty() && !known.contains(part))
                         .toList();
         if (!left.isEmpty()) {
-            findings.warn(
-                    line,
-                    "%s: ignoring \"%s\"; the value is %s",
-                    word.name(),
-                    String.join(" ", left),
-                    read);
+            findings.at(line)
+                    .warn(
+                            "%s: ignoring \"%s\"; the value is %s",
+                            word.name(), String.join(" ", left), read);
         }
     }
 
@@ -103,9 +102,9 @@ final class DirectiveValues {
     private Optional<String> wrong(
             DirectorDirective word, int line, String expected, String found) {
         if (word.secret()) {
-            findings.error(line, "%s: expected %s", word.name(), expected);
+            findings.at(line).error("%s: expected %s", word.name(), expected);
         } else {
-            findings.error(line, "%s: expected %s, found \"%s\"", word.name(), expected, found);
+            findings.at(line).error("%s: expected %s, found \"%s\"", word.name(), expected, found);
         }
         return Optional.empty();
     }
@@ -136,20 +135,20 @@ final class DirectiveValues {
             return Optional.of(value);
         }
         if (known.contains(value.replaceFirst("\\s*#.*", ""))) {
-            findings.error(
-                    line,
-                    "%s: a comment after a global directive is read as part of the value; move it"
-                            + " to a line of its own",
-                    word.name());
+            findings.at(line)
+                    .error(
+                            "%s: a comment after a global directive is read as part of the value;"
+                                    + " move it to a line of its own",
+                            word.name());
             return Optional.empty();
         }
-        findings.error(
-                line,
-                "%s: expected %s, found \"%s\"%s",
-                word.name(),
-                String.join(", ", known),
-                value,
-                host.didYouMean(value, known));
+        findings.at(line)
+                .error(
+                        "%s: expected %s, found \"%s\"%s",
+                        word.name(),
+                        String.join(", ", known),
+                        value,
+                        host.didYouMean(value, known));
         return Optional.empty();
     }
 
@@ -198,12 +197,10 @@ final class DirectiveValues {
         if (CHECKTYPES.contains(name)) {
             return Optional.of(name);
         }
-        findings.error(
-                line,
-                "checktype: expected %s or a number of connect checks, found \"%s\"%s",
-                String.join(", ", CHECKTYPES),
-                value,
-                host.didYouMean(value, CHECKTYPES));
+        findings.at(line)
+                .error(
+                        "checktype: expected %s or a number of connect checks, found \"%s\"%s",
+                        String.join(", ", CHECKTYPES), value, host.didYouMean(value, CHECKTYPES));
         return Optional.empty();
     }
 

@@ -1,10 +1,14 @@
 package heartbeat4j.director.config;
 
+import heartbeat4j.diagnostics.Problems;
 import heartbeat4j.director.model.DirectorFile;
 import heartbeat4j.director.model.DirectorFile.Read;
 
 /** Parses and validates an ldirectord.cf. */
 public final class DirectorFileParser {
+    private static final int ERRORS_MAX = 800;
+    private static final int REMARKS_MAX = 400;
+
     private DirectorFileParser() {}
 
     /** Parses a file and reports all its problems in one run. */
@@ -18,16 +22,24 @@ public final class DirectorFileParser {
      * @param before the file's cache; warnings and notes about cached services are not repeated
      */
     public static Read read(String text, HostResolver host, ServiceCache before) {
-        Findings findings = new Findings();
+        Problems findings = newProblems();
         CachingHostResolver asked = new CachingHostResolver(host);
         ServiceCache.Cut cut = before.cut(text);
         SectionParser sections = SectionParser.of(cut.left, findings, asked);
         ServiceAssembler assembly = new ServiceAssembler(sections, cut.known, findings, asked);
         DirectorFile file = assembly.file();
         if (findings.failed()) {
-            return new Read.Refused(findings.sorted());
+            return new Read.Refused(findings.kept());
         }
         before.remember(cut, assembly.steady());
-        return new Read.Accepted(file, findings.sorted());
+        return new Read.Accepted(file, findings.kept());
+    }
+
+    /**
+     * Problems carry the default file name, because the parser gets only text. Those beyond the
+     * limits are dropped.
+     */
+    static Problems newProblems() {
+        return new Problems("ldirectord.cf", ERRORS_MAX, REMARKS_MAX);
     }
 }

@@ -1,5 +1,6 @@
 package heartbeat4j.director.config;
 
+import heartbeat4j.diagnostics.Problems;
 import heartbeat4j.director.model.Endpoint;
 
 import java.net.InetAddress;
@@ -17,9 +18,9 @@ final class EndpointResolver {
     private static final Pattern NUMBER = Pattern.compile("\\d+");
 
     private final HostResolver surroundings;
-    private final Findings findings;
+    private final Problems findings;
 
-    EndpointResolver(HostResolver surroundings, Findings findings) {
+    EndpointResolver(HostResolver surroundings, Problems findings) {
         this.surroundings = surroundings;
         this.findings = findings;
     }
@@ -28,11 +29,10 @@ final class EndpointResolver {
     Optional<InetAddress> address(int line, String host, boolean v6) {
         Optional<InetAddress> found = find(host, v6);
         if (found.isEmpty()) {
-            findings.error(
-                    line,
-                    "%s is neither an %s address nor a known host name",
-                    host,
-                    SectionParser.family(v6));
+            findings.at(line)
+                    .error(
+                            "%s is neither an %s address nor a known host name",
+                            host, SectionParser.family(v6));
         }
         return found;
     }
@@ -55,12 +55,12 @@ final class EndpointResolver {
                                 ? OptionalInt.of(Integer.parseInt(port))
                                 : OptionalInt.empty();
         if (found.isEmpty()) {
-            findings.error(
-                    line,
-                    port.matches("\\d+")
-                            ? "port %s is out of range; the maximum is 65535"
-                            : "unknown port name %s",
-                    port);
+            findings.at(line)
+                    .error(
+                            port.matches("\\d+")
+                                    ? "port %s is out of range; the maximum is 65535"
+                                    : "unknown port name %s",
+                            port);
         }
         return found;
     }

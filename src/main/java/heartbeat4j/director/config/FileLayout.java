@@ -1,6 +1,7 @@
 package heartbeat4j.director.config;
 
-import heartbeat4j.director.model.Finding;
+import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.diagnostics.Problems;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +49,7 @@ public record FileLayout(List<Entry> globals, List<Service> services) {
      *
      * @param findings in the order of the lines
      */
-    public record Judged(FileLayout layout, boolean good, List<Finding> findings) {
+    public record Judged(FileLayout layout, boolean good, List<Problem> findings) {
         public Judged {
             findings = List.copyOf(findings);
         }
@@ -56,9 +57,9 @@ public record FileLayout(List<Entry> globals, List<Service> services) {
 
     /** Validates each line without resolving host names. */
     public static Judged read(String text, HostResolver host) {
-        Findings findings = new Findings();
+        Problems findings = DirectorFileParser.newProblems();
         FileLayout layout = SectionParser.of(text, findings, host).layout();
-        return new Judged(layout, !findings.failed(), findings.sorted());
+        return new Judged(layout, !findings.failed(), findings.kept());
     }
 
     /** Returns the file in canonical form. */

@@ -1,5 +1,6 @@
 package heartbeat4j.director.config;
 
+import heartbeat4j.diagnostics.Problems;
 import heartbeat4j.director.config.DirectorDirective.Place;
 import heartbeat4j.director.config.FileLayout.Entry;
 
@@ -26,7 +27,7 @@ final class SectionParser {
     final Section globals = new Section(1, false, "");
     final List<Section> services = new ArrayList<>();
 
-    private final Findings findings;
+    private final Problems findings;
     private final HostResolver host;
     private final DirectiveValues values;
 
@@ -42,13 +43,13 @@ final class SectionParser {
     /** False if the open service's virtual line is invalid; its other lines are still validated. */
     private boolean usable = true;
 
-    private SectionParser(Findings findings, HostResolver host) {
+    private SectionParser(Problems findings, HostResolver host) {
         this.findings = findings;
         this.host = host;
         this.values = new DirectiveValues(findings, host);
     }
 
-    static SectionParser of(String text, Findings findings, HostResolver host) {
+    static SectionParser of(String text, Problems findings, HostResolver host) {
         SectionParser sections = new SectionParser(findings, host);
         String[] lines = text.split("\n", -1);
         int count = lines[lines.length - 1].isEmpty() ? lines.length - 1 : lines.length;
@@ -100,7 +101,8 @@ final class SectionParser {
                         : service.title + " " + protocol(service);
         Integer before = seen.putIfAbsent(name, service.line);
         if (before != null) {
-            findings.error(service.line, "service %s is already defined on line %d", name, before);
+            findings.at(service.line)
+                    .error("service %s is already defined on line %d", name, before);
         }
     }
 
@@ -112,13 +114,13 @@ final class SectionParser {
 
     private void indented(int line, String text, String words) {
         if (open.isEmpty()) {
-            findings.error(
-                    line,
-                    "\"%s\" is indented but belongs to no service: an empty line ends a service;"
-                            + " remove the one above, or the indentation",
-                    words);
+            findings.at(line)
+                    .error(
+                            "\"%s\" is indented but belongs to no service: an empty line ends a"
+                                    + " service; remove the one above, or the indentation",
+                            words);
         } else if (!text.startsWith(INDENT)) {
-            findings.error(line, "indent the line with a tab or at least four spaces");
+            findings.at(line).error("indent the line with a tab or at least four spaces");
             open.get().wrongServers |= words.startsWith("real");
         } else {
             comments.stream()
@@ -128,10 +130,10 @@ final class SectionParser {
             int hash = words.indexOf('#');
             String plain = hash < 0 ? words : words.substring(0, hash).stripTrailing();
             if (hash >= 0 && plain.chars().filter(c -> c == '"').count() % 2 == 1) {
-                findings.error(
-                        line,
-                        "# begins a comment even inside quotation marks; use \\x23 in a regular"
-                                + " expression, or %%23 in a URL");
+                findings.at(line)
+                        .error(
+                                "# begins a comment even inside quotation marks; use \\x23 in a"
+                                        + " regular expression, or %%23 in a URL");
                 return;
             }
             setting(
@@ -156,7 +158,8 @@ final class SectionParser {
         globals.entries.addAll(comments);
         comments.clear();
         if (words.equals("supervised")) {
-            findings.note(line, "supervised without a value is deprecated; use supervised = yes");
+            findings.at(line)
+                    .note("supervised without a value is deprecated; use supervised = yes");
             globals.put(words, new Setting(line, "yes"));
             globals.entries.add(Entry.of(words, "yes"));
         } else {
@@ -169,15 +172,14 @@ final class SectionParser {
         Matcher title = TITLE.matcher(value);
         usable = title.matches() && (v6 || !value.startsWith("["));
         if (!title.matches()) {
-            findings.error(
-                    line,
-                    "expected %s or the number of a firewall mark, found \"%s\"",
-                    v6 ? "[ADDRESS]:PORT" : "ADDRESS:PORT",
-                    value);
+            findings.at(line)
+                    .error(
+                            "expected %s or the number of a firewall mark, found \"%s\"",
+                            v6 ? "[ADDRESS]:PORT" : "ADDRESS:PORT", value);
         } else if (!usable) {
-            findings.error(line, "use virtual6 for an IPv6 address");
+            findings.at(line).error("use virtual6 for an IPv6 address");
         } else if (!title.group(2).replaceFirst("(?s)#.*", "").isBlank()) {
-            findings.warn(line, "ignoring \"%s\"", title.group(2).strip());
+            findings.at(line).warn("ignoring \"%s\"", title.group(2).strip());
         }
         Section section =
                 new Section(line, v6 || value.startsWith("["), usable ? title.group(1) : "?:0");
@@ -190,7 +192,7 @@ final class SectionParser {
     private void setting(Line line, Place place, Section section) {
         Matcher setting = SETTING.matcher(line.text());
         if (!setting.matches()) {
-            findings.error(line.number(), "expected NAME = VALUE, found \"%s\"", line.text());
+            findings.at(line.number()).error("expected NAME = VALUE, found \"%s\"", line.text());
             return;
         }
         String name = setting.group(1);
@@ -198,7 +200,8 @@ final class SectionParser {
                 && OF_A_FAMILY.contains(name)
                 && name.endsWith("6") != section.v6) {
             String right = name.replace("6", "") + (section.v6 ? "6" : "");
-            findings.error(line.number(), "use %s: the service is %s", right, family(section.v6));
+            findings.at(line.number())
+                    .error("use %s: the service is %s", right, family(section.v6));
             section.wrongServers |= name.startsWith("real");
             return;
         }
@@ -237,31 +240,32 @@ final class SectionParser {
 
     private void put(DirectorDirective word, Setting setting, Section section) {
         if (word.name().equals("checkcount")) {
-            findings.note(
-                    setting.line(),
-                    "checkcount is deprecated and applies only to ping checks; use"
-                            + " failurecount");
+            findings.at(setting.line())
+                    .note(
+                            "checkcount is deprecated and applies only to ping checks; use"
+                                    + " failurecount");
         }
         section.put(word.name(), setting)
                 .ifPresent(
                         before ->
-                                findings.warn(
-                                        setting.line(),
-                                        "%s is also set on line %d; this later value is used",
-                                        word.name(),
-                                        before.line()));
+                                findings.at(setting.line())
+                                        .warn(
+                                                "%s is also set on line %d; this later value is"
+                                                        + " used",
+                                                word.name(), before.line()));
     }
 
     private void unknown(int line, String name, Place place) {
         boolean top = place == Place.GLOBAL;
         if (DirectorDirective.ALL.containsKey(name) || name.matches("real6?")) {
-            findings.error(
-                    line,
-                    top
-                            ? "%s is a per-service directive; indent it below a virtual" + " line"
-                            : "%s is a global directive; move it to the top of the file,"
-                                    + " unindented",
-                    name);
+            findings.at(line)
+                    .error(
+                            top
+                                    ? "%s is a per-service directive; indent it below a virtual"
+                                            + " line"
+                                    : "%s is a global directive; move it to the top of the file,"
+                                            + " unindented",
+                            name);
             return;
         }
         String hint =
@@ -270,6 +274,6 @@ final class SectionParser {
                     case "connecttimeout" -> "; use negotiatetimeout";
                     default -> host.didYouMean(name, DirectorDirective.names(place));
                 };
-        findings.error(line, "unknown directive \"%s\"%s", name, hint);
+        findings.at(line).error("unknown directive \"%s\"%s", name, hint);
     }
 }

@@ -1,5 +1,6 @@
 package heartbeat4j.director.config;
 
+import heartbeat4j.diagnostics.Problems;
 import heartbeat4j.director.model.Endpoint;
 import heartbeat4j.director.model.FileText;
 import heartbeat4j.director.model.ReceivePattern;
@@ -28,7 +29,7 @@ final class ServerCheckBuilder {
     private final Section section;
     private final Section globals;
     private final ServiceAddress virtual;
-    private final Findings findings;
+    private final Problems findings;
     private final HostResolver host;
 
     /** The receive patterns validated so far; thousands of servers may share one. */
@@ -38,7 +39,7 @@ final class ServerCheckBuilder {
             Section section,
             Section globals,
             ServiceAddress virtual,
-            Findings findings,
+            Problems findings,
             HostResolver host) {
         this.section = section;
         this.globals = globals;
@@ -133,8 +134,8 @@ final class ServerCheckBuilder {
         }
         Endpoint at = asked(line, server);
         if (at.port() == 0) {
-            findings.error(
-                    line.line(), "real server %s has no port to check; set checkport", server);
+            findings.at(line.line())
+                    .error("real server %s has no port to check; set checkport", server);
         }
         return new ServerCheck.Connect(at, cheapTimeout(line));
     }
@@ -164,8 +165,8 @@ final class ServerCheckBuilder {
         }
         Endpoint at = asked(line, server);
         if (at.port() == 0) {
-            findings.error(
-                    line.line(), "real server %s has no port to check; set checkport", server);
+            findings.at(line.line())
+                    .error("real server %s has no port to check; set checkport", server);
         }
         String request =
                 line.question()
@@ -230,11 +231,10 @@ final class ServerCheckBuilder {
             valid.add(receive);
         } catch (PatternSyntaxException e) {
             int at = section.get("receive").map(Setting::line).orElse(line.line());
-            findings.error(
-                    line.question().isPresent() ? line.line() : at,
-                    "receive: invalid regular expression \"%s\": %s",
-                    receive,
-                    e.getDescription());
+            findings.at(line.question().isPresent() ? line.line() : at)
+                    .error(
+                            "receive: invalid regular expression \"%s\": %s",
+                            receive, e.getDescription());
         }
     }
 
@@ -252,9 +252,8 @@ final class ServerCheckBuilder {
     private ServerCheck page(
             ServerLine line, Endpoint at, Scheme scheme, String request, Optional<String> receive) {
         if (scheme == Scheme.PROXY && !request.contains("://")) {
-            findings.error(
-                    line.line(),
-                    "a proxy health check needs a full URL; set request = \"http://...\"");
+            findings.at(line.line())
+                    .error("a proxy health check needs a full URL; set request = \"http://...\"");
         }
         int usual = scheme == Scheme.HTTPS ? 443 : 80;
         String name = (at.port() == usual ? at.withPort(0) : at).toString();

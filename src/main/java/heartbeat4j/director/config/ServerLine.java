@@ -1,5 +1,6 @@
 package heartbeat4j.director.config;
 
+import heartbeat4j.diagnostics.Problems;
 import heartbeat4j.director.config.DirectorDirective.Place;
 import heartbeat4j.director.model.Endpoint;
 import heartbeat4j.director.model.ForwardingMethod;
@@ -56,13 +57,15 @@ record ServerLine(
     }
 
     static Optional<ServerLine> parse(
-            Setting setting, Section section, Findings findings, HostResolver host) {
+            Setting setting, Section section, Problems findings, HostResolver host) {
         int line = setting.line();
         Matcher address = ADDRESS.matcher(setting.text());
         if (!address.matches() || (address.group(1).startsWith("[") && !section.v6)) {
             String form = section.v6 ? "[ADDRESS]:PORT" : "ADDRESS:PORT";
-            findings.error(
-                    line, "expected %s and gate, masq or ipip, found \"%s\"", form, setting.text());
+            findings.at(line)
+                    .error(
+                            "expected %s and gate, masq or ipip, found \"%s\"",
+                            form, setting.text());
             return Optional.empty();
         }
         Optional<String> last = Optional.ofNullable(address.group(2));
@@ -72,16 +75,15 @@ record ServerLine(
                                 Endpoint.literal(address.group(1), section.v6)
                                         .map(begin -> EndpointResolver.isRange(begin, end)))
                 .equals(Optional.of(false))) {
-            findings.error(line, EndpointResolver.DOWNWARD);
+            findings.at(line).error(EndpointResolver.DOWNWARD);
             return Optional.empty();
         }
         String forward = address.group(4);
         if (!ForwardingMethod.words().contains(forward)) {
-            findings.error(
-                    line,
-                    "expected gate, masq or ipip, found \"%s\"%s",
-                    forward,
-                    host.didYouMean(forward, ForwardingMethod.words()));
+            findings.at(line)
+                    .error(
+                            "expected gate, masq or ipip, found \"%s\"%s",
+                            forward, host.didYouMean(forward, ForwardingMethod.words()));
             return Optional.empty();
         }
         Parts parts = new Parts(line, section, findings, host);
@@ -105,7 +107,7 @@ record ServerLine(
     /** The fields after the forwarding method; filled from left to right. */
     private static final class Parts {
         private final int line;
-        private final Findings findings;
+        private final Problems findings;
         private final HostResolver host;
         private final DirectiveValues values;
         private final Section own;
@@ -115,7 +117,7 @@ record ServerLine(
         private OptionalInt most = OptionalInt.empty();
         private Optional<Question> question = Optional.empty();
 
-        Parts(int line, Section section, Findings findings, HostResolver host) {
+        Parts(int line, Section section, Problems findings, HostResolver host) {
             this.line = line;
             this.findings = findings;
             this.host = host;
@@ -139,7 +141,7 @@ record ServerLine(
                 good = expected(text.substring(end).strip());
             }
             if (good && weight.isEmpty() && !own.words().isEmpty()) {
-                findings.error(line, "per-server options must be followed by a weight");
+                findings.at(line).error("per-server options must be followed by a weight");
                 return false;
             }
             return good;
@@ -166,11 +168,11 @@ record ServerLine(
                 return value.isPresent();
             }
             if (weight.isEmpty() && rest.matches("(?s).*\\s\\d+.*")) {
-                findings.warn(
-                        line,
-                        "ignoring \"%s\"%s",
-                        word,
-                        host.didYouMean(parts[0], DirectorDirective.names(Place.SERVER)));
+                findings.at(line)
+                        .warn(
+                                "ignoring \"%s\"%s",
+                                word,
+                                host.didYouMean(parts[0], DirectorDirective.names(Place.SERVER)));
                 return true;
             }
             return expected(word);
@@ -178,11 +180,10 @@ record ServerLine(
 
         private boolean weight(int number) {
             if (number > RealServer.WEIGHT_MAX) {
-                findings.error(
-                        line,
-                        "expected a weight up to %d, found %d",
-                        RealServer.WEIGHT_MAX,
-                        number);
+                findings.at(line)
+                        .error(
+                                "expected a weight up to %d, found %d",
+                                RealServer.WEIGHT_MAX, number);
                 return false;
             }
             weight = OptionalInt.of(number);
@@ -190,11 +191,11 @@ record ServerLine(
         }
 
         private boolean expected(String found) {
-            findings.error(
-                    line,
-                    "expected a weight, \"REQUEST\", \"RECEIVE\", l:NUMBER or u:NUMBER, found"
-                            + " \"%s\"",
-                    found);
+            findings.at(line)
+                    .error(
+                            "expected a weight, \"REQUEST\", \"RECEIVE\", l:NUMBER or u:NUMBER,"
+                                    + " found \"%s\"",
+                            found);
             return false;
         }
     }

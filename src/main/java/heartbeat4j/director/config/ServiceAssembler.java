@@ -1,5 +1,6 @@
 package heartbeat4j.director.config;
 
+import heartbeat4j.diagnostics.Problems;
 import heartbeat4j.director.model.AlertSettings;
 import heartbeat4j.director.model.AlertSettings.State;
 import heartbeat4j.director.model.DataPlaneKind;
@@ -35,7 +36,7 @@ final class ServiceAssembler {
 
     private final SectionParser sections;
     private final Section globals;
-    private final Findings findings;
+    private final Problems findings;
     private final CachingHostResolver host;
     private final EndpointResolver hosts;
     private final UnsupportedFeatures ability;
@@ -57,7 +58,7 @@ final class ServiceAssembler {
     ServiceAssembler(
             SectionParser sections,
             Map<Integer, VirtualService> known,
-            Findings findings,
+            Problems findings,
             CachingHostResolver host) {
         this.sections = sections;
         this.globals = sections.globals;
@@ -112,7 +113,7 @@ final class ServiceAssembler {
         if (section.mark()) {
             long number = title.length() > 10 ? Long.MAX_VALUE : Long.parseLong(title);
             if (number == 0 || number > ServiceAddress.Mark.NUMBER_MAX) {
-                findings.error(line, "a firewall mark must be a number from 1 to 4294967295");
+                findings.at(line).error("a firewall mark must be a number from 1 to 4294967295");
                 return Optional.empty();
             }
             return Optional.of(new ServiceAddress.Mark(number, section.v6));
@@ -123,9 +124,10 @@ final class ServiceAssembler {
         Optional<InetAddress> address = hosts.address(line, title.substring(0, colon), section.v6);
         OptionalInt number = hosts.port(line, port, protocol);
         if (number.equals(OptionalInt.of(0))) {
-            findings.error(
-                    line,
-                    "port 0 is invalid; use a firewall mark to cover all ports of an address");
+            findings.at(line)
+                    .error(
+                            "port 0 is invalid; use a firewall mark to cover all ports of an"
+                                    + " address");
             return Optional.empty();
         }
         return number.isEmpty()
@@ -176,7 +178,7 @@ final class ServiceAssembler {
     private boolean isNew(int line, ServiceAddress virtual) {
         Integer before = seen.putIfAbsent(virtual, line);
         if (before != null) {
-            findings.error(line, "service %s is already defined on line %d", virtual, before);
+            findings.at(line).error("service %s is already defined on line %d", virtual, before);
         }
         return before == null;
     }
@@ -186,10 +188,11 @@ final class ServiceAssembler {
                 .forEach(
                         (word, setting) -> {
                             if (DirectorDirective.isOurs(word)) {
-                                findings.note(
-                                        setting.line(),
-                                        "%s is a heartbeat4j extension; ldirectord rejects it",
-                                        word);
+                                findings.at(setting.line())
+                                        .note(
+                                                "%s is a heartbeat4j extension; ldirectord"
+                                                        + " rejects it",
+                                                word);
                             }
                         });
     }
@@ -198,12 +201,10 @@ final class ServiceAssembler {
     private int possible(Section section, String word, int otherwise, int most) {
         int wanted = number(section, word, otherwise);
         if (wanted > most) {
-            findings.warn(
-                    section.get(word).orElseThrow().line(),
-                    "%s %d is unreachable with the total server weight; using %d",
-                    word,
-                    wanted,
-                    most);
+            findings.at(section.get(word).orElseThrow().line())
+                    .warn(
+                            "%s %d is unreachable with the total server weight; using %d",
+                            word, wanted, most);
         }
         return Math.min(wanted, most);
     }
@@ -211,7 +212,7 @@ final class ServiceAssembler {
     private OptionalInt persistent(Section section) {
         Optional<Setting> seconds = section.get("persistent");
         if (seconds.filter(s -> s.number() == 0).isPresent()) {
-            findings.warn(seconds.get().line(), "persistent = 0 disables persistence");
+            findings.at(seconds.get().line()).warn("persistent = 0 disables persistence");
         }
         return seconds.filter(s -> s.number() > 0).stream().mapToInt(Setting::number).findFirst();
     }
@@ -241,21 +242,19 @@ final class ServiceAssembler {
                 ability.server(line.line(), server);
                 Integer before = lines.putIfAbsent(server.endpoint(), line.line());
                 if (before != null) {
-                    findings.warn(
-                            line.line(),
-                            "real server %s is also defined on line %d; it is added once, with"
-                                    + " this line's weight",
-                            server.endpoint(),
-                            before);
+                    findings.at(line.line())
+                            .warn(
+                                    "real server %s is also defined on line %d; it is added once,"
+                                            + " with this line's weight",
+                                    server.endpoint(), before);
                 }
             }
         }
         if (section.servers.isEmpty() && !section.wrongServers) {
-            findings.warn(
-                    section.line,
-                    "%s has no real server; add a real%s = line below it",
-                    virtual,
-                    section.v6 ? "6" : "");
+            findings.at(section.line)
+                    .warn(
+                            "%s has no real server; add a real%s = line below it",
+                            virtual, section.v6 ? "6" : "");
         }
         return all;
     }
@@ -270,11 +269,11 @@ final class ServiceAssembler {
                 .words()
                 .forEach(
                         (word, value) ->
-                                findings.note(
-                                        line.line(),
-                                        "%s:%s is a heartbeat4j extension; ldirectord ignores it",
-                                        word,
-                                        value.text()));
+                                findings.at(line.line())
+                                        .note(
+                                                "%s:%s is a heartbeat4j extension; ldirectord"
+                                                        + " ignores it",
+                                                word, value.text()));
         Optional<InetAddress> first = hosts.address(line.line(), line.host(), section.v6);
         Optional<InetAddress> last =
                 line.last().isEmpty()
@@ -286,21 +285,20 @@ final class ServiceAssembler {
             return;
         }
         if (line.last().isPresent() && section.v6) {
-            findings.error(line.line(), "address ranges are supported only for IPv4");
+            findings.at(line.line()).error("address ranges are supported only for IPv4");
             return;
         }
         int used = own.getAsInt() == 0 ? port : own.getAsInt();
         if (used != port && port > 0 && line.forward() != ForwardingMethod.MASQ) {
-            findings.warn(
-                    line.line(),
-                    "%s cannot change the destination port; using the service's port %d",
-                    line.forward().word(),
-                    port);
+            findings.at(line.line())
+                    .warn(
+                            "%s cannot change the destination port; using the service's port %d",
+                            line.forward().word(), port);
             used = port;
         }
         InetAddress address = first.get();
         if (!EndpointResolver.isRange(address, last.get())) {
-            findings.error(line.line(), EndpointResolver.DOWNWARD);
+            findings.at(line.line()).error(EndpointResolver.DOWNWARD);
             return;
         }
         while (++servers <= SERVERS_MAX) {
@@ -310,7 +308,7 @@ final class ServiceAssembler {
             }
             address = EndpointResolver.next(address);
         }
-        findings.error(line.line(), "more than %d real servers in this file", SERVERS_MAX);
+        findings.at(line.line()).error("more than %d real servers in this file", SERVERS_MAX);
     }
 
     private RealServer server(

@@ -1,8 +1,9 @@
 package heartbeat4j.director.config;
 
+import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.diagnostics.Problems;
 import heartbeat4j.director.model.AlertSettings;
 import heartbeat4j.director.model.DataPlaneKind;
-import heartbeat4j.director.model.Finding;
 import heartbeat4j.director.model.RealServer;
 import heartbeat4j.director.model.ServerCheck;
 import heartbeat4j.director.model.SqlDriver;
@@ -22,7 +23,7 @@ final class UnsupportedFeatures {
                     "logfile", "logfile has no effect: events go to the log set in ha.cf",
                     "supervised", "supervised has no effect: heartbeat runs the load balancer");
 
-    private final Findings findings = new Findings();
+    private final Problems findings = DirectorFileParser.newProblems();
     private final HostResolver host;
 
     UnsupportedFeatures(HostResolver host) {
@@ -42,30 +43,30 @@ final class UnsupportedFeatures {
     }
 
     /** Checks the global directives and returns all problems of the file, in line order. */
-    List<Finding> of(Section globals) {
+    List<Problem> of(Section globals) {
         globals.get("execute")
                 .ifPresent(
                         file ->
-                                findings.warn(
-                                        file.line(),
-                                        "execute: %s is not run; add it to haresources as a"
-                                                + " separate resource",
-                                        file.text()));
+                                findings.at(file.line())
+                                        .warn(
+                                                "execute: %s is not run; add it to haresources as a"
+                                                        + " separate resource",
+                                                file.text()));
         for (var word : NOT_NEEDED.entrySet()) {
             globals.get(word.getKey())
-                    .ifPresent(it -> findings.note(it.line(), "%s", word.getValue()));
+                    .ifPresent(it -> findings.at(it.line()).note("%s", word.getValue()));
         }
         globals.get("readdquiescent")
                 .filter(it -> !it.yes())
                 .ifPresent(
                         it ->
-                                findings.note(
-                                        it.line(),
-                                        "readdquiescent = no has no effect: a new"
-                                                + " server has weight 0 until its first"
-                                                + " successful health check"));
+                                findings.at(it.line())
+                                        .note(
+                                                "readdquiescent = no has no effect: a new"
+                                                        + " server has weight 0 until its first"
+                                                        + " successful health check"));
         globals.get("callback").ifPresent(it -> command(it.line(), "callback", it.text()));
-        return findings.sorted();
+        return findings.kept();
     }
 
     /**
@@ -77,13 +78,13 @@ final class UnsupportedFeatures {
         if (!service.alerts().to().isEmpty()
                 && service.alerts().smtp().isEmpty()
                 && !host.has(AlertSettings.SENDMAIL.toString())) {
-            findings.warn(
-                    line,
-                    "emailalert: %s not found; install a mail server, or set smtp = HOST",
-                    AlertSettings.SENDMAIL);
+            findings.at(line)
+                    .warn(
+                            "emailalert: %s not found; install a mail server, or set smtp = HOST",
+                            AlertSettings.SENDMAIL);
         }
         if (service.monitorFile().isPresent()) {
-            findings.warn(line, "monitorfile is not written; see ha director");
+            findings.at(line).warn("monitorfile is not written; see ha director");
         }
         service.fallbackCommand().ifPresent(it -> command(line, "fallbackcommand", it));
         service.quorumCommands().up().ifPresent(it -> command(line, "quorum_up", it));
@@ -96,7 +97,7 @@ final class UnsupportedFeatures {
     private void command(int line, String word, String command) {
         String program = command.split("\\s+")[0];
         if (program.startsWith("/") && !host.has(program)) {
-            findings.warn(line, "%s: %s not found", word, program);
+            findings.at(line).warn("%s: %s not found", word, program);
         }
     }
 
@@ -115,8 +116,10 @@ final class UnsupportedFeatures {
         } else if (look instanceof ServerCheck.Program program) {
             command(line, "checkcommand", program.command());
             if (program.perl() && !host.has(ServerCheck.Program.PERL)) {
-                findings.error(
-                        line, "external-perl needs %s: apt install perl", ServerCheck.Program.PERL);
+                findings.at(line)
+                        .error(
+                                "external-perl needs %s: apt install perl",
+                                ServerCheck.Program.PERL);
             }
         } else if (look instanceof ServerCheck.Page page) {
             authorities(line, page.trust());
@@ -126,18 +129,18 @@ final class UnsupportedFeatures {
                     .filter(driver -> !host.has(driver.file()))
                     .ifPresent(
                             driver ->
-                                    findings.error(
-                                            line,
-                                            "service = %s needs %s: %s",
-                                            talk.kind().word(),
-                                            driver.file(),
-                                            driver.remedy()));
+                                    findings.at(line)
+                                            .error(
+                                                    "service = %s needs %s: %s",
+                                                    talk.kind().word(),
+                                                    driver.file(),
+                                                    driver.remedy()));
         }
     }
 
     private void authorities(int line, TlsTrust trust) {
         trust.authorities()
                 .filter(file -> !host.has(file))
-                .ifPresent(file -> findings.error(line, "cafile: %s not found", file));
+                .ifPresent(file -> findings.at(line).error("cafile: %s not found", file));
     }
 }

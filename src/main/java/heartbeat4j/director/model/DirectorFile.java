@@ -1,5 +1,8 @@
 package heartbeat4j.director.model;
 
+import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.diagnostics.Severity;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +29,7 @@ public record DirectorFile(
         DataPlaneKind dataPlane,
         SyncSettings sync,
         List<VirtualService> services,
-        List<Finding> limits) {
+        List<Problem> limits) {
     public DirectorFile {
         limits = List.copyOf(limits);
         services = List.copyOf(services);
@@ -63,17 +66,17 @@ public record DirectorFile(
 
     /** Whether the built-in load balancer can run this file on this host. */
     public boolean possible() {
-        return limits.stream().noneMatch(limit -> limit.weight() == Finding.Weight.ERROR);
+        return limits.stream().noneMatch(limit -> limit.severity() == Severity.ERROR);
     }
 
     /** The result of parsing a file. */
     public sealed interface Read {
-        List<Finding> findings();
+        List<Problem> findings();
 
-        /** The file is valid; the findings are warnings and notes. */
-        record Accepted(DirectorFile file, List<Finding> findings) implements Read {}
+        /** The file is valid; the problems are warnings and notes. */
+        record Accepted(DirectorFile file, List<Problem> findings) implements Read {}
 
-        /** The file is invalid; at least one finding is an error. */
-        record Refused(List<Finding> findings) implements Read {}
+        /** The file is invalid; at least one problem is an error. */
+        record Refused(List<Problem> findings) implements Read {}
     }
 }

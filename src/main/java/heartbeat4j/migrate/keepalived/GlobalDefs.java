@@ -1,6 +1,6 @@
 package heartbeat4j.migrate.keepalived;
 
-import heartbeat4j.migrate.syntax.SourcePosition;
+import heartbeat4j.diagnostics.SourcePosition;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package heartbeat4j.migrate.keepalived;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.diagnostics.Problems;
 import heartbeat4j.migrate.syntax.KnownKeywords;
 import heartbeat4j.migrate.syntax.Remarks;
 import heartbeat4j.migrate.syntax.Statement;
 import heartbeat4j.migrate.syntax.StatementValues;
-import heartbeat4j.migrate.syntax.SyntaxProblems;
 import heartbeat4j.migrate.syntax.Word;
 
 import java.util.List;
@@ -15,11 +15,11 @@ import java.util.Optional;
 /** Reads the keepalived.conf of one host. */
 public final class KeepalivedConfigReader {
     private final KeepalivedConfig host;
-    private final SyntaxProblems mistakes;
+    private final Problems mistakes;
     private final Remarks notes;
     private final StatementValues values;
 
-    private KeepalivedConfigReader(KeepalivedConfig host, SyntaxProblems mistakes, Remarks notes) {
+    private KeepalivedConfigReader(KeepalivedConfig host, Problems mistakes, Remarks notes) {
         this.host = host;
         this.mistakes = mistakes;
         this.notes = notes;
@@ -27,7 +27,7 @@ public final class KeepalivedConfigReader {
     }
 
     public static KeepalivedConfig read(
-            String node, String file, List<Statement> all, SyntaxProblems mistakes, Remarks notes) {
+            String node, String file, List<Statement> all, Problems mistakes, Remarks notes) {
         KeepalivedConfig host = new KeepalivedConfig(node, file, all);
         KeepalivedConfigReader reader = new KeepalivedConfigReader(host, mistakes, notes);
         // global_defs supplies the instances' defaults, wherever it is in the file.
@@ -109,10 +109,10 @@ public final class KeepalivedConfigReader {
     private Optional<Word> name(Statement block) {
         Optional<Word> name = values.first(block, "a name");
         if (name.isPresent() && !block.hasBlock()) {
-            mistakes.at(
-                    block.place(),
-                    "expected \"{\" after %s, found the end of the line",
-                    ConfigText.quoted(block.title()));
+            mistakes.at(block.place())
+                    .error(
+                            "expected \"{\" after %s, found the end of the line",
+                            ConfigText.quoted(block.title()));
             return Optional.empty();
         }
         return name;
@@ -137,11 +137,10 @@ public final class KeepalivedConfigReader {
         }
         String text = name.get().text();
         if (into.stream().anyMatch(other -> other.name.equals(text))) {
-            mistakes.at(
-                    name.get().place(),
-                    "expected a new name for this %s, found %s a second time",
-                    block.keyword(),
-                    ConfigText.quoted(text));
+            mistakes.at(name.get().place())
+                    .error(
+                            "expected a new name for this %s, found %s a second time",
+                            block.keyword(), ConfigText.quoted(text));
             return;
         }
         VrrpInstance instance = new VrrpInstance(block.place(), text, host.globals);

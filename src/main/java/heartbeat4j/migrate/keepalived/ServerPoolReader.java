@@ -1,12 +1,12 @@
 package heartbeat4j.migrate.keepalived;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.diagnostics.Problems;
 import heartbeat4j.migrate.keepalived.ServerPool.Setting;
 import heartbeat4j.migrate.syntax.IpAddress;
 import heartbeat4j.migrate.syntax.Remarks;
 import heartbeat4j.migrate.syntax.Statement;
 import heartbeat4j.migrate.syntax.StatementValues;
-import heartbeat4j.migrate.syntax.SyntaxProblems;
 import heartbeat4j.migrate.syntax.Word;
 
 import java.util.List;
@@ -28,10 +28,10 @@ public final class ServerPoolReader {
     private final ServerPool pool;
     private final Statement block;
     private final StatementValues values;
-    private final SyntaxProblems mistakes;
+    private final Problems mistakes;
     private final Remarks notes;
 
-    public ServerPoolReader(Statement block, SyntaxProblems mistakes, Remarks notes) {
+    public ServerPoolReader(Statement block, Problems mistakes, Remarks notes) {
         this.pool = new ServerPool(block.place());
         this.block = block;
         this.values = new StatementValues(mistakes);
@@ -148,10 +148,10 @@ public final class ServerPoolReader {
         Optional<Word> word = values.first(line, "NAT, DR or TUN");
         Optional<String> forward = word.map(w -> FORWARDS.get(w.text()));
         if (word.isPresent() && forward.isEmpty()) {
-            mistakes.at(
-                    word.get().place(),
-                    "expected NAT, DR or TUN, found %s",
-                    ConfigText.quoted(word.get().text()));
+            mistakes.at(word.get().place())
+                    .error(
+                            "expected NAT, DR or TUN, found %s",
+                            ConfigText.quoted(word.get().text()));
         }
         if (line.size() > 1 && !line.title().endsWith("TUN type ipip")) {
             notes.leftOut(line, "%s: only ipip tunnels are supported", line.title());

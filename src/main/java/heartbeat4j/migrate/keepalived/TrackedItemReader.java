@@ -1,11 +1,11 @@
 package heartbeat4j.migrate.keepalived;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.diagnostics.Problems;
+import heartbeat4j.diagnostics.SourcePosition;
 import heartbeat4j.migrate.syntax.Remarks;
-import heartbeat4j.migrate.syntax.SourcePosition;
 import heartbeat4j.migrate.syntax.Statement;
 import heartbeat4j.migrate.syntax.StatementValues;
-import heartbeat4j.migrate.syntax.SyntaxProblems;
 import heartbeat4j.migrate.syntax.Word;
 
 import java.util.Optional;
@@ -17,7 +17,7 @@ final class TrackedItemReader {
     private static final double TIME_MAX = 1_000_000;
 
     private final StatementValues values;
-    private final SyntaxProblems mistakes;
+    private final Problems mistakes;
     private final Remarks notes;
 
     private Optional<String> target = Optional.empty();
@@ -30,7 +30,7 @@ final class TrackedItemReader {
     private boolean reverse;
 
     TrackedItemReader(
-            GlobalDefs globals, StatementValues values, SyntaxProblems mistakes, Remarks notes) {
+            GlobalDefs globals, StatementValues values, Problems mistakes, Remarks notes) {
         this.values = values;
         this.mistakes = mistakes;
         this.notes = notes;
@@ -102,8 +102,8 @@ final class TrackedItemReader {
 
     private long interval(Statement line, long millis) {
         if (millis < 100) {
-            mistakes.at(
-                    line.place(), "expected an interval of 0.1 or more, found %s", line.title());
+            mistakes.at(line.place())
+                    .error("expected an interval of 0.1 or more, found %s", line.title());
         }
         return millis;
     }

@@ -1,11 +1,11 @@
 package heartbeat4j.migrate.keepalived;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.diagnostics.Problems;
+import heartbeat4j.diagnostics.SourcePosition;
 import heartbeat4j.migrate.syntax.IpAddress;
 import heartbeat4j.migrate.syntax.Remarks;
-import heartbeat4j.migrate.syntax.SourcePosition;
 import heartbeat4j.migrate.syntax.Statement;
-import heartbeat4j.migrate.syntax.SyntaxProblems;
 import heartbeat4j.migrate.syntax.Word;
 
 import java.util.Iterator;
@@ -41,17 +41,17 @@ public record VirtualAddress(
      * @param usual the interface of the instance
      */
     static Optional<VirtualAddress> read(
-            Statement line, String usual, SyntaxProblems mistakes, Remarks notes) {
+            Statement line, String usual, Problems mistakes, Remarks notes) {
         Word first = line.used().getFirst();
         String[] parts = first.text().split("/", 2);
         Optional<IpAddress> address = IpAddress.parse(parts[0]);
         int most = address.isPresent() && address.get().v4() ? 32 : 128;
         int prefix = parts.length == 1 ? most : prefix(parts[1], most);
         if (address.isEmpty() || prefix < 0) {
-            mistakes.at(
-                    first.place(),
-                    "expected an address such as 192.0.2.10/24, found %s",
-                    ConfigText.quoted(first.text()));
+            mistakes.at(first.place())
+                    .error(
+                            "expected an address such as 192.0.2.10/24, found %s",
+                            ConfigText.quoted(first.text()));
             return Optional.empty();
         }
         Optional<String> device = Optional.empty();
@@ -63,10 +63,10 @@ public record VirtualAddress(
             String name = option.text();
             boolean alone = ALONE.contains(name) || name.equals("use_vmac");
             if (!alone && !rest.hasNext()) {
-                mistakes.at(
-                        option.place(),
-                        "expected dev, label, brd or scope with a value, found %s",
-                        ConfigText.quoted(name));
+                mistakes.at(option.place())
+                        .error(
+                                "expected dev, label, brd or scope with a value, found %s",
+                                ConfigText.quoted(name));
                 break;
             }
             switch (name) {
@@ -97,17 +97,14 @@ public record VirtualAddress(
     }
 
     private static void other(
-            Word option,
-            boolean alone,
-            Iterator<Word> rest,
-            SyntaxProblems mistakes,
-            Remarks notes) {
+            Word option, boolean alone, Iterator<Word> rest, Problems mistakes, Remarks notes) {
         if (!alone && !WITH_VALUE.contains(option.text())) {
-            mistakes.at(
-                    option.place(),
-                    "expected dev, label, brd or scope, found %s%s",
-                    ConfigText.quoted(option.text()),
-                    ConfigText.didYouMean(option.text(), List.of("dev", "label", "brd", "scope")));
+            mistakes.at(option.place())
+                    .error(
+                            "expected dev, label, brd or scope, found %s%s",
+                            ConfigText.quoted(option.text()),
+                            ConfigText.didYouMean(
+                                    option.text(), List.of("dev", "label", "brd", "scope")));
             rest.forEachRemaining(_ -> {});
             return;
         }

@@ -1,12 +1,12 @@
 package heartbeat4j.migrate.keepalived;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.diagnostics.Problems;
+import heartbeat4j.diagnostics.SourcePosition;
 import heartbeat4j.migrate.syntax.IpAddress;
 import heartbeat4j.migrate.syntax.Remarks;
-import heartbeat4j.migrate.syntax.SourcePosition;
 import heartbeat4j.migrate.syntax.Statement;
 import heartbeat4j.migrate.syntax.StatementValues;
-import heartbeat4j.migrate.syntax.SyntaxProblems;
 import heartbeat4j.migrate.syntax.Word;
 
 import java.util.ArrayList;
@@ -26,18 +26,18 @@ public record VirtualServer(SourcePosition place, String title, String forScript
 
     /** Returns the address of a virtual_server block, or the addresses of its group. */
     public static List<VirtualServer> of(
-            Statement block, KeepalivedConfig host, SyntaxProblems mistakes, Remarks notes) {
+            Statement block, KeepalivedConfig host, Problems mistakes, Remarks notes) {
         if (!block.value(0).map(Word::text).equals(Optional.of("group"))) {
             return read(block.values(), block, mistakes, notes).toList();
         }
         String name = block.value(1).map(Word::text).orElse("");
         Optional<Statement> group = Optional.ofNullable(host.serverGroups.get(name));
         if (group.isEmpty()) {
-            mistakes.at(
-                    block.place(),
-                    "expected the name of a virtual_server_group, found %s%s",
-                    ConfigText.quoted(name),
-                    ConfigText.didYouMean(name, host.serverGroups.keySet()));
+            mistakes.at(block.place())
+                    .error(
+                            "expected the name of a virtual_server_group, found %s%s",
+                            ConfigText.quoted(name),
+                            ConfigText.didYouMean(name, host.serverGroups.keySet()));
         }
         return group.map(Statement::inside).orElse(List.of()).stream()
                 .flatMap(line -> read(line.used(), line, mistakes, notes))
@@ -45,13 +45,14 @@ public record VirtualServer(SourcePosition place, String title, String forScript
     }
 
     private static Stream<VirtualServer> read(
-            List<Word> words, Statement line, SyntaxProblems mistakes, Remarks notes) {
+            List<Word> words, Statement line, Problems mistakes, Remarks notes) {
         if (words.size() > 1 && words.getFirst().text().equals("fwmark")) {
             String mark = words.get(1).text();
             return Stream.of(new VirtualServer(line.place(), mark, mark + ":0", true));
         }
         if (words.isEmpty()) {
-            mistakes.at(line.place(), "expected an address after %s, found nothing", line.title());
+            mistakes.at(line.place())
+                    .error("expected an address after %s, found nothing", line.title());
             return Stream.empty();
         }
         String port = words.size() > 1 ? words.get(1).text() : "0";

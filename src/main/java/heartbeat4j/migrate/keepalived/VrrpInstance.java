@@ -1,7 +1,7 @@
 package heartbeat4j.migrate.keepalived;
 
+import heartbeat4j.diagnostics.SourcePosition;
 import heartbeat4j.migrate.syntax.IpAddress;
-import heartbeat4j.migrate.syntax.SourcePosition;
 import heartbeat4j.migrate.syntax.Statement;
 import heartbeat4j.migrate.syntax.Word;
 

@@ -1,10 +1,10 @@
 package heartbeat4j.migrate.keepalived;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.diagnostics.Problems;
 import heartbeat4j.migrate.syntax.Remarks;
 import heartbeat4j.migrate.syntax.Statement;
 import heartbeat4j.migrate.syntax.StatementValues;
-import heartbeat4j.migrate.syntax.SyntaxProblems;
 import heartbeat4j.migrate.syntax.Word;
 
 import java.util.Iterator;
@@ -18,7 +18,7 @@ final class VrrpInstanceReader {
     private final VrrpInstance instance;
     private final GlobalDefs globals;
     private final StatementValues values;
-    private final SyntaxProblems mistakes;
+    private final Problems mistakes;
     private final Remarks notes;
 
     /** Whether the block has a unicast_peer list anywhere. */
@@ -28,7 +28,7 @@ final class VrrpInstanceReader {
             VrrpInstance instance,
             GlobalDefs globals,
             StatementValues values,
-            SyntaxProblems mistakes,
+            Problems mistakes,
             Remarks notes) {
         this.instance = instance;
         this.globals = globals;
@@ -184,15 +184,15 @@ final class VrrpInstanceReader {
         if (option.isPresent() && option.get().text().equals("weight")) {
             Optional<Word> number = line.value(1);
             if (number.isEmpty()) {
-                mistakes.at(
-                        option.get().place(), "expected a number after \"weight\", found nothing");
+                mistakes.at(option.get().place())
+                        .error("expected a number after \"weight\", found nothing");
             }
             weight = number.flatMap(word -> values.number(word, -WEIGHT_MAX, WEIGHT_MAX));
         } else if (option.isPresent()) {
-            mistakes.at(
-                    option.get().place(),
-                    "expected \"weight\" or the end of the line, found %s",
-                    ConfigText.quoted(option.get().text()));
+            mistakes.at(option.get().place())
+                    .error(
+                            "expected \"weight\" or the end of the line, found %s",
+                            ConfigText.quoted(option.get().text()));
         }
         boolean reverse = line.value(2).map(Word::text).filter("reverse"::equals).isPresent();
         Word name = line.used().getFirst();

@@ -1,6 +1,8 @@
 package heartbeat4j.migrate.syntax;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.diagnostics.Problems;
+import heartbeat4j.diagnostics.SourcePosition;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,15 +14,15 @@ public final class BlockReader {
     private static final int DEPTH_MAX = 20;
 
     private final List<Token> tokens;
-    private final SyntaxProblems mistakes;
+    private final Problems mistakes;
     private int next;
 
-    private BlockReader(List<Token> tokens, SyntaxProblems mistakes) {
+    private BlockReader(List<Token> tokens, Problems mistakes) {
         this.tokens = tokens;
         this.mistakes = mistakes;
     }
 
-    public static List<Statement> read(List<SourceLine> lines, SyntaxProblems mistakes) {
+    public static List<Statement> read(List<SourceLine> lines, Problems mistakes) {
         List<Token> tokens = new ArrayList<>();
         lines.forEach(line -> new Lexer(line, mistakes).addTo(tokens));
         return new BlockReader(tokens, mistakes).all();
@@ -31,9 +33,8 @@ public final class BlockReader {
         while (next < tokens.size()) {
             statements.addAll(statements(0));
             if (next < tokens.size()) {
-                mistakes.at(
-                        tokens.get(next).place(),
-                        "expected a keyword, found \"}\" although no block is open");
+                mistakes.at(tokens.get(next).place())
+                        .error("expected a keyword, found \"}\" although no block is open");
                 next++;
             }
         }
@@ -47,7 +48,7 @@ public final class BlockReader {
             switch (tokens.get(next)) {
                 case Token.Text _ -> statements.add(statement(depth));
                 case Token.Open(SourcePosition place) -> {
-                    mistakes.at(place, "expected a keyword before \"{\"");
+                    mistakes.at(place).error("expected a keyword before \"{\"");
                     block("{", place, depth);
                 }
                 case Token.End _, Token.Close _ -> next++;
@@ -78,7 +79,7 @@ public final class BlockReader {
     private List<Statement> block(String title, SourcePosition place, int depth) {
         next++;
         if (depth == DEPTH_MAX) {
-            mistakes.at(place, "blocks are nested more than %d levels deep", DEPTH_MAX);
+            mistakes.at(place).error("blocks are nested more than %d levels deep", DEPTH_MAX);
             next = tokens.size();
             return List.of();
         }
@@ -86,10 +87,11 @@ public final class BlockReader {
         if (next < tokens.size()) {
             next++;
         } else {
-            mistakes.at(
-                    place,
-                    "expected \"}\" for the block %s that begins here, found the end of the file",
-                    ConfigText.quoted(title));
+            mistakes.at(place)
+                    .error(
+                            "expected \"}\" for the block %s that begins here, found the end of"
+                                    + " the file",
+                            ConfigText.quoted(title));
         }
         return statements;
     }

@@ -1,6 +1,7 @@
 package heartbeat4j.migrate.syntax;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.diagnostics.SourcePosition;
 
 import java.util.Comparator;
 import java.util.HashMap;

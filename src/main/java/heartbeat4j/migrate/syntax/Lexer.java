@@ -1,5 +1,8 @@
 package heartbeat4j.migrate.syntax;
 
+import heartbeat4j.diagnostics.Problems;
+import heartbeat4j.diagnostics.SourcePosition;
+
 import java.util.List;
 
 /** Splits a line into words and braces. */
@@ -20,10 +23,10 @@ final class Lexer {
 
     private final SourceLine line;
     private final String text;
-    private final SyntaxProblems mistakes;
+    private final Problems mistakes;
     private int at;
 
-    Lexer(SourceLine line, SyntaxProblems mistakes) {
+    Lexer(SourceLine line, Problems mistakes) {
         this.line = line;
         this.text = line.text();
         this.mistakes = mistakes;
@@ -35,11 +38,11 @@ final class Lexer {
             if (Character.isWhitespace(c)) {
                 at++;
             } else if (text.startsWith("{{", at) || text.startsWith("{%", at)) {
-                mistakes.at(
-                        line.place(at),
-                        "expected a value, found the template syntax \"%s\"; import the rendered"
-                                + " file",
-                        text.substring(at, at + 2));
+                mistakes.at(line.place(at))
+                        .error(
+                                "expected a value, found the template syntax \"%s\"; import the"
+                                        + " rendered file",
+                                text.substring(at, at + 2));
                 at = text.length();
             } else if (c == '{') {
                 tokens.add(new Token.Open(line.place(at++)));
@@ -83,9 +86,8 @@ final class Lexer {
     private void checkMark() {
         for (String mark : TYPOGRAPHIC) {
             if (text.startsWith(mark, at)) {
-                mistakes.at(
-                        line.place(at),
-                        "expected a plain quotation mark (\"), found a typographic one");
+                mistakes.at(line.place(at))
+                        .error("expected a plain quotation mark (\"), found a typographic one");
             }
         }
     }
@@ -103,10 +105,11 @@ final class Lexer {
             }
         }
         if (at == text.length()) {
-            mistakes.at(
-                    line.place(begin),
-                    "expected a closing %c for the quotation mark here, found the end of the line",
-                    quote);
+            mistakes.at(line.place(begin))
+                    .error(
+                            "expected a closing %c for the quotation mark here, found the end of"
+                                    + " the line",
+                            quote);
         } else {
             at++;
         }

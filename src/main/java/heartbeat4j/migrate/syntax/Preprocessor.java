@@ -1,6 +1,7 @@
 package heartbeat4j.migrate.syntax;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.diagnostics.Problems;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ public final class Preprocessor {
     private final String id;
     private final IncludeResolver sources;
     private final ImportCoverage coverage;
-    private final SyntaxProblems mistakes;
+    private final Problems mistakes;
     private final Remarks notes;
     private final Map<String, List<String>> definitions = new HashMap<>();
     private final Deque<SourceLine> waiting = new ArrayDeque<>();
@@ -50,7 +51,7 @@ public final class Preprocessor {
             String id,
             IncludeResolver sources,
             ImportCoverage coverage,
-            SyntaxProblems mistakes,
+            Problems mistakes,
             Remarks notes) {
         this.id = id;
         this.sources = sources;
@@ -68,10 +69,10 @@ public final class Preprocessor {
         while (!waiting.isEmpty()) {
             SourceLine line = waiting.removeFirst();
             if (++count > LINES_MAX) {
-                mistakes.at(
-                        line.place(0),
-                        "more than %d lines; does a file or a definition contain itself?",
-                        LINES_MAX);
+                mistakes.at(line.place(0))
+                        .error(
+                                "more than %d lines; does a file or a definition contain itself?",
+                                LINES_MAX);
                 return List.of();
             }
             work(line.changed() ? line : withoutComment(line));
@@ -172,7 +173,8 @@ public final class Preprocessor {
         }
         files += found.size();
         if (files > FILES_MAX) {
-            mistakes.at(line.place(0), "more than %d files; does one include itself?", FILES_MAX);
+            mistakes.at(line.place(0))
+                    .error("more than %d files; does one include itself?", FILES_MAX);
             return;
         }
         for (IncludeResolver.Source source : found.reversed()) {
@@ -198,10 +200,11 @@ public final class Preprocessor {
         String numbers = filled(line.file(), line.text().substring(0, end));
         Optional<Repetition> repetition = Repetition.parse(numbers + line.text().substring(end));
         if (repetition.isEmpty()) {
-            mistakes.at(
-                    line.place(0),
-                    "expected ~SEQ(NAME, FIRST, STEP, LAST) or ~LST(NAME, VALUE, ...), found %s",
-                    ConfigText.quoted(line.text().strip()));
+            mistakes.at(line.place(0))
+                    .error(
+                            "expected ~SEQ(NAME, FIRST, STEP, LAST) or ~LST(NAME, VALUE, ...),"
+                                    + " found %s",
+                            ConfigText.quoted(line.text().strip()));
             return;
         }
         List<SourceLine> all = new ArrayList<>();
@@ -238,7 +241,7 @@ public final class Preprocessor {
             }
             text = before + value.getFirst() + after;
         }
-        mistakes.at(line.place(0), "recursive definition");
+        mistakes.at(line.place(0)).error("recursive definition");
         return true;
     }
 

@@ -1,5 +1,7 @@
 package heartbeat4j.migrate.syntax;
 
+import heartbeat4j.diagnostics.SourcePosition;
+
 import java.util.Comparator;
 
 /** Reports an input line that behaves differently after the import, or was not imported. */

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.FormatMethod;
 import com.google.errorprone.annotations.FormatString;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.diagnostics.SourcePosition;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,5 +1,7 @@
 package heartbeat4j.migrate.syntax;
 
+import heartbeat4j.diagnostics.SourcePosition;
+
 /**
  * A line of input, before or after preprocessing.
  *

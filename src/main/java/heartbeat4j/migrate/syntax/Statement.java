@@ -2,6 +2,8 @@ package heartbeat4j.migrate.syntax;
 
 import static heartbeat4j.core.Invariants.check;
 
+import heartbeat4j.diagnostics.SourcePosition;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

@@ -1,14 +1,15 @@
 package heartbeat4j.migrate.syntax;
 
 import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.diagnostics.Problems;
 
 import java.util.Optional;
 
 /** Parses the values of statements, and reports invalid ones. */
 public final class StatementValues {
-    private final SyntaxProblems mistakes;
+    private final Problems mistakes;
 
-    public StatementValues(SyntaxProblems mistakes) {
+    public StatementValues(Problems mistakes) {
         this.mistakes = mistakes;
     }
 
@@ -16,11 +17,10 @@ public final class StatementValues {
     public Optional<Word> first(Statement statement, String expected) {
         Optional<Word> word = statement.value(0);
         if (word.isEmpty()) {
-            mistakes.at(
-                    statement.place(),
-                    "expected %s after %s, found nothing",
-                    expected,
-                    ConfigText.quoted(statement.keyword()));
+            mistakes.at(statement.place())
+                    .error(
+                            "expected %s after %s, found nothing",
+                            expected, ConfigText.quoted(statement.keyword()));
         }
         return word;
     }
@@ -36,12 +36,10 @@ public final class StatementValues {
                 return Optional.of(number);
             }
         }
-        mistakes.at(
-                word.place(),
-                "expected a number from %d to %d, found %s",
-                least,
-                most,
-                ConfigText.quoted(word.text()));
+        mistakes.at(word.place())
+                .error(
+                        "expected a number from %d to %d, found %s",
+                        least, most, ConfigText.quoted(word.text()));
         return Optional.empty();
     }
 
@@ -61,12 +59,10 @@ public final class StatementValues {
                 return Optional.of(Math.round(seconds * 1000));
             }
         }
-        mistakes.at(
-                word.place(),
-                "expected seconds from %s to %d, found %s",
-                least == 0 ? "0" : "" + least,
-                (long) most,
-                ConfigText.quoted(word.text()));
+        mistakes.at(word.place())
+                .error(
+                        "expected seconds from %s to %d, found %s",
+                        least == 0 ? "0" : "" + least, (long) most, ConfigText.quoted(word.text()));
         return Optional.empty();
     }
 
@@ -74,10 +70,8 @@ public final class StatementValues {
     public Optional<IpAddress> address(Word word) {
         Optional<IpAddress> address = IpAddress.parse(word.text());
         if (address.isEmpty()) {
-            mistakes.at(
-                    word.place(),
-                    "expected an IP address, found %s",
-                    ConfigText.quoted(word.text()));
+            mistakes.at(word.place())
+                    .error("expected an IP address, found %s", ConfigText.quoted(word.text()));
         }
         return address;
     }
@@ -108,10 +102,10 @@ public final class StatementValues {
         String text = word.map(Word::text).orElse("on");
         boolean yes = text.matches("on|true|yes");
         if (!yes && !text.matches("off|false|no")) {
-            mistakes.at(
-                    word.orElseThrow().place(),
-                    "expected on, off, true, false, yes or no, found %s",
-                    ConfigText.quoted(text));
+            mistakes.at(word.orElseThrow().place())
+                    .error(
+                            "expected on, off, true, false, yes or no, found %s",
+                            ConfigText.quoted(text));
         }
         return yes;
     }

@@ -1,5 +1,7 @@
 package heartbeat4j.migrate.syntax;
 
+import heartbeat4j.diagnostics.SourcePosition;
+
 /** A lexical token of keepalived.conf. */
 sealed interface Token {
     SourcePosition place();

@@ -1,5 +1,7 @@
 package heartbeat4j.migrate.syntax;
 
+import heartbeat4j.diagnostics.SourcePosition;
+
 /** One word of a configuration file, with a record of whether the import used it. */
 public final class Word {
     private final String text;

@@ -1,4 +1,4 @@
-package heartbeat4j.migrate.syntax;
+package heartbeat4j.diagnostics;
 
 import static heartbeat4j.core.Invariants.check;
 
