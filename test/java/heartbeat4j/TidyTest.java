@@ -144,9 +144,7 @@ class TidyTest {
                     Map.entry(
                             "control",
                             "java\\.(io|nio|net)\\..*|jdk\\.net\\..*|com\\.google\\.gson\\..*"),
-                    Map.entry(
-                            "log",
-                            "org\\.slf4j\\..*|java\\.(io|nio|net)\\..*"),
+                    Map.entry("log", "org\\.slf4j\\..*|java\\.(io|nio|net)\\..*"),
                     Map.entry(
                             "director",
                             "java\\.(io|nio|net|sql)\\..*|javax\\.(naming|net)\\..*"

@@ -156,8 +156,7 @@ class AddressConflictIT {
                     String log = log(rows.secondary);
                     assertTrue(log.contains(WAITED), rows.lab::diagnostics);
                     assertTrue(
-                            log.contains(" although 02:00:00:00:00:01")
-                                    && log.contains("primary"),
+                            log.contains(" although 02:00:00:00:00:01") && log.contains("primary"),
                             rows.lab::diagnostics);
                 });
     }
@@ -228,7 +227,8 @@ class AddressConflictIT {
 
             cluster.lab.await("p runs on secondary", () -> cluster.secondary.serves("p"));
             assertFalse(
-                    log(cluster.secondary).contains("still answers for it"), cluster.lab::diagnostics);
+                    log(cluster.secondary).contains("still answers for it"),
+                    cluster.lab::diagnostics);
             assertEquals(1, count(log(cluster.secondary), WAITED));
         }
     }
@@ -254,7 +254,8 @@ class AddressConflictIT {
                     "it gives up", () -> log(cluster.secondary).contains("was released meanwhile"));
             cluster.awaitHoldings("local", "local");
             assertFalse(
-                    log(cluster.secondary).contains("still answers for it"), cluster.lab::diagnostics);
+                    log(cluster.secondary).contains("still answers for it"),
+                    cluster.lab::diagnostics);
             cluster.assertAddressOn(cluster.primary);
         }
     }

@@ -123,7 +123,9 @@ class DirectorIT {
             awaitAnswers(lab, "the other one serves alone", "{web2=10}");
             assertLogged(
                     alice,
-                    FIRST + " of 198.51.100.100:80 tcp is down: " + "3 consecutive client connections were refused");
+                    FIRST
+                            + " of 198.51.100.100:80 tcp is down: "
+                            + "3 consecutive client connections were refused");
         }
     }
 

@@ -61,7 +61,8 @@ class DualStackIT {
         assertTrue(has(taken.equals(V4) ? V6 : V4), cluster.lab::diagnostics);
         assertFalse(has(taken), cluster.lab::diagnostics);
         String log = cluster.primary.log("ha-log");
-        assertTrue(log.contains(" continues without its address " + taken), cluster.lab::diagnostics);
+        assertTrue(
+                log.contains(" continues without its address " + taken), cluster.lab::diagnostics);
         String status = ask("status");
         assertTrue(status.contains("address " + taken + ": its group runs without"), status);
         String explained = ask("explain");

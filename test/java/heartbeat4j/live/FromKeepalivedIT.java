@@ -225,7 +225,8 @@ class FromKeepalivedIT {
 
             pair.serve(pair.alice);
             pair.lab.await(
-                    "alice is well again", () -> pair.alice.log("ha-log").contains("chk has recovered"));
+                    "alice is well again",
+                    () -> pair.alice.log("ha-log").contains("chk has recovered"));
             pair.stopServing(pair.bob);
 
             // Only now there is a reason.

@@ -45,7 +45,9 @@ class GroupsMoveIT {
             assertEquals(List.of("primary"), cluster.owners("p"), cluster.lab::diagnostics);
 
             String why = cluster.secondary.command("ha", "explain", MOVED).text();
-            assertTrue(why.contains("wanted on     secondary: preferred node primary is unhealthy"), why);
+            assertTrue(
+                    why.contains("wanted on     secondary: preferred node primary is unhealthy"),
+                    why);
 
             cluster.primary.run("rm", "/etc/ha.d/broken").mustSucceed();
             cluster.awaitOwner("q", cluster.primary);

@@ -78,8 +78,7 @@ class LeaseIT {
         }
 
         String log = cluster.primary.log("ha-log");
-        assertTrue(
-                log.contains("another program removed it from eth0"), cluster.lab::diagnostics);
+        assertTrue(log.contains("another program removed it from eth0"), cluster.lab::diagnostics);
         cluster.lab.await(
                 "status counts it",
                 () -> cluster.primary.command("ha", "status").text().contains("3x"));

@@ -112,7 +112,8 @@ class ObserveIT {
             lab.await("secondary holds all", () -> secondary.holdings().equals("all"));
             primary.startDaemon();
             awaitHoldings(lab, "local", "local");
-            awaitSaid(lab, third, "why: auto_failback on: preferred node primary is available again");
+            awaitSaid(
+                    lab, third, "why: auto_failback on: preferred node primary is available again");
 
             primary.run(Program.C.daemon(), "-k").mustSucceed();
             awaitSaid(lab, secondary, "after primary's shutdown notice; heartbeat4j: at once");

@@ -122,7 +122,10 @@ class TakeoverProofIT {
     private static void aNeighbourThatSendsElsewhereIsShown() {
         for (String address : BOTH) {
             spoil(address, "permanent");
-            awaitLine(cluster.primary, address, ".* not confirmed +announced .* sends to another host");
+            awaitLine(
+                    cluster.primary,
+                    address,
+                    ".* not confirmed +announced .* sends to another host");
             assertTrue(status(cluster.primary).contains("  address " + address + ": announced "));
 
             client.run("ip", "neigh", "del", address, "dev", "br0").mustSucceed();

@@ -148,8 +148,7 @@ class ImportCommandTest {
         int exit = run(web, "--node", "alice", "--peer", "bob", "-o", folder.resolve("new"));
 
         assertEquals(0, exit, out.toString());
-        assertTrue(
-                out.toString().contains("include conf.d/*.conf: file not found"), "" + out);
+        assertTrue(out.toString().contains("include conf.d/*.conf: file not found"), "" + out);
         assertTrue(out.toString().contains("  1. copy the missing"), out.toString());
     }
 

@@ -288,7 +288,8 @@ class NodeTest {
         give(new Event.OperatorAsked(request, new Event.Order.Standby(Holdings.ALL)));
         assertTrue(
                 seen.contains(
-                        new Action.Reply(request, false, "node bob is not available to take over")));
+                        new Action.Reply(
+                                request, false, "node bob is not available to take over")));
     }
 
     @Test

@@ -111,9 +111,7 @@ public final class ObserverDaemon implements TapListener {
     }
 
     private Configuration accepted(ObserverConfiguration files) throws StartRefusal {
-        files.checked()
-                .problems()
-                .forEach(problem -> ConfigProblemLog.say(problem));
+        files.checked().problems().forEach(problem -> ConfigProblemLog.say(problem));
         return switch (files.checked()) {
             case ConfigResult.Rejected(List<Problem> _) ->
                     throw new StartRefusal(
