@@ -79,7 +79,7 @@ class CommandsPageTest {
     void helpOfHeartbeatNamesEverySwitchThatItTakes() {
         String names = CommandSpecs.heartbeat().getCommandSpec().optionsMap().keySet().toString();
 
-        Heartbeat.SWITCHES
+        Heartbeat.OPTIONS
                 .replace(":", "")
                 .chars()
                 .mapToObj(letter -> "-" + (char) letter)

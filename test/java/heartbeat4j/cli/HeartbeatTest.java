@@ -106,7 +106,7 @@ class HeartbeatTest {
         assertEquals(0, run("-k"));
 
         // Gone, or a zombie until this test's own process has taken notice.
-        assertFalse(Daemon.lives(pid, "heartbeat4j.cli.Heartbeat"));
+        assertFalse(Daemon.isAlive(pid, "heartbeat4j.cli.Heartbeat"));
         assertEquals("", out.text() + err.text());
     }
 

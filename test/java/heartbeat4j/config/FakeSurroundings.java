@@ -164,8 +164,8 @@ public final class FakeSurroundings implements HostFacts {
                         || entries.keySet().stream().anyMatch(p -> p.startsWith(path + "/"))
                         || files.keySet().stream().anyMatch(p -> p.startsWith(path + "/"));
         return switch (file(path)) {
-            case MISSING -> folder ? Optional.of(Entry.FOLDER_OF_ROOT) : Optional.empty();
-            case DIRECTORY -> Optional.of(Entry.FOLDER_OF_ROOT);
+            case MISSING -> folder ? Optional.of(Entry.ROOT_DIRECTORY) : Optional.empty();
+            case DIRECTORY -> Optional.of(Entry.ROOT_DIRECTORY);
             case EXECUTABLE -> Optional.of(entry(0100755, "root", "root"));
             case PLAIN -> Optional.of(entry(0100644, "root", "root"));
             case TERMINAL, DEVICE -> Optional.of(entry(0020666, "root", "root"));

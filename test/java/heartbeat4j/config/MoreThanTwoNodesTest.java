@@ -111,7 +111,7 @@ class MoreThanTwoNodesTest {
     @Test
     void groupsForWhichNoHeartbeatHasRoomAreTold() {
         String lines =
-                IntStream.rangeClosed(0, OwnershipReport.WORDS_MAX)
+                IntStream.rangeClosed(0, OwnershipReport.ENTRIES_MAX)
                         .mapToObj("primary httpd::%d\n"::formatted)
                         .collect(Collectors.joining());
 

@@ -39,7 +39,7 @@ class ControlAccessTest {
         "nobody, nogroup, false"
     })
     void rootAndMembersOfHaclientMayOrder(String user, String group, boolean may) {
-        assertEquals(may, access.mayOrder(new ControlRequest.Reload(), user, group));
+        assertEquals(may, access.mayChange(new ControlRequest.Reload(), user, group));
     }
 
     @ParameterizedTest
@@ -57,12 +57,12 @@ class ControlAccessTest {
         "debug +1, false"
     })
     void membersMayOnlyMoveGroupsAndReload(String line, boolean allowed) {
-        var request = ((ControlRequest.Parsed.Understood) ControlRequest.parse(line)).request();
+        var request = ((ControlRequest.Parsed.Valid) ControlRequest.parse(line)).request();
 
-        assertEquals(allowed, access.mayOrder(request, "alice", "users"));
-        assertEquals(allowed, access.mayOrder(request, "carol", "haclient"));
+        assertEquals(allowed, access.mayChange(request, "alice", "users"));
+        assertEquals(allowed, access.mayChange(request, "carol", "haclient"));
         assertEquals(allowed, access.refusal(request).contains("haclient"));
-        assertTrue(access.mayOrder(request, "root", "root"));
+        assertTrue(access.mayChange(request, "root", "root"));
     }
 
     @Test
@@ -70,6 +70,6 @@ class ControlAccessTest {
         ControlAccess blind =
                 new ControlAccess(List.of("root"), "haclient", folder.resolve("none"));
 
-        assertFalse(blind.mayOrder(new ControlRequest.Reload(), "alice", "users"));
+        assertFalse(blind.mayChange(new ControlRequest.Reload(), "alice", "users"));
     }
 }

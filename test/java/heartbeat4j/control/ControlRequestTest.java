@@ -41,16 +41,14 @@ class ControlRequestTest {
     void everyRequestIsReadFromItsLine() {
         for (ControlRequest request : allRequests()) {
             assertEquals(
-                    new ControlRequest.Parsed.Understood(request),
-                    ControlRequest.parse(request.line()));
+                    new ControlRequest.Parsed.Valid(request), ControlRequest.parse(request.line()));
         }
     }
 
     @Test
     void blanksAroundWordsDoNotMatter() {
         assertEquals(
-                new ControlRequest.Parsed.Understood(
-                        new ControlRequest.Standby(ResourceScope.LOCAL)),
+                new ControlRequest.Parsed.Valid(new ControlRequest.Standby(ResourceScope.LOCAL)),
                 ControlRequest.parse("  standby \t local\r"));
     }
 
@@ -75,15 +73,14 @@ class ControlRequestTest {
             })
     void anyOtherLineIsRefusedWithAReason(String line) {
         var parsed =
-                assertInstanceOf(
-                        ControlRequest.Parsed.Misunderstood.class, ControlRequest.parse(line));
+                assertInstanceOf(ControlRequest.Parsed.Invalid.class, ControlRequest.parse(line));
 
         assertTrue(parsed.reason().length() > 10, parsed.reason());
     }
 
     @Test
     void reasonsRepeatNoControlCharacters() {
-        var parsed = (ControlRequest.Parsed.Misunderstood) ControlRequest.parse("\033[2Jx");
+        var parsed = (ControlRequest.Parsed.Invalid) ControlRequest.parse("\033[2Jx");
 
         assertTrue(parsed.reason().startsWith("unknown command \"?[2Jx\""), parsed.reason());
     }

@@ -47,12 +47,12 @@ public final class DataPlaneFixture {
     public static DirectorFile file(String text) {
         return switch (DirectorFileParser.read(text, new AnyHost())) {
             case DirectorFile.Read.Accepted accepted -> accepted.file();
-            case DirectorFile.Read.Refused refused -> throw new AssertionError(refused.findings());
+            case DirectorFile.Read.Refused refused -> throw new AssertionError(refused.problems());
         };
     }
 
     /** Before any health check: only {@code checktype = on} and {@code off} have a result. */
     public static List<TrafficDistribution> shares(Map<String, DirectorFile> files) {
-        return new ServerHealthTracker(DirectorFile.together(files.values())).shares();
+        return new ServerHealthTracker(DirectorFile.merged(files.values())).shares();
     }
 }

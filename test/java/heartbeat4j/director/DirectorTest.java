@@ -44,7 +44,7 @@ class DirectorTest {
         return new DirectorContext(
                 "alice",
                 () -> new Moment(System.nanoTime()),
-                (_, _, _) -> new ProgramRunner.Ended(true, ""),
+                (_, _, _) -> new ProgramRunner.ProgramResult(true, ""),
                 (_, _) -> {},
                 folder.resolve("settings"),
                 folder.resolve("orders"),
@@ -100,12 +100,12 @@ class DirectorTest {
                         host(),
                         new NftProcess(List.of("sh", "-c", silent)));
         try {
-            var begins = director.begin(NAME);
+            var begins = director.activate(NAME);
             for (int weight : List.of(0, 7)) {
                 WeightOverride order = new WeightOverride(weight, Moment.NEVER);
 
                 List<String> meant =
-                        director.order("192.0.2.11", Optional.of(order))
+                        director.override("192.0.2.11", Optional.of(order))
                                 .get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
 
                 assertEquals(List.of("192.0.2.11:80"), meant);
@@ -115,7 +115,7 @@ class DirectorTest {
         } finally {
             Files.createFile(end);
             Files.readAllBytes(busy);
-            director.end(true);
+            director.shutDown(true);
         }
     }
 }

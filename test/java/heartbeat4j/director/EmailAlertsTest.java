@@ -103,11 +103,11 @@ class EmailAlertsTest {
                         new Mailer(server.getPortAllocated(), AlertSettings.SENDMAIL),
                         _ -> true,
                         (_, l) -> log.add(l));
-        ServerCheck first = file.services().getFirst().servers().getFirst().look();
-        sender.news(State.STARTING, verdicts.answered(START, first, GOOD));
+        ServerCheck first = file.services().getFirst().servers().getFirst().healthCheck();
+        sender.report(State.STARTING, verdicts.onResult(START, first, GOOD));
         sender.round(START, verdicts);
 
-        sender.news(State.RUNNING, verdicts.answered(START, first, BAD));
+        sender.report(State.RUNNING, verdicts.onResult(START, first, BAD));
         sender.round(START, verdicts);
 
         Mail one = next();

@@ -85,7 +85,7 @@ class ReportedFaultsTest {
             """;
 
     private final DirectorFile file = ServerHealthTrackerTest.file(SERVICE);
-    private final ServerCheck look = file.services().getFirst().servers().getFirst().look();
+    private final ServerCheck look = file.services().getFirst().servers().getFirst().healthCheck();
     private final ServerHealthTracker verdicts = new ServerHealthTracker(file);
 
     private List<Integer> weights() {
@@ -94,14 +94,14 @@ class ReportedFaultsTest {
 
     @Test
     void failedServerComesBackAfterAReloadWithItsWeight() {
-        verdicts.answered(START, look, GOOD);
-        verdicts.answered(START, look, BAD);
+        verdicts.onResult(START, look, GOOD);
+        verdicts.onResult(START, look, BAD);
 
         verdicts.reloaded(ServerHealthTrackerTest.file(SERVICE + "    scheduler = rr\n"));
         assertEquals(List.of(), weights());
         assertTrue(verdicts.shares().getFirst().fallback().isPresent());
 
-        verdicts.answered(START, look, GOOD);
+        verdicts.onResult(START, look, GOOD);
         assertEquals(List.of(5), weights());
         assertFalse(verdicts.shares().getFirst().fallback().isPresent());
     }
@@ -109,10 +109,10 @@ class ReportedFaultsTest {
     @Test
     void serverIsTakenAfterAnyNumberOfFailures() {
         for (int i = 0; i < 2_000_000; i++) {
-            verdicts.answered(START, look, BAD);
+            verdicts.onResult(START, look, BAD);
         }
 
-        verdicts.answered(START, look, GOOD);
+        verdicts.onResult(START, look, GOOD);
 
         assertEquals(List.of(5), weights());
     }
@@ -125,8 +125,10 @@ class ReportedFaultsTest {
     private static CheckResult look(DirectorFile file) throws Exception {
         CompletableFuture<CheckResult> answer = new CompletableFuture<>();
         try (ProbeRunner probes =
-                new ProbeRunner((_, _, _) -> new ProgramRunner.Ended(false, ""))) {
-            probes.look(file.services().getFirst().servers().getFirst().look(), answer::complete);
+                new ProbeRunner((_, _, _) -> new ProgramRunner.ProgramResult(false, ""))) {
+            probes.run(
+                    file.services().getFirst().servers().getFirst().healthCheck(),
+                    answer::complete);
             return answer.get(60, TimeUnit.SECONDS);
         }
     }

@@ -35,21 +35,21 @@ class ServiceCommandsTest {
                                 omega = yes
                             """));
     private final ServerCheck look =
-            verdicts.file().services().getFirst().servers().getFirst().look();
+            verdicts.file().services().getFirst().servers().getFirst().healthCheck();
 
     private final BlockingQueue<String> run = new LinkedBlockingQueue<>();
     private final ServiceCommands commands =
             new ServiceCommands(
                     (line, further, _) -> {
                         run.add(line + " " + String.join(" ", further));
-                        return new ProgramRunner.Ended(true, "");
+                        return new ProgramRunner.ProgramResult(true, "");
                     },
                     (_, _) -> {});
 
     private void answers(CheckResult answer) {
-        verdicts.answered(START, look, answer).stream()
+        verdicts.onResult(START, look, answer).stream()
                 .filter(news -> news.kind() == ServiceEvent.Kind.SERVICE)
-                .forEach(commands::tell);
+                .forEach(commands::notifyCommands);
     }
 
     /** Whatever a former daemon has started. */

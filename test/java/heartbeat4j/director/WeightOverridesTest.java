@@ -41,9 +41,9 @@ class WeightOverridesTest {
     void ordersOutliveARestartUntilTheirTimeIsOver() throws IOException {
         WeightOverrides orders = alice();
         WeightOverride halfAnHour = new WeightOverride(0, BEFORE.plus(Duration.ofMinutes(30)));
-        orders.say(SERVER, Optional.of(halfAnHour));
-        orders.say("[2001:db8::1]:80", Optional.of(HEAVY));
-        orders.write(orders.kept(BEFORE));
+        orders.set(SERVER, Optional.of(halfAnHour));
+        orders.set("[2001:db8::1]:80", Optional.of(HEAVY));
+        orders.write(orders.stateLines(BEFORE));
 
         wall.addAndGet(600_000);
         WeightOverrides next = alice();
@@ -85,16 +85,16 @@ class WeightOverridesTest {
     void newestWordCountsWhereverItWasSaid() {
         WeightOverrides alice = alice();
         WeightOverrides bob = bob();
-        alice.say(SERVER, Optional.of(DRAINED));
+        alice.set(SERVER, Optional.of(DRAINED));
         List<String> old = alice.text(BEFORE);
-        assertEquals(1, bob.hear(AFTER, old).size());
+        assertEquals(1, bob.merge(AFTER, old).size());
         assertEquals(Map.of(SERVER, DRAINED), bob.now(AFTER));
 
         // By his clock it is years earlier.
-        bob.say(SERVER, Optional.of(HEAVY));
+        bob.set(SERVER, Optional.of(HEAVY));
 
-        assertEquals(List.of(), bob.hear(AFTER, old));
-        assertEquals(1, alice.hear(BEFORE, bob.text(AFTER)).size());
+        assertEquals(List.of(), bob.merge(AFTER, old));
+        assertEquals(1, alice.merge(BEFORE, bob.text(AFTER)).size());
         assertEquals(Map.of(SERVER, HEAVY), alice.now(BEFORE));
     }
 
@@ -102,18 +102,18 @@ class WeightOverridesTest {
     void readyIsNotUndoneByWhatWasSaidBefore() throws IOException {
         WeightOverrides alice = alice();
         WeightOverrides bob = bob();
-        alice.say(SERVER, Optional.of(DRAINED));
+        alice.set(SERVER, Optional.of(DRAINED));
         List<String> old = alice.text(BEFORE);
-        bob.hear(AFTER, old);
-        bob.say(SERVER, Optional.empty());
-        bob.write(bob.kept(AFTER));
+        bob.merge(AFTER, old);
+        bob.set(SERVER, Optional.empty());
+        bob.write(bob.stateLines(AFTER));
 
         WeightOverrides returned = bob();
         returned.read(BEFORE);
-        returned.hear(BEFORE, old);
+        returned.merge(BEFORE, old);
         assertEquals(Map.of(), returned.now(BEFORE));
 
-        alice.hear(BEFORE, returned.text(BEFORE));
+        alice.merge(BEFORE, returned.text(BEFORE));
         assertEquals(Map.of(), alice.now(BEFORE));
     }
 
@@ -121,9 +121,9 @@ class WeightOverridesTest {
     void endIsTheSameMomentForBoth() {
         WeightOverrides alice = alice();
         WeightOverrides bob = bob();
-        alice.say(SERVER, Optional.of(new WeightOverride(0, BEFORE.plus(Duration.ofMinutes(30)))));
+        alice.set(SERVER, Optional.of(new WeightOverride(0, BEFORE.plus(Duration.ofMinutes(30)))));
 
-        bob.hear(AFTER, alice.text(BEFORE.plus(Duration.ofMinutes(10))));
+        bob.merge(AFTER, alice.text(BEFORE.plus(Duration.ofMinutes(10))));
 
         assertEquals(
                 Map.of(SERVER, new WeightOverride(0, AFTER.plus(Duration.ofMinutes(20)))),

@@ -36,7 +36,7 @@ import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.RequestId;
 import heartbeat4j.wire.Encoded;
-import heartbeat4j.wire.Sending;
+import heartbeat4j.wire.EncodingOptions;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -98,12 +98,12 @@ class EngineTest {
                 policy,
                 new AddressPolicy(Optional.empty(), false, false),
                 KEYRING,
-                Sending.DEFAULT,
+                EncodingOptions.DEFAULT,
                 new NodeUuid(1, 1));
     }
 
     private void says(String type, String value) {
-        engine.scriptSaid(
+        engine.scriptMessage(
                 START, List.of(new Message.Text("t", type), new Message.Text("word", value)));
     }
 
@@ -175,7 +175,7 @@ class EngineTest {
                         3,
                         Optional.of(ALICE),
                         NodeUuid.UNKNOWN);
-        SignedMessageCodec door = new SignedMessageCodec(KEYRING, Sending.DEFAULT);
+        SignedMessageCodec door = new SignedMessageCodec(KEYRING, EncodingOptions.DEFAULT);
         if (door.encode(new Message(header, body, List.of()))
                 instanceof Encoded.Body(byte[] text)) {
             engine.packetArrived(START, door.seal(text), LINK, "192.0.2.2");
@@ -188,10 +188,10 @@ class EngineTest {
         private final List<String> lines = new ArrayList<>();
 
         private List<Message> messages() {
-            SignedMessageCodec door = new SignedMessageCodec(KEYRING, Sending.DEFAULT);
+            SignedMessageCodec door = new SignedMessageCodec(KEYRING, EncodingOptions.DEFAULT);
             return packets.stream()
                     .map(door::open)
-                    .map(opening -> ((SignedMessageCodec.Opening.Let) opening).message())
+                    .map(opening -> ((SignedMessageCodec.Result.Accepted) opening).message())
                     .toList();
         }
 

@@ -47,7 +47,7 @@ class PacketQueueQuotaTest {
     void roomIsThereAgainOncePacketsAreTaken() {
         fill(sender(1));
 
-        waiting.taken(sender(1), 100);
+        waiting.release(sender(1), 100);
 
         assertTrue(waiting.admit(sender(1), 100));
         assertFalse(waiting.admit(sender(1), 100));
@@ -60,7 +60,7 @@ class PacketQueueQuotaTest {
         }
         assertFalse(waiting.admit(sender(100), 100));
 
-        waiting.taken(sender(0), 100);
+        waiting.release(sender(0), 100);
 
         assertTrue(waiting.admit(sender(100), 100));
     }

@@ -10,7 +10,7 @@ import heartbeat4j.auth.Keyring;
 import heartbeat4j.auth.Method;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.wire.Encoded;
-import heartbeat4j.wire.Sending;
+import heartbeat4j.wire.EncodingOptions;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,20 +27,20 @@ class SignedMessageCodecTest {
     private static final String TAIL = "8:(0)src=a,8:(0)seq=1,8:(0)hg=1f,8:(0)ts=12,%%%\n";
 
     private final Keyring keys = Keyring.of(1, List.of(Key.of(1, Method.SHA1, "secret")));
-    private final SignedMessageCodec door = new SignedMessageCodec(keys, Sending.DEFAULT);
+    private final SignedMessageCodec door = new SignedMessageCodec(keys, EncodingOptions.DEFAULT);
 
-    private SignedMessageCodec.Opening openSigned(String fields) {
+    private SignedMessageCodec.Result openSigned(String fields) {
         byte[] body = ("###\n" + fields).getBytes(StandardCharsets.ISO_8859_1);
         return door.open(door.seal(body));
     }
 
-    private static DropReason reason(SignedMessageCodec.Opening opening) {
-        return assertInstanceOf(SignedMessageCodec.Opening.Kept.class, opening).reason();
+    private static DropReason reason(SignedMessageCodec.Result opening) {
+        return assertInstanceOf(SignedMessageCodec.Result.Dropped.class, opening).reason();
     }
 
     @Test
     void heartbeatOfAMemberIsLetIn() {
-        assertInstanceOf(SignedMessageCodec.Opening.Let.class, openSigned(HEAD + TAIL));
+        assertInstanceOf(SignedMessageCodec.Result.Accepted.class, openSigned(HEAD + TAIL));
     }
 
     @ParameterizedTest
@@ -64,7 +64,7 @@ class SignedMessageCodecTest {
     @ParameterizedTest
     @ValueSource(ints = {100, 2000})
     void largeHeartbeatSurvivesALostSegmentAndGoesWholeOnlyForOlderPeers(int groups) {
-        Message small = ((SignedMessageCodec.Opening.Let) openSigned(HEAD + TAIL)).message();
+        Message small = ((SignedMessageCodec.Result.Accepted) openSigned(HEAD + TAIL)).message();
         String text =
                 new Random(1)
                         .longs(groups)
@@ -74,7 +74,7 @@ class SignedMessageCodecTest {
                 new Message(
                         small.header(), small.body(), List.of(new Message.Text("groups", text)));
         byte[] body = assertInstanceOf(Encoded.Body.class, door.encode(large)).bytes();
-        var expected = new SignedMessageCodec.Opening.Let(large);
+        var expected = new SignedMessageCodec.Result.Accepted(large);
 
         List<byte[]> segments = door.datagrams(large.header(), body, true, true);
 

@@ -47,7 +47,7 @@ class FenceScriptTest {
 
     private CompletableFuture<FenceResult> begin(Duration limit) {
         CompletableFuture<FenceResult> done = new CompletableFuture<>();
-        fence.reset(
+        fence.fence(
                 ATTEMPT,
                 script,
                 BOB,
@@ -117,12 +117,12 @@ class FenceScriptTest {
 
     @Test
     void whetherItCouldBeCalledIsSeenWithoutCallingIt() throws Exception {
-        assertTrue(FenceScript.look(script).reason().endsWith("does not exist"));
+        assertTrue(FenceScript.check(script).reason().endsWith("does not exist"));
         install("exit 0", "rw-r--r--");
-        assertTrue(FenceScript.look(script).reason().endsWith("is not executable"));
+        assertTrue(FenceScript.check(script).reason().endsWith("is not executable"));
         install("exit 0", "rwxr-xrwx");
-        assertTrue(FenceScript.look(script).reason().endsWith("is world-writable"));
+        assertTrue(FenceScript.check(script).reason().endsWith("is world-writable"));
         install("exit 0", "rwxr-xr-x");
-        assertEquals(Verdict.OK, FenceScript.look(script).verdict());
+        assertEquals(Verdict.OK, FenceScript.check(script).verdict());
     }
 }

@@ -97,7 +97,7 @@ class StonithCommandTest {
 
     @Test
     void aNodeThatTheDeviceDoesNotControlIsABadHost() {
-        FenceResult result = StonithCommand.judged(new ScriptResult(4, false, "", ""));
+        FenceResult result = StonithCommand.toResult(new ScriptResult(4, false, "", ""));
 
         assertEquals(Verdict.BAD_HOST, result.verdict());
     }

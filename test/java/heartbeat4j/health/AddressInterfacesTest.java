@@ -30,8 +30,9 @@ class AddressInterfacesTest {
     private static final Group WEB = group("198.51.100.10/24/eth1", "httpd");
     private static final Group FILES = group("198.51.100.20", "10.0.0.20/24/eth1", "nfs");
     private static final Group BATCH = group("cron");
-    private static final List<AddressResource> ASKED = AddressInterfaces.placeless(List.of(FILES));
-    private static final HealthProbe.Answer BAD = new HealthProbe.Answer(false, "it is dead");
+    private static final List<AddressResource> ASKED =
+            AddressInterfaces.withoutInterface(List.of(FILES));
+    private static final HealthProbe.Result BAD = new HealthProbe.Result(false, "it is dead");
 
     private final KnownInterfaces known = new KnownInterfaces();
     private final AddressInterfaces interfaces = new AddressInterfaces(known, "br1"::equals);
@@ -76,7 +77,7 @@ class AddressInterfacesTest {
 
     @BeforeEach
     void look() {
-        known.are(List.of(state(2, "eth0", "", true), state(3, "eth1", "", true)));
+        known.replaceAll(List.of(state(2, "eth0", "", true), state(3, "eth1", "", true)));
     }
 
     private void found(int index) {
@@ -96,7 +97,7 @@ class AddressInterfacesTest {
 
     @Test
     void oneThatIsNotThereIsNotWatched() {
-        known.are(List.of(state(2, "eth0", "", true)));
+        known.replaceAll(List.of(state(2, "eth0", "", true)));
 
         assertEquals(List.of(), watches(WEB, FILES), "a group may make it itself");
     }
@@ -118,13 +119,13 @@ class AddressInterfacesTest {
     @Test
     void aDeadCableDoesNotMoveTheAddressToTheInterfaceThatHasARouteLeft() {
         found(2);
-        known.is(setDown(2, "eth0"));
+        known.update(setDown(2, "eth0"));
 
         found(3);
 
         assertEquals(List.of(unfit("eth0"), unfit("eth1")), watches(FILES));
 
-        known.is(state(2, "eth0", "", true));
+        known.update(state(2, "eth0", "", true));
         found(3);
 
         assertEquals(List.of(unfit("eth1")), watches(FILES), "its network is elsewhere now");
@@ -132,7 +133,7 @@ class AddressInterfacesTest {
 
     @Test
     void whatTheGroupGivesLifeItselfIsNotBad() {
-        known.are(
+        known.replaceAll(
                 List.of(
                         state(2, "eth0", "", false),
                         setDown(7, "eth2"),
@@ -144,13 +145,13 @@ class AddressInterfacesTest {
         assertEquals(BAD, interfaces.lenient("br0", BAD));
         for (String name : List.of("eth2", "tun0", "br1")) {
             assertEquals(
-                    new HealthProbe.Answer(true, "it is dead"),
+                    new HealthProbe.Result(true, "it is dead"),
                     interfaces.lenient(name, BAD),
                     name);
         }
 
-        known.is(state(7, "eth2", "", true));
-        known.is(setDown(7, "eth2"));
+        known.update(state(7, "eth2", "", true));
+        known.update(setDown(7, "eth2"));
 
         assertEquals(BAD, interfaces.lenient("eth2", BAD), "somebody has set it down");
     }

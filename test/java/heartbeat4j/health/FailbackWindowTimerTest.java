@@ -34,7 +34,7 @@ class FailbackWindowTimerTest {
     @Test
     void itIsToldAtTheStartAndWhenTheHoursBegin() throws Exception {
         clock.set(LocalTime.of(21, 59, 59, 950_000_000));
-        hours.keep(Optional.of(NIGHT));
+        hours.configure(Optional.of(NIGHT));
         assertEquals(false, next());
 
         clock.set(LocalTime.of(22, 0));
@@ -43,10 +43,10 @@ class FailbackWindowTimerTest {
 
     @Test
     void otherHoursAreToldAtOnce() throws Exception {
-        hours.keep(Optional.of(NIGHT));
+        hours.configure(Optional.of(NIGHT));
         assertEquals(false, next());
 
-        hours.keep(Optional.of(new Window(LocalTime.of(11, 0), LocalTime.of(13, 0))));
+        hours.configure(Optional.of(new Window(LocalTime.of(11, 0), LocalTime.of(13, 0))));
         assertEquals(true, next());
     }
 
@@ -57,9 +57,9 @@ class FailbackWindowTimerTest {
         assertEquals(
                 Duration.ofSeconds(1), FailbackWindowTimer.pause(NIGHT, LocalTime.of(3, 59, 59)));
         assertEquals(
-                FailbackWindowTimer.LOOK_MAX, FailbackWindowTimer.pause(NIGHT, LocalTime.NOON));
+                FailbackWindowTimer.SLEEP_MAX, FailbackWindowTimer.pause(NIGHT, LocalTime.NOON));
         assertEquals(
-                FailbackWindowTimer.LOOK_MAX,
+                FailbackWindowTimer.SLEEP_MAX,
                 FailbackWindowTimer.pause(NIGHT, LocalTime.of(23, 59, 59)));
     }
 }

@@ -47,9 +47,9 @@ class HealthCheckSchedulerTest {
         watches =
                 new HealthCheckScheduler(
                         commands,
-                        card -> () -> new HealthProbe.Answer(true, card.name()),
+                        card -> () -> new HealthProbe.Result(true, card.name()),
                         (name, answer) ->
-                                told.add(new Told(name.text(), answer.good(), answer.words())));
+                                told.add(new Told(name.text(), answer.good(), answer.detail())));
     }
 
     @AfterEach
@@ -72,7 +72,7 @@ class HealthCheckSchedulerTest {
     }
 
     private void keep(Watch... wanted) {
-        watches.keep(List.of(wanted), Map.of("PATH", "/usr/bin:/bin"));
+        watches.configure(List.of(wanted), Map.of("PATH", "/usr/bin:/bin"));
     }
 
     private Told next() throws InterruptedException {

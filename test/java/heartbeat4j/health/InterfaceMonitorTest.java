@@ -27,7 +27,7 @@ class InterfaceMonitorTest {
 
     @BeforeEach
     void look() {
-        watch.all(
+        watch.replaceAll(
                 now, List.of(GOOD, state(4, "eth2", true, false), state(5, "eth3", false, false)));
     }
 
@@ -36,26 +36,26 @@ class InterfaceMonitorTest {
     }
 
     private void answers(boolean good, String words) {
-        assertEquals(new HealthProbe.Answer(good, words), watch.answer(now, "eth1"));
+        assertEquals(new HealthProbe.Result(good, words), watch.answer(now, "eth1"));
     }
 
     @Test
     void atTheFirstLookALinkIsAsItIs() {
         answers(true, "eth1 has carrier");
         assertEquals(
-                new HealthProbe.Answer(false, "eth2 has no carrier"), watch.answer(now, "eth2"));
-        assertEquals(new HealthProbe.Answer(false, "eth3 is set down"), watch.answer(now, "eth3"));
+                new HealthProbe.Result(false, "eth2 has no carrier"), watch.answer(now, "eth2"));
+        assertEquals(new HealthProbe.Result(false, "eth3 is set down"), watch.answer(now, "eth3"));
         assertEquals(
-                new HealthProbe.Answer(false, "interface eth9 does not exist"),
+                new HealthProbe.Result(false, "interface eth9 does not exist"),
                 watch.answer(now, "eth9"));
     }
 
     @Test
     void aLostLinkIsBadAtOnceAndGoodWhenItHasBeenBackForAMoment() {
-        watch.is(now, UNPLUGGED);
+        watch.update(now, UNPLUGGED);
         answers(false, "eth1 has no carrier");
 
-        watch.is(now, GOOD);
+        watch.update(now, GOOD);
         after(1.9);
         answers(false, "eth1 regained carrier less than 2 s ago");
         after(0.1);
@@ -65,33 +65,33 @@ class InterfaceMonitorTest {
     /** A host that boots, or a card that was plugged in: nothing flaps. */
     @Test
     void aFirstCarrierIsGoodAtOnce() {
-        watch.is(now, state(4, "eth2", true, true));
-        watch.is(now, state(6, "eth4", true, false));
-        watch.is(now, state(6, "eth4", true, true));
+        watch.update(now, state(4, "eth2", true, true));
+        watch.update(now, state(6, "eth4", true, false));
+        watch.update(now, state(6, "eth4", true, true));
 
-        assertEquals(new HealthProbe.Answer(true, "eth2 has carrier"), watch.answer(now, "eth2"));
-        assertEquals(new HealthProbe.Answer(true, "eth4 has carrier"), watch.answer(now, "eth4"));
+        assertEquals(new HealthProbe.Result(true, "eth2 has carrier"), watch.answer(now, "eth2"));
+        assertEquals(new HealthProbe.Result(true, "eth4 has carrier"), watch.answer(now, "eth4"));
     }
 
     @Test
     void aLinkThatFlapsStaysBad() {
         for (int i = 0; i < 10; i++) {
-            watch.is(now, UNPLUGGED);
+            watch.update(now, UNPLUGGED);
             after(0.5);
-            watch.is(now, GOOD);
+            watch.update(now, GOOD);
             after(1.5);
             answers(false, "eth1 regained carrier less than 2 s ago");
         }
         // Told again that all is well, it does not begin anew.
-        watch.is(now, GOOD);
+        watch.update(now, GOOD);
         after(0.5);
         answers(true, "eth1 has carrier");
     }
 
     @Test
     void aRemovedOrRenamedInterfaceIsMissing() {
-        watch.gone(GOOD);
-        watch.is(now, state(3, "wan0", true, true));
+        watch.remove(GOOD);
+        watch.update(now, state(3, "wan0", true, true));
 
         answers(false, "interface eth1 does not exist");
     }
@@ -99,29 +99,29 @@ class InterfaceMonitorTest {
     @Test
     void anInterfaceThatTookTheNameOfAnotherIsNotRemovedWithIt() {
         InterfaceState other = state(9, "eth1", true, true);
-        watch.is(now, other);
+        watch.update(now, other);
 
-        watch.gone(GOOD);
+        watch.remove(GOOD);
 
         answers(true, "eth1 has carrier");
     }
 
     @Test
     void whatIsNotThereAtAFurtherLookIsMissing() {
-        watch.all(now, List.of());
+        watch.replaceAll(now, List.of());
 
         answers(false, "interface eth1 does not exist");
     }
 
     @Test
     void anyNameOfAnInterfaceWillDo() {
-        watch.is(
+        watch.update(
                 now,
                 new InterfaceState(
                         3, "eth1", List.of("enp3s0"), Optional.empty(), true, true, false, ""));
 
         assertEquals(
-                new HealthProbe.Answer(true, "enp3s0 has carrier"), watch.answer(now, "enp3s0"));
+                new HealthProbe.Result(true, "enp3s0 has carrier"), watch.answer(now, "enp3s0"));
         answers(true, "eth1 has carrier");
     }
 }

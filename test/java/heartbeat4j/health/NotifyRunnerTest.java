@@ -69,15 +69,15 @@ class NotifyRunnerTest {
     }
 
     private void keep(Notify... notifies) {
-        notifier.keep(
-                new NotifyRunner.Orders(
+        notifier.configure(
+                new NotifyRunner.Config(
                         List.of(notifies),
                         Map.of("PATH", "/usr/bin:/bin", "HA_PEER", "bob"),
                         Map.of(WEB, 100)));
     }
 
     private void tell(GroupName group, Role role) {
-        notifier.tell(new Action.TellRole(group, role, Optional.empty(), "it was so"));
+        notifier.report(new Action.NotifyRole(group, role, Optional.empty(), "it was so"));
     }
 
     private List<String> told() {

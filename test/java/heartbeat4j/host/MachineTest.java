@@ -115,7 +115,7 @@ class MachineTest {
     void signalCallsBack(Signals.Name name) throws Exception {
         CountDownLatch came = new CountDownLatch(1);
         // As the daemon does: these tests too may have been started in the background.
-        assertEquals(new Outcome.Done(), Signals.heedIgnored());
+        assertEquals(new Outcome.Done(), Signals.resetIgnored());
         assertEquals(new Outcome.Done(), Signals.handle(name, came::countDown));
 
         String pid = Long.toString(ProcessHandle.current().pid());
@@ -162,7 +162,7 @@ class MachineTest {
                         new InputStreamReader(receiver.getInputStream(), StandardCharsets.UTF_8))) {
             assertEquals("bound", lines.readLine());
 
-            assertEquals(new Outcome.Done(), new SdNotify(socket.toString()).tell("READY=1"));
+            assertEquals(new Outcome.Done(), new SdNotify(socket.toString()).sendState("READY=1"));
 
             assertEquals("READY=1", lines.readLine());
         } finally {
@@ -172,9 +172,10 @@ class MachineTest {
 
     @Test
     void absentServiceManagerIsNoFailureAndADeadOneIs() {
-        assertEquals(new Outcome.Done(), new SdNotify("").tell("READY=1"));
+        assertEquals(new Outcome.Done(), new SdNotify("").sendState("READY=1"));
         for (String path : List.of(folder.resolve("none").toString(), "relative", "@none")) {
-            var failed = assertInstanceOf(Outcome.Failed.class, new SdNotify(path).tell("READY=1"));
+            var failed =
+                    assertInstanceOf(Outcome.Failed.class, new SdNotify(path).sendState("READY=1"));
             assertTrue(failed.reason().contains(path), failed.reason());
         }
     }

@@ -60,7 +60,7 @@ class NativeSocketTest {
     @Test
     void nothingInTimeIsNoMistake() throws Exception {
         try (NativeSocket socket = NativeSocket.open(AF_UNIX, NativeSocket.DATAGRAM, 0)) {
-            socket.setReceiveLimit(Duration.ofMillis(1));
+            socket.setReceiveTimeout(Duration.ofMillis(1));
             socket.bind(address("here"));
 
             assertEquals(OptionalInt.empty(), socket.receive(arena.allocate(1)));

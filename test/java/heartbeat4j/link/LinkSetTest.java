@@ -42,7 +42,7 @@ class LinkSetTest {
         }
 
         @Override
-        public boolean floats(InetAddress address) {
+        public boolean isVirtualIp(InetAddress address) {
             return false;
         }
 
@@ -62,7 +62,7 @@ class LinkSetTest {
         private final Set<String> carriers = new ConcurrentSkipListSet<>();
 
         @Override
-        public void carries() {
+        public void onThreadStart() {
             carriers.add(Thread.currentThread().getName());
         }
 

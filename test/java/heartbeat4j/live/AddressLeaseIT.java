@@ -149,7 +149,7 @@ class AddressLeaseIT {
 
     private static InterfaceAddress apart(String address) {
         InterfaceAddress there = network.find(address).orElseThrow();
-        return network.ask(netlink -> netlink.apartFromNetwork(there));
+        return network.ask(netlink -> netlink.detachPrefixRoute(there));
     }
 
     @ParameterizedTest
@@ -171,7 +171,7 @@ class AddressLeaseIT {
         alice.run("sysctl", "-w", "net.ipv4.conf.eth0.promote_secondaries=0").mustSucceed();
         int index = network.eth0().index();
 
-        assertEquals(new Outcome.Done(), network.ask(n -> n.keepOtherAddresses(index)));
+        assertEquals(new Outcome.Done(), network.ask(n -> n.promoteSecondaries(index)));
 
         assertEquals(MADE, network.add(address("203.0.113.129", 25, SHORT)));
         assertEquals(MADE, network.add(address("203.0.113.130", 25, LONG)));

@@ -35,7 +35,7 @@ final class LabNetwork {
 
     static <T> T told(NetlinkAnswer<T> answer) {
         return switch (answer) {
-            case NetlinkAnswer.Told<T>(T value) -> value;
+            case NetlinkAnswer.Success<T>(T value) -> value;
             case NetlinkAnswer.Refused<T>(int _, String reason) -> throw new AssertionError(reason);
         };
     }

@@ -74,14 +74,14 @@ class NeighbourIT {
         LabNetwork network = new LabNetwork(host);
         InterfaceState on = network.eth0();
         Set<MacAddress> macs = network.macs();
-        return host.inNetwork(() -> AddressProbe.ask(on, Ip.of(address), macs, wait));
+        return host.inNetwork(() -> AddressProbe.probe(on, Ip.of(address), macs, wait));
     }
 
     private static NeighbourCheck.Answer check(String taken, String neighbour, Duration wait) {
         String base = taken.contains(":") ? "2001:db8::5" : alice.address();
         return alice.inNetwork(
                 () ->
-                        NeighbourCheck.ask(
+                        NeighbourCheck.verify(
                                 eth0,
                                 Ip.of(taken),
                                 Optional.of(Ip.of(base)),
@@ -191,7 +191,7 @@ class NeighbourIT {
             assertEquals(new AddressProbe.Answer.Free(), probe(alice, address, SHORT));
             assertEquals(
                     new AddressProbe.Answer.Contested(eth0.mac().orElseThrow()),
-                    alice.inNetwork(() -> AddressProbe.ask(eth0, Ip.of(address), Set.of(), WAIT)),
+                    alice.inNetwork(() -> AddressProbe.probe(eth0, Ip.of(address), Set.of(), WAIT)),
                     "what came back was heard");
         }
     }

@@ -90,7 +90,7 @@ class NetworkMonitorIT {
     @Test
     void theFirstEventTellsEverything() {
         try (NetlinkMonitor _ = monitor()) {
-            NetworkEvent.LookAgain first = await(NetworkEvent.LookAgain.class, _ -> true);
+            NetworkEvent.Resync first = await(NetworkEvent.Resync.class, _ -> true);
 
             assertEquals(List.of(first), heard);
             assertTrue(first.interfaces().contains(network.eth0()));
@@ -241,16 +241,15 @@ class NetworkMonitorIT {
             ip("addr", "add", "203.0.113.9/32", "dev", "eth0");
             released.countDown();
 
-            NetworkEvent.LookAgain look =
+            NetworkEvent.Resync look =
                     await(
-                            NetworkEvent.LookAgain.class,
+                            NetworkEvent.Resync.class,
                             e -> e.reason().startsWith("network events were lost"));
 
             assertTrue(look.addresses().stream().anyMatch(a -> is(a, "203.0.113.9")));
             ip("addr", "del", "203.0.113.9/32", "dev", "eth0");
             await(NetworkEvent.AddressRemoved.class, e -> is(e.address(), "203.0.113.9"));
-            assertEquals(
-                    2, heard.stream().filter(NetworkEvent.LookAgain.class::isInstance).count());
+            assertEquals(2, heard.stream().filter(NetworkEvent.Resync.class::isInstance).count());
         }
     }
 

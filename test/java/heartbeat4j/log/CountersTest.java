@@ -21,6 +21,6 @@ class CountersTest {
     void eachCounterHasWordsOfItsOwn() {
         assertEquals(
                 Counter.values().length,
-                Arrays.stream(Counter.values()).map(Counter::words).distinct().count());
+                Arrays.stream(Counter.values()).map(Counter::label).distinct().count());
     }
 }

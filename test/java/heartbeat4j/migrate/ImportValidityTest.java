@@ -76,7 +76,7 @@ class ImportValidityTest {
     }
 
     private static ImportResult imported(String text) {
-        if (LdirectordImport.concerns("input", text)) {
+        if (LdirectordImport.recognises("input", text)) {
             return LdirectordImport.run("input", text);
         }
         List<Input> inputs = List.of(new Input("alice", "input", text));
@@ -88,7 +88,7 @@ class ImportValidityTest {
         assertClusterFilesAreValid(ready);
         String text = ready.files().getOrDefault(LdirectordImport.LDIRECTORD_CF, "");
         DirectorFile.Read read = DirectorFileParser.read(PlainText.of(text), node);
-        List<Problem> errors = new ArrayList<>(read.findings());
+        List<Problem> errors = new ArrayList<>(read.problems());
         if (read instanceof DirectorFile.Read.Accepted accepted) {
             errors.addAll(accepted.file().limits());
         }

@@ -71,7 +71,7 @@ class ImportsTest {
             inputs.add(new Input(file[0].replaceFirst("\\..*", ""), file[0], content));
         }
         Input first = inputs.getFirst();
-        if (LdirectordImport.concerns(first.file(), first.text())) {
+        if (LdirectordImport.recognises(first.file(), first.text())) {
             return lines(LdirectordImport.run(first.file(), first.text()));
         }
         List<String> peers = inputs.size() == 1 ? List.of("bob") : List.of();

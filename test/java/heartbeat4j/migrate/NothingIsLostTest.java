@@ -53,7 +53,7 @@ class NothingIsLostTest {
 
         List<String> lost = new ArrayList<>();
         for (Word word : source.words()) {
-            if (coverage.fate(word.place()) == ImportCoverage.Fate.OVERLOOKED) {
+            if (coverage.outcome(word.place()) == ImportCoverage.Outcome.OVERLOOKED) {
                 lost.add(word.place() + " " + word.text());
             }
         }
@@ -81,7 +81,7 @@ class NothingIsLostTest {
         for (Word word : source.words()) {
             String line = word.place().file() + ":" + word.place().line();
             if (!named.contains(line)
-                    && coverage.fate(word.place()) != ImportCoverage.Fate.NAMED
+                    && coverage.outcome(word.place()) != ImportCoverage.Outcome.NAMED
                     && !word.line().matches(ONLY_A_NAME)
                     && word.others().stream()
                             .allMatch(o -> shown(source, word, o, before).equals(before))) {

@@ -39,7 +39,7 @@ class SystemdNotifierTest {
 
     private void turn(SystemdNotifier systemd, int fromSecond, int toSecond) {
         for (int second = fromSecond; second < toSecond; second++) {
-            systemd.turned(START.plus(Duration.ofSeconds(second)), complaints::add);
+            systemd.pingWatchdog(START.plus(Duration.ofSeconds(second)), complaints::add);
         }
     }
 

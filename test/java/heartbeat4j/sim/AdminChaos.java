@@ -73,7 +73,9 @@ final class AdminChaos {
     private void command(
             Machine on, Kind kind, String target, boolean set, Optional<Duration> time) {
         world.trace(on.name(), "OPERATOR %s %s %s %s".formatted(kind, target, set, time));
-        on.order(new Event.Order.Administer(kind, target, set, time, "root", world.wallSeconds()));
+        on.order(
+                new Event.OperatorCommand.Administer(
+                        kind, target, set, time, "root", world.wallSeconds()));
     }
 
     /** The operator ends what any node shows, until no disk has a setting left. */

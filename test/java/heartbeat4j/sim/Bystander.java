@@ -49,7 +49,7 @@ final class Bystander {
     /** What did not start at home goes there when that is forgotten, whatever else happens then. */
     void awaitFailedStartsForgotten() {
         if (world.machines().stream().anyMatch(it -> failedStarts(it) > 0)) {
-            world.agenda().runUntil(world.now() + HealthReport.UNFIT_FOR.toNanos());
+            world.agenda().runUntil(world.now() + HealthReport.FAILED_START_TIMEOUT.toNanos());
             pass(3);
         }
     }

@@ -99,7 +99,7 @@ final class CNode implements NodeProgram {
     public void scriptFinished(Moment now, JobId job, ScriptResult result) {}
 
     @Override
-    public void operatorAsked(Moment now, RequestId request, Event.Order order) {
+    public void operatorAsked(Moment now, RequestId request, Event.OperatorCommand order) {
         fifo(() -> resources.asked(order));
         host.reply(request, true, "written to the FIFO");
     }

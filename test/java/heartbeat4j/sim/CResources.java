@@ -280,16 +280,17 @@ final class CResources extends CAccount {
 
     // ---- hand-over ----
 
-    void asked(Event.Order order) {
+    void asked(Event.OperatorCommand order) {
         switch (order) {
-            case Event.Order.Standby(Holdings scope) ->
+            case Event.OperatorCommand.Standby(Holdings scope) ->
                     node.send(new Body.AskResources(scope, Step.ME));
-            case Event.Order.Takeover(String scope) -> node.send(new Body.TakeoverRequest(scope));
-            case Event.Order.Move _,
-                    Event.Order.Administer _,
-                    Event.Order.Clear _,
-                    Event.Order.ConfirmFence _,
-                    Event.Order.Fence _ -> {}
+            case Event.OperatorCommand.Takeover(String scope) ->
+                    node.send(new Body.TakeoverRequest(scope));
+            case Event.OperatorCommand.Move _,
+                    Event.OperatorCommand.Administer _,
+                    Event.OperatorCommand.Clear _,
+                    Event.OperatorCommand.ConfirmFence _,
+                    Event.OperatorCommand.Fence _ -> {}
         }
     }
 

@@ -206,16 +206,18 @@ final class Chaos {
         switch (choice) {
             case 0 -> machine.shutdown();
             case 1, 2, 3 ->
-                    machine.order(new Event.Order.Standby(Holdings.values()[1 + chaos.nextInt(3)]));
+                    machine.order(
+                            new Event.OperatorCommand.Standby(
+                                    Holdings.values()[1 + chaos.nextInt(3)]));
             case 4 -> {
                 for (Machine each : world.machines()) {
-                    each.order(new Event.Order.Standby(Holdings.ALL));
+                    each.order(new Event.OperatorCommand.Standby(Holdings.ALL));
                 }
             }
-            case 5 -> machine.order(new Event.Order.Takeover("failback"));
+            case 5 -> machine.order(new Event.OperatorCommand.Takeover("failback"));
             default ->
                     machine.order(
-                            new Event.Order.Takeover(
+                            new Event.OperatorCommand.Takeover(
                                     Holdings.values()[1 + chaos.nextInt(3)].word()));
         }
     }
@@ -227,6 +229,6 @@ final class Chaos {
         Duration left = Duration.ofSeconds(chaos.nextBoolean() ? 0 : 1 + chaos.nextInt(90));
         world.trace(asked.name(), "OPERATOR moves %s to %s for %s".formatted(group, to, left));
         timedMovesEnd = Math.max(timedMovesEnd, world.now() + left.toNanos());
-        asked.order(new Event.Order.Move(group, to, left, "simulated"));
+        asked.order(new Event.OperatorCommand.Move(group, to, left, "simulated"));
     }
 }

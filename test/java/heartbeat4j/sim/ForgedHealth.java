@@ -27,15 +27,15 @@ final class ForgedHealth {
         if (!(message.body() instanceof Body.Status status)) {
             return message;
         }
-        HealthReport said = status.fitness();
+        HealthReport said = status.health();
         boolean checks = world.sabotage() == Sabotage.POINTS_ARE_NOT_TOLD;
         HealthReport well =
                 new HealthReport(
                         checks ? said.health() : 0,
-                        said.unfit(),
-                        said.patience(),
-                        checks ? HealthPenalty.NONE : said.points(),
+                        said.failedStarts(),
+                        said.tiebreakWait(),
+                        checks ? HealthPenalty.NONE : said.penalty(),
                         !checks && said.undecided());
-        return new Message(message.header(), status.withFitness(well), message.extra());
+        return new Message(message.header(), status.withHealth(well), message.extra());
     }
 }

@@ -54,9 +54,9 @@ final class ForgedHearing {
                         status.deadtimeMillis(),
                         status.protocol(),
                         Optional.of(hearing),
-                        status.voice().map(voice -> hearing(beat, voice)),
+                        status.ownership().map(voice -> hearing(beat, voice)),
                         status.addresses(),
-                        status.fitness(),
+                        status.health(),
                         status.fence(),
                         status.files(),
                         status.reception(),
@@ -68,6 +68,6 @@ final class ForgedHearing {
         OwnershipReport.Echo echo =
                 new OwnershipReport.Echo(beat.source(), beat.generation(), beat.sequence());
         return new OwnershipReport(
-                said.ready(), said.quorate(), said.patience(), List.of(echo), said.words());
+                said.ready(), said.quorate(), said.voteTimeout(), List.of(echo), said.entries());
     }
 }

@@ -45,7 +45,7 @@ final class ForgedVotes {
     }
 
     private static Message with(Message message, UnaryOperator<OwnershipReport> change) {
-        return message.body() instanceof Body.Status status && status.voice().isPresent()
+        return message.body() instanceof Body.Status status && status.ownership().isPresent()
                 ? new Message(
                         message.header(),
                         new Body.Status(
@@ -53,9 +53,9 @@ final class ForgedVotes {
                                 status.deadtimeMillis(),
                                 status.protocol(),
                                 status.claim(),
-                                status.voice().map(change),
+                                status.ownership().map(change),
                                 status.addresses(),
-                                status.fitness(),
+                                status.health(),
                                 status.fence(),
                                 status.files(),
                                 status.reception(),
@@ -66,24 +66,28 @@ final class ForgedVotes {
 
     private static OwnershipReport impatient(OwnershipReport voice) {
         return new OwnershipReport(
-                voice.ready(), voice.quorate(), Duration.ofMillis(1), voice.heard(), voice.words());
+                voice.ready(),
+                voice.quorate(),
+                Duration.ofMillis(1),
+                voice.echoes(),
+                voice.entries());
     }
 
     private OwnershipReport votingFor(NodeName receiver, OwnershipReport voice) {
-        List<OwnershipReport.Word> words =
+        List<OwnershipReport.Entry> words =
                 world.groups().stream().map(g -> word(voice, g.name(), receiver)).toList();
         return new OwnershipReport(
-                voice.ready(), voice.quorate(), voice.patience(), voice.heard(), words);
+                voice.ready(), voice.quorate(), voice.voteTimeout(), voice.echoes(), words);
     }
 
-    private static OwnershipReport.Word word(
+    private static OwnershipReport.Entry word(
             OwnershipReport voice, GroupName group, NodeName receiver) {
-        Optional<OwnershipReport.Word> said =
-                voice.words().stream().filter(word -> word.group().equals(group)).findFirst();
-        return new OwnershipReport.Word(
+        Optional<OwnershipReport.Entry> said =
+                voice.entries().stream().filter(word -> word.group().equals(group)).findFirst();
+        return new OwnershipReport.Entry(
                 group,
-                said.map(OwnershipReport.Word::stance).orElse(OwnershipReport.Stance.IDLE),
+                said.map(OwnershipReport.Entry::stance).orElse(OwnershipReport.Stance.IDLE),
                 Optional.of(receiver),
-                said.flatMap(OwnershipReport.Word::handing));
+                said.flatMap(OwnershipReport.Entry::handover));
     }
 }

@@ -5,10 +5,10 @@ import heartbeat4j.core.Generation;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.wire.Decoded;
 import heartbeat4j.wire.Encoded;
+import heartbeat4j.wire.EncodingOptions;
 import heartbeat4j.wire.Envelope;
 import heartbeat4j.wire.MessageCodec;
 import heartbeat4j.wire.PacketCodec;
-import heartbeat4j.wire.Sending;
 
 import java.util.Map;
 import java.util.Optional;
@@ -20,10 +20,10 @@ final class Forger {
     private record Newest(Generation generation, long sequence) {}
 
     private final Keyring keyring;
-    private final Sending sending;
+    private final EncodingOptions sending;
     private final Map<Integer, Newest> newest = new TreeMap<>();
 
-    Forger(Keyring keyring, Sending sending) {
+    Forger(Keyring keyring, EncodingOptions sending) {
         this.keyring = keyring;
         this.sending = sending;
     }

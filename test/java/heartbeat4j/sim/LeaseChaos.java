@@ -24,7 +24,7 @@ final class LeaseChaos {
 
     /** Beside a Heartbeat none that outlives deadtime, for which it would not wait. */
     private AddressLease drawn() {
-        int least = AddressLease.least(world.timing().keepalive());
+        int least = AddressLease.minSeconds(world.timing().keepalive());
         int kind = random.nextInt(6);
         if (kind == 0) {
             return new AddressLease.Off();

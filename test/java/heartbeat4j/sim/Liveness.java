@@ -179,7 +179,7 @@ final class Liveness {
     private static List<NodeName> owners(Status status, GroupName name) {
         return status.groups().stream()
                 .filter(group -> group.name().equals(name))
-                .flatMap(group -> group.standing().stream())
+                .flatMap(group -> group.ownership().stream())
                 .flatMap(standing -> standing.owners().stream())
                 .toList();
     }

@@ -354,7 +354,7 @@ final class Machine {
                                         }));
     }
 
-    void order(Event.Order order) {
+    void order(Event.OperatorCommand order) {
         daemon.ifPresent(
                 d -> {
                     long number = ++requests;
@@ -375,7 +375,7 @@ final class Machine {
                                     d.engine()
                                             .ifPresent(
                                                     e ->
-                                                            e.restartAsked(
+                                                            e.requestRestart(
                                                                     moment(), number, seconds)));
                 });
     }

@@ -33,7 +33,7 @@ interface NodeProgram {
 
     void scriptFinished(Moment now, JobId job, ScriptResult result);
 
-    void operatorAsked(Moment now, RequestId request, Event.Order order);
+    void operatorAsked(Moment now, RequestId request, Event.OperatorCommand order);
 
     void shutdownAsked(Moment now, String why);
 

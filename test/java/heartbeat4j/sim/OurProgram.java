@@ -29,13 +29,13 @@ record OurProgram(Engine engine) implements NodeProgram {
     }
 
     @Override
-    public void operatorAsked(Moment now, RequestId request, Event.Order order) {
-        engine.operatorAsked(now, request, order);
+    public void operatorAsked(Moment now, RequestId request, Event.OperatorCommand order) {
+        engine.operatorCommand(now, request, order);
     }
 
     @Override
     public void shutdownAsked(Moment now, String why) {
-        engine.shutdownAsked(now, why);
+        engine.requestShutdown(now, why);
     }
 
     @Override

@@ -42,7 +42,8 @@ final class PlannedMove {
         while (!runsOnlyOn(to, group)) {
             requireInTime(end, group, "was ordered to " + to.name());
             // Whoever is asked may have to refuse: where it did not start, it goes later.
-            any(world.machines()).order(new Event.Order.Move(group.name(), to.name(), stay, ""));
+            any(world.machines())
+                    .order(new Event.OperatorCommand.Move(group.name(), to.name(), stay, ""));
             run(world.timing().keepalive().toNanos());
         }
         if (stay.isZero()) {

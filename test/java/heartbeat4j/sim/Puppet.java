@@ -22,7 +22,7 @@ record Puppet() implements NodeProgram {
     public void scriptFinished(Moment now, JobId job, ScriptResult result) {}
 
     @Override
-    public void operatorAsked(Moment now, RequestId request, Event.Order order) {}
+    public void operatorAsked(Moment now, RequestId request, Event.OperatorCommand order) {}
 
     @Override
     public void shutdownAsked(Moment now, String why) {}

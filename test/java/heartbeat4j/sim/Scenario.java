@@ -18,7 +18,7 @@ import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.resource.Verb;
 import heartbeat4j.core.status.Status;
-import heartbeat4j.core.step.Event;
+import heartbeat4j.core.step.Event.OperatorCommand;
 import heartbeat4j.core.step.HostEvidence;
 
 import java.time.Duration;
@@ -231,16 +231,15 @@ final class Scenario {
             // restart NODE SECONDS: its daemon leaves everything to the next one
             case "restart" -> machine(words[1]).restart(Integer.parseInt(words[2]));
             case "shutdown" -> machine(words[1]).shutdown();
-            case "standby" -> machine(words[1]).order(new Event.Order.Standby(scope(words[2])));
+            case "standby" -> machine(words[1]).order(new OperatorCommand.Standby(scope(words[2])));
             // move GROUP NODE on MACHINE: an operator orders it there
             case "move" -> move(words);
-            // exchange NODE old|new: its next daemon is a release that moves groups together, or
-            // not
+            // exchange NODE old|new: whether its next daemon is a release that moves sets only
             case "exchange" -> world().install(machine(words[1]), words[2].equals("new"));
             case "ha" -> administer(words);
             // by-hand RESOURCE on MACHINE: an operator starts it
             case "by-hand" -> startByHand(Resource.parse(words[1]), machine(words[3]));
-            case "takeover" -> machine(words[1]).order(new Event.Order.Takeover(words[2]));
+            case "takeover" -> machine(words[1]).order(new OperatorCommand.Takeover(words[2]));
             case "cut" -> cut(Arrays.copyOfRange(words, 1, words.length));
             case "isolate" -> isolate(machine(words[1]));
             case "mtu" -> world().network().dropFragments(Integer.parseInt(words[1]));
@@ -258,9 +257,10 @@ final class Scenario {
                             .befall(words[1].equals("hang"), Integer.parseInt(words[2]));
             // reset NODE on MACHINE: an operator orders it there
             case "reset" ->
-                    machine(words[3]).order(new Event.Order.Fence(machine(words[1]).name()));
+                    machine(words[3]).order(new OperatorCommand.Fence(machine(words[1]).name()));
             case "confirm" ->
-                    machine(words[1]).order(new Event.Order.ConfirmFence(machine(words[2]).name()));
+                    machine(words[1])
+                            .order(new OperatorCommand.ConfirmFence(machine(words[2]).name()));
             case "carrier", "check", "failback_window", "die", "cure", "clear" -> befall(words);
             // reason GROUP on MACHINE: why it is as it is there
             case "reason" -> showReason(new GroupName(words[1]), machine(words[3]));
@@ -283,7 +283,7 @@ final class Scenario {
                         : Optional.empty();
         machine(words[1])
                 .order(
-                        new Event.Order.Administer(
+                        new OperatorCommand.Administer(
                                 AdminSetting.Kind.parse(words[2]).orElseThrow(),
                                 words[3].equals("-") ? "" : words[3],
                                 words[4].equals("on"),
@@ -332,7 +332,7 @@ final class Scenario {
     private void move(String... words) {
         machine(words[4])
                 .order(
-                        new Event.Order.Move(
+                        new OperatorCommand.Move(
                                 new GroupName(words[1]),
                                 machine(words[2]).name(),
                                 Duration.ZERO,
@@ -368,7 +368,8 @@ final class Scenario {
             // die RESOURCE on MACHINE [always]: by itself, after each start too
             case "die" -> die(words[1], machine(words[3]), words.length > 4);
             // clear GROUP on MACHINE: an operator has repaired it there
-            case "clear" -> machine(words[3]).order(new Event.Order.Clear(new GroupName(words[1])));
+            case "clear" ->
+                    machine(words[3]).order(new OperatorCommand.Clear(new GroupName(words[1])));
             case "cure" -> machine(words[1]).scripts().endDying();
             default -> throw new IllegalArgumentException("no such command: " + words[0]);
         }

@@ -108,7 +108,7 @@ final class SimulatedChecks {
                 boolean good = good(machine, check.name());
                 machine.input(
                         engine ->
-                                engine.checkAnswered(
+                                engine.checkCompleted(
                                         machine.moment(),
                                         check.name(),
                                         good,

@@ -79,7 +79,7 @@ final class SimulatedLeases {
 
     /** What the kernel may take at most, from the last heartbeat on. */
     long gone() {
-        return AddressLease.gone(inForce.orElseThrow()).toNanos();
+        return AddressLease.expiredAfter(inForce.orElseThrow()).toNanos();
     }
 
     /** It went without a script, which the daemon may not know yet. */
@@ -180,7 +180,7 @@ final class SimulatedLeases {
 
     /** The kernel is late by up to what the formula allows. */
     private void endsIn(Place address, long lease) {
-        long late = AddressLease.gone(lease / Time.SECOND).toNanos() - lease;
+        long late = AddressLease.expiredAfter(lease / Time.SECOND).toNanos() - lease;
         long end = machine.runningTime() + lease + (long) (late * 0.9 * random.nextDouble());
         Long before = endsAt.put(address, end);
         if (before == null) {

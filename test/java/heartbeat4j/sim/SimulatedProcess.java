@@ -260,7 +260,7 @@ final class SimulatedProcess extends Told implements CHost {
     private static boolean onlyStops(byte[] packet) {
         Body body = Forger.read(packet).orElseThrow().body();
         if (body instanceof Body.Status status) {
-            return status.voice()
+            return status.ownership()
                     .map(voice -> !voice.ready() && !claims(voice))
                     .orElse(!status.state().equals(Peer.ACTIVE));
         }
@@ -272,7 +272,7 @@ final class SimulatedProcess extends Told implements CHost {
 
     private static boolean claims(OwnershipReport voice) {
         return Stream.concat(
-                        voice.words().stream().map(OwnershipReport.Word::stance),
+                        voice.entries().stream().map(OwnershipReport.Entry::stance),
                         voice.runs().stream()
                                 .flatMap(it -> it.all().stream())
                                 .map(OwnershipReport.Run::stance))
@@ -402,7 +402,7 @@ final class SimulatedProcess extends Told implements CHost {
     }
 
     @Override
-    public void foresee(List<GroupName> groups, Moment from) {
+    public void expectTakeover(List<GroupName> groups, Moment from) {
         String left = Time.text(from.since(now()).toNanos());
         world.trace(machine.name(), "may have to start %s in %s s".formatted(groups, left));
     }
@@ -463,7 +463,7 @@ final class SimulatedProcess extends Told implements CHost {
     }
 
     @Override
-    public void tellRole(Action.TellRole role) {
+    public void notifyRole(Action.NotifyRole role) {
         world.verifier().roles().told(machine, role);
     }
 

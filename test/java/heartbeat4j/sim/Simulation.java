@@ -84,7 +84,7 @@ final class Simulation {
         if (topology.isPresent()
                 && moves != GroupMoves.AS_HEARTBEAT
                 && (defaults || random.nextInt(3) == 0)) {
-            cast = cast.with(GroupMoves.usual(cast.size(), groups));
+            cast = cast.with(GroupMoves.defaultFor(cast.size(), groups));
         }
         transcript.accept(
                 "seed %d: %s %s groups %s%n  %s".formatted(seed, timing, cast, groups, faults));
@@ -138,7 +138,7 @@ final class Simulation {
         world.setLimits(DefaultPolicy.POLICY.limits());
         world.setLease(DefaultPolicy.POLICY.lease());
         world.setFlaps(DefaultPolicy.POLICY.flaps());
-        world.setAsks(DefaultPolicy.POLICY.asks());
+        world.setAsks(DefaultPolicy.POLICY.probesAddresses());
     }
 
     private static Cast cast(Random random, long seed) {

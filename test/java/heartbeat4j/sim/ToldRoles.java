@@ -23,7 +23,7 @@ final class ToldRoles {
         this.world = world;
     }
 
-    void told(Machine machine, Action.TellRole word) {
+    void told(Machine machine, Action.NotifyRole word) {
         String key = Acquisitions.key(machine, word.group());
         if (world.sabotage() == Sabotage.RELEASE_IS_NOT_TOLD && word.role() == Role.BACKUP) {
             return;

@@ -22,7 +22,7 @@ import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
 import heartbeat4j.engine.EngineConfig;
-import heartbeat4j.wire.Sending;
+import heartbeat4j.wire.EncodingOptions;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -41,8 +41,8 @@ final class World {
     static final Consumer<String> UNREAD = _ -> {};
 
     private static final long WALL_START = 1_800_000_000L;
-    private static final Sending SENDING =
-            new Sending(false, Sending.DEFAULT.compression(), 2048, false);
+    private static final EncodingOptions SENDING =
+            new EncodingOptions(false, EncodingOptions.DEFAULT.compression(), 2048, false);
     private static final byte[] SECRET = "simulated".getBytes(StandardCharsets.US_ASCII);
 
     private final Agenda agenda = new Agenda();

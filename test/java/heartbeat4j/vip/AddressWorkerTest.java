@@ -48,7 +48,7 @@ class AddressWorkerTest {
 
     private AddressActions.Answer ask() throws InterruptedException {
         AddressActions.Task task = new AddressActions.Task(Verb.STATUS, ADDRESS, Optional::empty);
-        desk.order(new AddressWorker.Order(List.of(task), answers::addAll));
+        desk.request(new AddressWorker.Request(List.of(task), answers::addAll));
         return answers.poll(SECONDS_MAX, TimeUnit.SECONDS);
     }
 

@@ -92,7 +92,7 @@ class AnnouncementStateTest {
     void anAnswerOfBeforeABeginningIsVoid() throws Exception {
         address.announced(NOW, "eth0");
         Moment asked = address.beginCheck().orElseThrow();
-        address.beginAnew();
+        address.restart();
         address.announced(after(200), "eth0");
 
         address.checked(
@@ -112,7 +112,7 @@ class AnnouncementStateTest {
         assertEquals(NEVER, address.pause(NEVER));
         Optional<Duration> minute = Optional.of(Duration.ofSeconds(60));
         assertEquals(minute, address.pause(minute));
-        address.beginAnew();
+        address.restart();
         assertEquals(Optional.of(Duration.ZERO), address.pause(NEVER));
     }
 
@@ -120,10 +120,10 @@ class AnnouncementStateTest {
     void aRivalIsNewsOnce() {
         address.announced(NOW, "eth0");
 
-        assertTrue(address.rival("02:00:5e:00:53:01"));
-        assertFalse(address.rival("02:00:5e:00:53:01"));
+        assertTrue(address.conflict("02:00:5e:00:53:01"));
+        assertFalse(address.conflict("02:00:5e:00:53:01"));
         assertEquals("02:00:5e:00:53:01 also answers for it", says());
-        assertFalse(address.rival(""));
+        assertFalse(address.conflict(""));
         assertEquals("announced", address.view().state());
     }
 }

@@ -30,28 +30,28 @@ class KnownInterfacesTest {
 
     @Test
     void oneThatWasUpWasSetDown() {
-        interfaces.are(List.of(UP));
+        interfaces.replaceAll(List.of(UP));
         assertEquals(Optional.empty(), interfaces.setDown(WEB));
 
-        interfaces.is(DOWN);
+        interfaces.update(DOWN);
 
         Optional<String> why = Optional.of("eth1 was set down (ip link set eth1 up)");
         assertEquals(why, interfaces.setDown(WEB));
         assertEquals(why, interfaces.setDown(address("198.51.100.10/24/enp3s0:1")));
         assertEquals(Optional.empty(), interfaces.setDown(address("198.51.100.10/24/eth0")));
         assertEquals(Optional.empty(), interfaces.setDown(address("198.51.100.10")));
-        interfaces.is(UP);
+        interfaces.update(UP);
         assertEquals(Optional.empty(), interfaces.setDown(WEB));
     }
 
     @Test
     void oneThatNobodyHasSetUpYetIsForTheScriptToSetUp() {
-        interfaces.are(List.of(DOWN));
+        interfaces.replaceAll(List.of(DOWN));
         assertEquals(Optional.empty(), interfaces.setDown(WEB));
 
-        interfaces.is(UP);
-        interfaces.gone(UP);
-        interfaces.is(DOWN);
+        interfaces.update(UP);
+        interfaces.remove(UP);
+        interfaces.update(DOWN);
         assertEquals(Optional.empty(), interfaces.setDown(WEB));
     }
 }

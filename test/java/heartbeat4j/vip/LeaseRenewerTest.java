@@ -30,7 +30,7 @@ class LeaseRenewerTest {
     private static final AddressResource ADDRESS =
             AddressResource.of(Resource.parse("192.0.2.77")).orElseThrow();
 
-    private final BlockingQueue<LeaseRenewer.Kept> heard = new LinkedBlockingQueue<>();
+    private final BlockingQueue<LeaseRenewer.Result> heard = new LinkedBlockingQueue<>();
     private final AtomicInteger opened = new AtomicInteger();
     private final LeaseRenewer keeper = new LeaseRenewer(heard::add, this::open, () -> {});
 
@@ -49,16 +49,16 @@ class LeaseRenewerTest {
         keeper.close();
     }
 
-    private LeaseRenewer.Kept refresh() throws InterruptedException {
+    private LeaseRenewer.Result refresh() throws InterruptedException {
         return refresh(BootClock.now(), Set.of());
     }
 
-    private LeaseRenewer.Kept refresh(Moment heartbeat, Set<AddressResource> there)
+    private LeaseRenewer.Result refresh(Moment heartbeat, Set<AddressResource> there)
             throws InterruptedException {
-        keeper.order(
-                new LeaseRenewer.Order.Refresh(
+        keeper.request(
+                new LeaseRenewer.Request.Refresh(
                         heartbeat, Lifetime.ofSeconds(5), List.of(ADDRESS), there));
-        LeaseRenewer.Kept kept = heard.poll(SECONDS_MAX, TimeUnit.SECONDS);
+        LeaseRenewer.Result kept = heard.poll(SECONDS_MAX, TimeUnit.SECONDS);
         assertNotNull(kept, "the keeper has ended");
         return kept;
     }
@@ -68,10 +68,10 @@ class LeaseRenewerTest {
         assertEquals(Map.of(ADDRESS, "no room for a socket"), refresh().refused());
         assertEquals(Map.of(ADDRESS, "a mistake of ours"), refresh().refused());
 
-        LeaseRenewer.Kept third = refresh();
+        LeaseRenewer.Result third = refresh();
 
         assertEquals(Map.of(), third.refused());
-        assertEquals(List.of(), third.complaints());
+        assertEquals(List.of(), third.errors());
     }
 
     @Test
@@ -86,12 +86,12 @@ class LeaseRenewerTest {
 
     @Test
     void whoeverWaitsForAnOrderThatFailsIsAnswered() throws Exception {
-        CompletableFuture<LeaseRenewer.Kept> done = new CompletableFuture<>();
+        CompletableFuture<LeaseRenewer.Result> done = new CompletableFuture<>();
 
-        keeper.order(new LeaseRenewer.Order.Leave(BootClock.now(), List.of(ADDRESS), done));
+        keeper.request(new LeaseRenewer.Request.Extend(BootClock.now(), List.of(ADDRESS), done));
 
         assertEquals(
                 List.of("cannot renew the leases of virtual IPs: no room for a socket"),
-                done.get(SECONDS_MAX, TimeUnit.SECONDS).complaints());
+                done.get(SECONDS_MAX, TimeUnit.SECONDS).errors());
     }
 }

@@ -23,7 +23,7 @@ class ConnectivityFieldsTest {
     @Test
     void everyPartIsReadAsItWasWritten() {
         var disk =
-                new OwnershipReport.Word(
+                new OwnershipReport.Entry(
                         new GroupName("disk"),
                         OwnershipReport.Stance.RELEASING,
                         Optional.empty(),

@@ -52,7 +52,8 @@ class FuzzTest {
             case Decoded.Accepted<Message>(Message value) -> {
                 accepted++;
                 MessageCodec.texts(value);
-                PacketCodec.encode(MessageCodec.encode(value), Sending.DEFAULT, text -> "1 0");
+                PacketCodec.encode(
+                        MessageCodec.encode(value), EncodingOptions.DEFAULT, text -> "1 0");
             }
             case Decoded.Rejected<Message> _ -> rejected++;
         }
@@ -136,7 +137,7 @@ class FuzzTest {
     void damagedCompressedMessagesAreReadOrRejected() {
         Random random = new Random(3);
         for (Compression compression : Compression.values()) {
-            Sending sending = new Sending(true, compression, 0, true);
+            EncodingOptions sending = new EncodingOptions(true, compression, 0, true);
             Encoded encoded = PacketCodec.encode(Samples.lengthy(40), sending, text -> "1 00");
             byte[] body = ((Encoded.Body) encoded).bytes();
             for (int i = 0; i < 2_000; i++) {

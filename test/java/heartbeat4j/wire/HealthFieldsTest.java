@@ -26,17 +26,17 @@ class HealthFieldsTest {
                     new TreeMap<>(
                             Map.of(
                                     new GroupName("web"),
-                                    HealthPenalty.UNFIT,
+                                    HealthPenalty.UNHEALTHY,
                                     new GroupName("192.0.2.10"),
                                     50)));
 
     @Test
     void whatIsWellIsNotSaid() {
         List<Field> fields = new ArrayList<>();
-        HealthFields.write(HealthReport.WELL, fields);
+        HealthFields.write(HealthReport.HEALTHY, fields);
 
         assertEquals(List.of(), fields);
-        assertEquals(HealthReport.WELL, HealthFields.read(new FieldMap(fields)));
+        assertEquals(HealthReport.HEALTHY, HealthFields.read(new FieldMap(fields)));
     }
 
     @Test

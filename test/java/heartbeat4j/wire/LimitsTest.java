@@ -158,7 +158,9 @@ class LimitsTest {
     void aTextTheClassicFormCannotCarryTravelsWithoutInnerSignature() {
         Encoded encoded =
                 PacketCodec.encode(
-                        List.of(Field.text("a", "\u0013")), Sending.DEFAULT, text -> "1 ab");
+                        List.of(Field.text("a", "\u0013")),
+                        EncodingOptions.DEFAULT,
+                        text -> "1 ab");
 
         String body = new String(((Encoded.Body) encoded).bytes(), ISO_8859_1);
         assertEquals("###\n6:(0)a=\u0013,%%%\n", body);
@@ -205,7 +207,7 @@ class LimitsTest {
         byte[] noise = Samples.noise(new Random(4), 70_000);
         Encoded encoded =
                 PacketCodec.encode(
-                        List.of(Field.binary("b", noise)), Sending.DEFAULT, text -> "1 ab");
+                        List.of(Field.binary("b", noise)), EncodingOptions.DEFAULT, text -> "1 ab");
 
         assertTrue(refused(encoded).contains("does not fit into a UDP packet"));
     }
@@ -214,7 +216,8 @@ class LimitsTest {
     void aHugeMessageIsCompressedWhateverTheConfigurationSays() {
         List<Field> fields = Samples.lengthy(3000);
 
-        var body = (Encoded.Body) PacketCodec.encode(fields, Sending.DEFAULT, text -> "1 ab");
+        var body =
+                (Encoded.Body) PacketCodec.encode(fields, EncodingOptions.DEFAULT, text -> "1 ab");
 
         var packet = (Decoded.Accepted<Packet>) PacketCodec.decode(body.bytes());
         assertEquals(Compression.ZLIB, packet.value().compression().orElseThrow());
@@ -223,7 +226,7 @@ class LimitsTest {
 
     @Test
     void messagesUpToTheThresholdAreNotCompressed() {
-        Sending sending = new Sending(true, Compression.ZLIB, 2048, true);
+        EncodingOptions sending = new EncodingOptions(true, Compression.ZLIB, 2048, true);
         for (int fields : List.of(5, 40)) {
             List<Field> message = Samples.lengthy(fields);
             var body = (Encoded.Body) PacketCodec.encode(message, sending, text -> "1 ab");

@@ -45,17 +45,17 @@ class MessageCodecTest {
                             Duration.ofMillis(3000),
                             List.of(new OwnershipReport.Echo(BOB, new Generation(0x6b024a02), 26)),
                             List.of(
-                                    new OwnershipReport.Word(
+                                    new OwnershipReport.Entry(
                                             new GroupName("IPaddr::10.0.0.1/24"),
                                             OwnershipReport.Stance.OWNING,
                                             Optional.of(ALICE),
                                             Optional.empty()),
-                                    new OwnershipReport.Word(
+                                    new OwnershipReport.Entry(
                                             new GroupName("web"),
                                             OwnershipReport.Stance.RELEASING,
                                             Optional.empty(),
                                             Optional.of(
-                                                    new OwnershipReport.Handing(
+                                                    new OwnershipReport.Handover(
                                                             BOB, true, Duration.ofMillis(7)))))));
 
     static Stream<Body> bodies() {

@@ -39,9 +39,9 @@ class OwnershipFieldsTest {
         OwnershipReport voice = OwnershipFields.read(map).orElseThrow();
 
         assertEquals(Optional.empty(), map.problem());
-        assertEquals(NodeName.of("bob"), voice.heard().getFirst().node());
-        assertEquals(Optional.of(NodeName.of("alice")), voice.words().getFirst().vote());
-        assertEquals(Optional.empty(), voice.words().getFirst().handing());
+        assertEquals(NodeName.of("bob"), voice.echoes().getFirst().node());
+        assertEquals(Optional.of(NodeName.of("alice")), voice.entries().getFirst().vote());
+        assertEquals(Optional.empty(), voice.entries().getFirst().handover());
     }
 
     @ParameterizedTest

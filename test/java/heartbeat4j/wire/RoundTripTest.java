@@ -24,14 +24,14 @@ class RoundTripTest {
     }
 
     @Provide
-    Arbitrary<Sending> sendings() {
+    Arbitrary<EncodingOptions> sendings() {
         return Arbitraries.of(
-                Sending.DEFAULT,
-                new Sending(false, Compression.ZLIB, 2048, false),
-                new Sending(true, Compression.ZLIB, 0, true),
-                new Sending(false, Compression.ZLIB, 0, true),
-                new Sending(true, Compression.BZ2, 0, true),
-                new Sending(false, Compression.BZ2, 0, true));
+                EncodingOptions.DEFAULT,
+                new EncodingOptions(false, Compression.ZLIB, 2048, false),
+                new EncodingOptions(true, Compression.ZLIB, 0, true),
+                new EncodingOptions(false, Compression.ZLIB, 0, true),
+                new EncodingOptions(true, Compression.BZ2, 0, true),
+                new EncodingOptions(false, Compression.BZ2, 0, true));
     }
 
     private static byte[] bytes(Encoded encoded) {
@@ -58,7 +58,7 @@ class RoundTripTest {
 
     @Property(tries = 500, seed = "1")
     void whatIsSentIsFoundInTheEnvelopeAndRead(
-            @ForAll("messages") List<Field> fields, @ForAll("sendings") Sending sending) {
+            @ForAll("messages") List<Field> fields, @ForAll("sendings") EncodingOptions sending) {
         byte[] body = bytes(PacketCodec.encode(fields, sending, text -> SIGNATURE));
         byte[] packet = Envelope.seal(body, "7 ffff");
 
@@ -74,7 +74,7 @@ class RoundTripTest {
                 read.compression());
     }
 
-    private static List<Field> expected(List<Field> fields, Sending sending) {
+    private static List<Field> expected(List<Field> fields, EncodingOptions sending) {
         boolean nested =
                 fields.stream()
                         .anyMatch(

@@ -72,8 +72,8 @@ final class Samples {
     private static String without(String text, int depth) {
         StringBuilder kept = new StringBuilder();
         text.codePoints()
-                .filter(c -> c != 0 && c != Levels.TEXT_NEWLINE)
-                .filter(c -> depth == 0 || !Levels.isReserved(c))
+                .filter(c -> c != 0 && c != ClassicDelimiters.TEXT_NEWLINE)
+                .filter(c -> depth == 0 || !ClassicDelimiters.isReserved(c))
                 .forEach(kept::appendCodePoint);
         return LosslessUtf8.isEncodable(kept.toString()) ? canonical(kept.toString()) : "replaced";
     }

@@ -170,7 +170,7 @@ class VectorsTest {
         if (vector.classic()) {
             packet = bytes(PacketCodec.encodeClassic(fields, ring::sign));
         } else {
-            Sending sending = new Sending(inner, Compression.ZLIB, 2048, false);
+            EncodingOptions sending = new EncodingOptions(inner, Compression.ZLIB, 2048, false);
             byte[] body = bytes(PacketCodec.encode(fields, sending, ring::sign));
             packet = Envelope.seal(body, ring.sign(body));
         }

@@ -26,7 +26,7 @@ final class CapturedOutput {
     }
 
     /** Returns the exit code, then the lines, each prefixed with its stream number (1 or 2). */
-    List<String> ended(ExitCode code) {
+    List<String> result(ExitCode code) {
         outLines.close();
         errLines.close();
         List<String> all = new ArrayList<>();
@@ -37,11 +37,11 @@ final class CapturedOutput {
 
     /** Collects the lines of standard output or standard error. */
     private final class Lines extends OutputStream {
-        private final String mark;
+        private final String prefix;
         private final ByteArrayOutputStream line = new ByteArrayOutputStream();
 
-        private Lines(String mark) {
-            this.mark = mark;
+        private Lines(String prefix) {
+            this.prefix = prefix;
         }
 
         @Override
@@ -50,7 +50,7 @@ final class CapturedOutput {
                 line.write(next);
                 return;
             }
-            lines.add(mark + line.toString(StandardCharsets.UTF_8));
+            lines.add(prefix + line.toString(StandardCharsets.UTF_8));
             line.reset();
         }
 

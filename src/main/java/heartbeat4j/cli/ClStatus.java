@@ -114,7 +114,7 @@ final class ClStatus {
 
     private Getopt hbstatusOptions(List<String> rest) {
         Getopt options = Getopt.parse("hbstatus", "mv", rest);
-        options.complaints().forEach(log.err()::println);
+        options.errors().forEach(log.err()::println);
         return options;
     }
 

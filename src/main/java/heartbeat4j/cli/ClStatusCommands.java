@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 /** The subcommands of cl_status. The output matches Heartbeat's, including its typos. */
 final class ClStatusCommands {
     /** The getopt option string of each subcommand. */
-    private static final Map<String, String> SWITCHES =
+    private static final Map<String, String> OPTIONS =
             Map.ofEntries(
                     Map.entry("clientstatus", "m"),
                     Map.entry("hblinkstatus", "m"),
@@ -37,7 +37,7 @@ final class ClStatusCommands {
     private static final String NO_ENOUGH = "No enough parameter.";
     private static final String NO_SUCH_NODE = "Error. May be due to incorrect node name";
     private static final String NORMAL = "normal";
-    private static final List<String> WELL = List.of("active", "up", "ping");
+    private static final List<String> ALIVE = List.of("active", "up", "ping");
     private static final List<String> FALSE = List.of("false", "off", "no", "n", "0");
     private static final int CLIENT_STATUS_MILLIS = 500;
 
@@ -57,20 +57,20 @@ final class ClStatusCommands {
     }
 
     static boolean isKnown(String name) {
-        return SWITCHES.containsKey(name);
+        return OPTIONS.containsKey(name);
     }
 
     ExitCode run(String name, List<String> arguments) {
         if (name.equals("test")) {
             return test(); // Ignores all options.
         }
-        Getopt options = Getopt.parse(name, SWITCHES.get(name), arguments);
+        Getopt options = Getopt.parse(name, OPTIONS.get(name), arguments);
         if (name.equals("hbstatus")) {
-            options.complaints().forEach(log.err()::println);
+            options.errors().forEach(log.err()::println);
             return hbstatus(options);
         }
-        if (options.complaint().isPresent()) {
-            log.err().println(options.complaint().get());
+        if (options.firstError().isPresent()) {
+            log.err().println(options.firstError().get());
             boolean code = List.of("listnodes", "listhblinks", "hbparameter").contains(name);
             log.error("Error: getopt returnedcharacter " + (code ? "code " : "") + "?.");
             return ExitCode.BAD_ARGUMENT;
@@ -93,8 +93,8 @@ final class ClStatusCommands {
             out.println("Heartbeat is running on this machine.");
             return ExitCode.OK;
         }
-        String version = greeted("hbversion");
-        String manager = greeted("pacemaker");
+        String version = greetingField("hbversion");
+        String manager = greetingField("pacemaker");
         if (sentence) {
             out.println("Heartbeat version " + version);
             out.println(
@@ -111,7 +111,7 @@ final class ClStatusCommands {
         return listNodes("", sentence, true);
     }
 
-    private String greeted(String field) {
+    private String greetingField(String field) {
         return greeting.text(field).orElse("");
     }
 
@@ -156,22 +156,23 @@ final class ClStatusCommands {
     }
 
     /** The reply field, output format and error texts of one of the four node queries. */
-    private record NodeFact(String field, String sentence, String tooFew, String unknown) {
-        static NodeFact of(String name) {
+    private record NodeQuery(String field, String sentence, String tooFew, String unknown) {
+        static NodeQuery of(String name) {
             return switch (name) {
                 case "nodestatus" ->
-                        new NodeFact("st", "The cluster node %s is %s%n", NOT_ENOUGH, NO_SUCH_NODE);
+                        new NodeQuery(
+                                "st", "The cluster node %s is %s%n", NOT_ENOUGH, NO_SUCH_NODE);
                 case "nodetype" ->
-                        new NodeFact(
+                        new NodeQuery(
                                 "nodetype", "The node %s's type: %s%n", NO_ENOUGH, NO_SUCH_NODE);
                 case "nodeweight" ->
-                        new NodeFact(
+                        new NodeQuery(
                                 "weight",
                                 "The weight of the cluster node %s is %s%n",
                                 NOT_ENOUGH,
                                 "Error. Maybe due to incorrect node name.");
                 default ->
-                        new NodeFact(
+                        new NodeQuery(
                                 "site",
                                 "The site of the cluster node %s is %s%n",
                                 NOT_ENOUGH,
@@ -181,7 +182,7 @@ final class ClStatusCommands {
     }
 
     private ExitCode ofNode(String name, Getopt options) {
-        NodeFact fact = NodeFact.of(name);
+        NodeQuery fact = NodeQuery.of(name);
         if (options.operands().isEmpty()) {
             return badArgument(fact.tooFew());
         }
@@ -196,7 +197,7 @@ final class ClStatusCommands {
         } else {
             out.println(value.get());
         }
-        boolean well = !name.equals("nodestatus") || WELL.stream().anyMatch(value.get()::equals);
+        boolean well = !name.equals("nodestatus") || ALIVE.stream().anyMatch(value.get()::equals);
         return well ? ExitCode.OK : ExitCode.FAILURE;
     }
 
@@ -274,7 +275,7 @@ final class ClStatusCommands {
     }
 
     private ExitCode rscstatus(Getopt options) {
-        if (!isFalse(greeted("pacemaker"))) {
+        if (!isFalse(greetingField("pacemaker"))) {
             log.error("Cannot get cluster resource status of a pacemaker cluster; try crm_mon");
             return ExitCode.FAILURE;
         }
@@ -316,9 +317,9 @@ final class ClStatusCommands {
     }
 
     private ExitCode test() {
-        out.println("Dead time: " + Long.parseLong(greeted("deadtime"), 16));
-        out.println(" keeplive time: " + Long.parseLong(greeted("keepalive"), 16));
-        out.println(" mynodeid: " + greeted("node"));
+        out.println("Dead time: " + Long.parseLong(greetingField("deadtime"), 16));
+        out.println(" keeplive time: " + Long.parseLong(greetingField("keepalive"), 16));
+        out.println(" mynodeid: " + greetingField("node"));
         out.println(" rsc: " + resources().orElse("(null)"));
         return ExitCode.OK;
     }

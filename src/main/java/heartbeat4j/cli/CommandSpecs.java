@@ -160,14 +160,14 @@ public final class CommandSpecs {
                 .customSynopsis("cl_status SUB-COMMAND [OPTION...] [PARAMETER...]");
         String list = ClStatus.USAGE.replaceFirst("(?s).*Sub-commands:\n", "");
         for (String text : list.split("\n(?=[a-z])")) {
-            CommandSpec sub = question(text.replaceAll("\n\t{3}", " "));
+            CommandSpec sub = subcommand(text.replaceAll("\n\t{3}", " "));
             spec.addSubcommand(sub.name(), sub);
         }
         return commandLine(spec);
     }
 
     /** Parses the usage of a subcommand: synopsis, description, and one line per option. */
-    private static CommandSpec question(String text) {
+    private static CommandSpec subcommand(String text) {
         List<String> lines = text.lines().toList();
         String[] call = lines.getFirst().split(" ", 2);
         CommandSpec spec = CommandSpec.create().name(call[0]);

@@ -22,7 +22,7 @@ import java.util.concurrent.Semaphore;
  */
 final class DaemonCommands implements InProcessCommands {
     /** Limits the load on the daemon; further callers start their own JVM. */
-    static final int AT_ONCE_MAX = 3;
+    static final int CONCURRENT_MAX = 3;
 
     /**
      * A longer status (several hundred groups) is formatted by the caller, because the daemon's
@@ -30,32 +30,33 @@ final class DaemonCommands implements InProcessCommands {
      */
     static final int STATUS_CHARS_MAX = 256 * 1024;
 
-    private final Semaphore places = new Semaphore(AT_ONCE_MAX);
+    private final Semaphore slots = new Semaphore(CONCURRENT_MAX);
 
     @Override
     public Optional<List<String>> run(CommandInvocation call, Daemon daemon) {
-        if (!places.tryAcquire()) {
+        if (!slots.tryAcquire()) {
             return Optional.empty();
         }
         try {
-            CapturedOutput said = new CapturedOutput();
-            return run(call, daemon, said).map(said::ended);
+            CapturedOutput output = new CapturedOutput();
+            return run(call, daemon, output).map(output::result);
         } finally {
-            places.release();
+            slots.release();
         }
     }
 
     private static Optional<ExitCode> run(
-            CommandInvocation call, Daemon daemon, CapturedOutput said) {
+            CommandInvocation call, Daemon daemon, CapturedOutput output) {
         if (call.arguments().contains(HandOverCommand.WAIT)) {
             // Its output must appear step by step.
             return Optional.empty();
         }
-        HandOverCommand handOver = new HandOverCommand(call.program(), daemon, said.out, said.err);
+        HandOverCommand handOver =
+                new HandOverCommand(call.program(), daemon, output.out, output.err);
         return switch (call.name()) {
             case "cl_status" -> {
-                HaLog log = new HaLog("cl_status", daemon.caller().pid(), call::date, said.err);
-                ClStatus command = new ClStatus(daemon::signOn, said.out, log);
+                HaLog log = new HaLog("cl_status", daemon.caller().pid(), call::date, output.err);
+                ClStatus command = new ClStatus(daemon::signOn, output.out, log);
                 yield Optional.of(command.answer(call.arguments()));
             }
             case "hb_standby" -> {
@@ -64,8 +65,8 @@ final class DaemonCommands implements InProcessCommands {
             }
             case "hb_takeover" -> Optional.of(HbTakeover.run(handOver, call.arguments()));
             case "ha" -> {
-                PrintWriter out = CapturedOutput.writer(said.out);
-                PrintWriter err = CapturedOutput.writer(said.err);
+                PrintWriter out = CapturedOutput.writer(output.out);
+                PrintWriter err = CapturedOutput.writer(output.err);
                 yield ha(call, daemon, out, err);
             }
             default -> Optional.empty();
@@ -80,7 +81,8 @@ final class DaemonCommands implements InProcessCommands {
         String name = call.arguments().getFirst();
         List<String> words = call.arguments().subList(1, call.arguments().size());
         if (!name.equals("status")) {
-            return order(name, words).map(order -> RequestSender.give(order, daemon, out, err));
+            return request(name, words)
+                    .map(request -> RequestSender.send(request, daemon, out, err));
         }
         Optional<SimpleArguments> given = SimpleArguments.read(words, 0, "--json");
         Optional<ControlResult> status = given.flatMap(_ -> status(daemon));
@@ -100,7 +102,7 @@ final class DaemonCommands implements InProcessCommands {
     }
 
     /** Empty for other subcommands, and for arguments that need picocli. */
-    private static Optional<OperatorRequest> order(String name, List<String> words) {
+    private static Optional<OperatorRequest> request(String name, List<String> words) {
         return switch (name) {
             case "move" ->
                     SimpleArguments.read(words, 2, "--until=", "--reason=")

@@ -7,5 +7,5 @@ interface DaemonStarter {
      *
      * @return the exit code of the process: 0 after a stop, 6 or 4 for a bad configuration
      */
-    int run(DaemonArguments switches);
+    int run(DaemonArguments arguments);
 }

@@ -8,7 +8,7 @@ import java.time.Duration;
 
 /** Stops a daemon or an observer and waits for its process to exit. */
 final class DaemonStopper {
-    private static final Duration GONE_CHECK = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private DaemonStopper() {}
 
@@ -24,9 +24,9 @@ final class DaemonStopper {
 
     /** Blocks until the process has exited. */
     static ExitCode await(long pid) {
-        while (Daemon.lives(pid, Heartbeat.class.getName())) {
+        while (Daemon.isAlive(pid, Heartbeat.class.getName())) {
             try {
-                Thread.sleep(GONE_CHECK);
+                Thread.sleep(POLL_INTERVAL);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return ExitCode.FAILURE;

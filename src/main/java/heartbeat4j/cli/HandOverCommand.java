@@ -30,16 +30,16 @@ record HandOverCommand(String program, DaemonEndpoint daemon, PrintStream out, P
     static final String WAIT = "--wait";
 
     /** Creates the command for this process's invocation and the local daemon. */
-    static HandOverCommand called(String usually) {
+    static HandOverCommand forThisProcess(String defaultName) {
         return new HandOverCommand(
-                System.getProperty("heartbeat.command", usually),
+                System.getProperty("heartbeat.command", defaultName),
                 ControlClient.at(RuntimePaths.of(System.getenv()).controlSocket()),
                 System.out,
                 System.err);
     }
 
     /** Prints the help and returns true if the arguments request it. */
-    boolean helped(List<String> arguments) {
+    boolean printHelpIfAsked(List<String> arguments) {
         boolean asked = Getopt.asksForHelp(arguments);
         if (asked) {
             out.print(CommandSpecs.help(CommandSpecs.handOver(program.replaceAll(".*/", ""))));
@@ -70,10 +70,10 @@ record HandOverCommand(String program, DaemonEndpoint daemon, PrintStream out, P
     }
 
     ExitCode ask(ControlRequest request) {
-        return RequestSender.give(daemon, request, this::complain);
+        return RequestSender.send(daemon, request, this::printError);
     }
 
-    private void complain(String why) {
+    private void printError(String why) {
         err.println(program + ": " + why);
     }
 
@@ -84,7 +84,7 @@ record HandOverCommand(String program, DaemonEndpoint daemon, PrintStream out, P
             boolean takes,
             Supplier<ExitCode> command) {
         return arguments.contains(WAIT)
-                ? new ProgressReporter(daemon, out::println, this::complain)
+                ? new ProgressReporter(daemon, out::println, this::printError)
                         .run(command, it -> goal(it, scope, takes), ProgressReporter.TIMEOUT)
                 : command.get();
     }

@@ -14,7 +14,7 @@ final class HbStandby {
     private HbStandby() {}
 
     public static void main(String[] arguments) {
-        HandOverCommand command = HandOverCommand.called("hb_standby");
+        HandOverCommand command = HandOverCommand.forThisProcess("hb_standby");
         String date = Boolean.getBoolean("heartbeat.terminal.err") ? "" : HaLog.date();
         System.exit(run(command, Arrays.asList(arguments), date).number());
     }
@@ -25,7 +25,7 @@ final class HbStandby {
      * @param date the timestamp of the output line; empty on a terminal
      */
     static ExitCode run(HandOverCommand command, List<String> arguments, String date) {
-        if (command.helped(arguments)) {
+        if (command.printHelpIfAsked(arguments)) {
             return ExitCode.OK;
         }
         Optional<ResourceScope> scope = command.scope(arguments);

@@ -13,12 +13,12 @@ final class HbTakeover {
     private HbTakeover() {}
 
     public static void main(String[] arguments) {
-        HandOverCommand command = HandOverCommand.called("hb_takeover");
+        HandOverCommand command = HandOverCommand.forThisProcess("hb_takeover");
         System.exit(run(command, Arrays.asList(arguments)).number());
     }
 
     static ExitCode run(HandOverCommand command, List<String> arguments) {
-        if (command.helped(arguments)) {
+        if (command.printHelpIfAsked(arguments)) {
             return ExitCode.OK;
         }
         Optional<ResourceScope> scope = command.scope(arguments);

@@ -3,7 +3,7 @@ package heartbeat4j.cli;
 import heartbeat4j.cli.common.ExitCode;
 import heartbeat4j.cli.common.Getopt;
 import heartbeat4j.cli.common.HaLog;
-import heartbeat4j.cli.common.NoAnswer;
+import heartbeat4j.cli.common.RequestFailure;
 import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ControlResult;
@@ -27,10 +27,10 @@ import java.util.stream.Stream;
  * output and exit codes. This process becomes the daemon; the launcher puts it in the background.
  */
 final class Heartbeat {
-    static final String SWITCHES = "dDkMrRsvWlVfC:";
+    static final String OPTIONS = "dDkMrRsvWlVfC:";
 
     /** The exit codes after which systemd does not restart the daemon. */
-    private static final List<Integer> OPERATORS_TURN =
+    private static final List<Integer> NO_RESTART_CODES =
             Stream.of(
                             ExitCode.USAGE,
                             ExitCode.NOT_PERMITTED,
@@ -54,7 +54,7 @@ final class Heartbeat {
     public static void main(String[] arguments) {
         RuntimePaths paths = RuntimePaths.of(System.getenv());
         List<String> words = Arrays.asList(arguments);
-        if (words.contains(ObserveCommand.SWITCH)) {
+        if (words.contains(ObserveCommand.OPTION)) {
             HaLog log = new HaLog("heartbeat", System.err);
             System.exit(
                     new ObserveCommand(paths, Heartbeat::startObserver, System.out, log)
@@ -65,22 +65,22 @@ final class Heartbeat {
     }
 
     /** The one place where the daemon is bound to its command. */
-    private static int startDaemon(DaemonArguments switches) {
-        return Daemon.run(options(switches));
+    private static int startDaemon(DaemonArguments arguments) {
+        return Daemon.run(options(arguments));
     }
 
-    private static int startObserver(DaemonArguments switches) {
-        return ObserverDaemon.run(options(switches));
+    private static int startObserver(DaemonArguments arguments) {
+        return ObserverDaemon.run(options(arguments));
     }
 
-    private static DaemonOptions options(DaemonArguments switches) {
+    private static DaemonOptions options(DaemonArguments arguments) {
         return new DaemonOptions(
                 Heartbeat.class.getName(),
-                switches.debug(),
-                switches.verbose(),
-                switches.manageResources(),
-                switches.realtime(),
-                switches.paths(),
+                arguments.debug(),
+                arguments.verbose(),
+                arguments.manageResources(),
+                arguments.realtime(),
+                arguments.paths(),
                 new DaemonCommands());
     }
 
@@ -90,9 +90,9 @@ final class Heartbeat {
             return ExitCode.OK.number();
         }
         String program = System.getProperty("heartbeat.command", "heartbeat");
-        Getopt options = Getopt.parse(program, SWITCHES, arguments);
-        if (options.complaint().isPresent()) {
-            log.err().println(options.complaint().get());
+        Getopt options = Getopt.parse(program, OPTIONS, arguments);
+        if (options.firstError().isPresent()) {
+            log.err().println(options.firstError().get());
             return usage().number();
         }
         boolean restart = options.has('R');
@@ -114,7 +114,7 @@ final class Heartbeat {
             return stop().number();
         }
         if (restart) {
-            return restartByHand().number();
+            return refuseManualRestart().number();
         }
         return options.has('r') ? reload().number() : start(options);
     }
@@ -124,7 +124,7 @@ final class Heartbeat {
     }
 
     private static boolean foreign(long pid) {
-        return Daemon.isForeign(pid, Heartbeat.class.getName());
+        return Daemon.isHeartbeat3(pid, Heartbeat.class.getName());
     }
 
     private ExitCode usage() {
@@ -164,7 +164,7 @@ final class Heartbeat {
     }
 
     /** Refuses -R, with which Heartbeat's daemon re-executes itself; operators must not use it. */
-    private ExitCode restartByHand() {
+    private ExitCode refuseManualRestart() {
         if (running().isEmpty()) {
             log.err().println("ERROR: heartbeat is not running.");
             return ExitCode.NOT_CONFIGURED;
@@ -182,7 +182,7 @@ final class Heartbeat {
         if (foreign(pid)) {
             return notRestarted(
                     pid,
-                    NoAnswer.failure(
+                    RequestFailure.failure(
                             "it is the daemon of Heartbeat 3; reload it with its own command"
                                     + " (/usr/libexec/heartbeat/heartbeat -r)"));
         }
@@ -193,25 +193,25 @@ final class Heartbeat {
                 yield ExitCode.OK;
             }
             case ControlResult.Refused(String reason) ->
-                    notRestarted(pid, NoAnswer.failure(reason));
+                    notRestarted(pid, RequestFailure.failure(reason));
             case ControlResult.NotRunning _ ->
                     notRestarted(
                             pid,
-                            NoAnswer.failure(
+                            RequestFailure.failure(
                                     "no daemon is listening on "
                                             + paths.controlSocket()
                                             + "; check that HA_RUN_DIR matches the daemon's"));
             case ControlResult.Hung hung -> {
-                NoAnswer late = NoAnswer.of(hung);
+                RequestFailure late = RequestFailure.of(hung);
                 log.error(late.reason());
                 log.info("The reload may still succeed; see the log of heartbeat pid " + pid);
                 yield late.code();
             }
-            case ControlResult.Unanswered other -> notRestarted(pid, NoAnswer.of(other));
+            case ControlResult.Unanswered other -> notRestarted(pid, RequestFailure.of(other));
         };
     }
 
-    private ExitCode notRestarted(long pid, NoAnswer why) {
+    private ExitCode notRestarted(long pid, RequestFailure why) {
         log.error(why.reason());
         log.info("Config errors: Heartbeat pid " + pid + " NOT restarted");
         return why.code();
@@ -220,7 +220,7 @@ final class Heartbeat {
     private int start(Getopt options) {
         OptionalLong running = running();
         // Under systemd this is an error, which the daemon itself reports with the remedy.
-        if (running.isPresent() && !SystemdUnit.startsUs()) {
+        if (running.isPresent() && !SystemdUnit.startedThisProcess()) {
             log.info("heartbeat: already running [pid " + running.getAsLong() + "].");
             return ExitCode.OK.number();
         }
@@ -232,9 +232,9 @@ final class Heartbeat {
                                 !options.has('M'),
                                 !options.has('l'),
                                 paths));
-        if (SystemdUnit.startsUs() && OPERATORS_TURN.contains(code)) {
+        if (SystemdUnit.startedThisProcess() && NO_RESTART_CODES.contains(code)) {
             // Only an operator retries after these codes; the start limit must not block that.
-            SystemdUnit.forgetStarts();
+            SystemdUnit.resetStartLimit();
         }
         return code;
     }

@@ -15,8 +15,8 @@ import java.util.OptionalLong;
  * without joining it.
  */
 final class ObserveCommand {
-    static final String SWITCH = "--observe";
-    private static final String SWITCHES = "dfksl";
+    static final String OPTION = "--observe";
+    private static final String OPTIONS = "dfksl";
     private static final String USAGE = "Usage: heartbeat --observe [-d] [-f] | -k | -s";
 
     private final RuntimePaths paths;
@@ -32,14 +32,14 @@ final class ObserveCommand {
     }
 
     int run(List<String> arguments) {
-        List<String> others = arguments.stream().filter(word -> !word.equals(SWITCH)).toList();
+        List<String> others = arguments.stream().filter(word -> !word.equals(OPTION)).toList();
         if (Getopt.asksForHelp(others)) {
             out.println(USAGE);
             return ExitCode.OK.number();
         }
-        Getopt options = Getopt.parse("heartbeat " + SWITCH, SWITCHES, others);
-        if (options.complaint().isPresent() || !options.operands().isEmpty()) {
-            options.complaint().ifPresent(log.err()::println);
+        Getopt options = Getopt.parse("heartbeat " + OPTION, OPTIONS, others);
+        if (options.firstError().isPresent() || !options.operands().isEmpty()) {
+            options.firstError().ifPresent(log.err()::println);
             log.err().println(USAGE);
             return ExitCode.USAGE.number();
         }

@@ -23,8 +23,8 @@ final class Rehearsal {
             status.run(List.of(question));
         }
         List<String> all = List.of("all");
-        HbTakeover.run(HandOverCommand.called("hb_takeover"), all);
-        HbStandby.run(HandOverCommand.called("hb_standby"), all, HaLog.date());
+        HbTakeover.run(HandOverCommand.forThisProcess("hb_takeover"), all);
+        HbStandby.run(HandOverCommand.forThisProcess("hb_standby"), all, HaLog.date());
         DaemonStarter none = switches -> ExitCode.FAILURE.number();
         Heartbeat heartbeat = new Heartbeat(paths, none, System.out, System.err);
         heartbeat.run(List.of("-s"));

@@ -41,7 +41,7 @@ import java.util.concurrent.Callable;
         })
 final class RestartCommand implements Callable<Integer> {
     /** The daemon reports a refusal within half of this time. */
-    private static final Duration ANSWER = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Option(
             names = "--within",
@@ -78,7 +78,7 @@ final class RestartCommand implements Callable<Integer> {
         int most = ControlRequest.Restart.SECONDS_MAX;
         within = (int) OperatorRequest.seconds(withinText).orElse(0);
         if (within < least || most < within) {
-            say("--within %s: expected %d to %d seconds".formatted(withinText, least, most));
+            printError("--within %s: expected %d to %d seconds".formatted(withinText, least, most));
             return ExitCode.USAGE.number();
         }
         OptionalLong pid = Daemon.running(paths(), Heartbeat.class.getName());
@@ -91,7 +91,7 @@ final class RestartCommand implements Callable<Integer> {
         return RuntimePaths.of(System.getenv());
     }
 
-    private void say(String line) {
+    private void printError(String line) {
         err.println("ha: " + line);
         err.flush();
     }
@@ -101,7 +101,7 @@ final class RestartCommand implements Callable<Integer> {
             if (SystemdUnit.runs(pid.getAsLong())) {
                 return restartUnit();
             }
-            ExitCode left = leave(pid.getAsLong());
+            ExitCode left = requestRestart(pid.getAsLong());
             if (left != ExitCode.OK) {
                 return left;
             }
@@ -122,7 +122,7 @@ final class RestartCommand implements Callable<Integer> {
             Files.deleteIfExists(withinFile());
             return code;
         } catch (IOException e) {
-            say("cannot write " + withinFile() + "; run it as root (sudo)");
+            printError("cannot write " + withinFile() + "; run it as root (sudo)");
             return ExitCode.FAILURE;
         }
     }
@@ -153,22 +153,22 @@ final class RestartCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         boolean mayStay = unit.isEmpty() || SystemdUnit.restarts(unit);
-        if (mayStay && leave(pid.getAsLong()) == ExitCode.OK) {
+        if (mayStay && requestRestart(pid.getAsLong()) == ExitCode.OK) {
             return ExitCode.OK;
         }
         if (mayStay) {
-            say("its groups move to another node");
+            printError("its groups move to another node");
         }
         return DaemonStopper.stop(pid.getAsLong(), new HaLog("ha", System.err));
     }
 
     /** Requests the restart and blocks until the daemon has exited. */
-    private ExitCode leave(long pid) {
+    private ExitCode requestRestart(long pid) {
         ControlRequest request = new ControlRequest.Restart(within);
-        return RequestSender.judge(
-                ControlClient.ask(paths().controlSocket(), request, ANSWER),
+        return RequestSender.handle(
+                ControlClient.ask(paths().controlSocket(), request, TIMEOUT),
                 _ -> DaemonStopper.await(pid),
-                this::say);
+                this::printError);
     }
 
     private ExitCode run(List<String> command) throws InterruptedException {
@@ -176,7 +176,7 @@ final class RestartCommand implements Callable<Integer> {
             int code = new ProcessBuilder(command).inheritIO().start().waitFor();
             return code == 0 ? ExitCode.OK : ExitCode.FAILURE;
         } catch (IOException e) {
-            say("cannot start the daemon again: " + e.getMessage());
+            printError("cannot start the daemon again: " + e.getMessage());
             return ExitCode.FAILURE;
         }
     }

@@ -23,7 +23,7 @@ final class SystemdUnit {
 
     /** Whether systemd is stopping the unit as part of a restart. */
     static boolean restarts(String unit) {
-        return ask("list-jobs", "--no-legend", "--plain", "--full").stream()
+        return systemctl("list-jobs", "--no-legend", "--plain", "--full").stream()
                 .flatMap(String::lines)
                 .anyMatch(line -> isRestart(line, unit));
     }
@@ -36,30 +36,30 @@ final class SystemdUnit {
 
     /** Whether that process is the unit's main process. */
     static boolean runs(long pid) {
-        return ask("show", "--property=MainPID", NAME)
+        return systemctl("show", "--property=MainPID", NAME)
                 .filter(answer -> answer.strip().equals("MainPID=" + pid))
                 .isPresent();
     }
 
     /** Whether systemd started this process and waits for its readiness notification. */
-    static boolean startsUs() {
+    static boolean startedThisProcess() {
         return !System.getenv().getOrDefault("NOTIFY_SOCKET", "").isEmpty();
     }
 
     /** Resets the unit's start rate limit. */
-    static void forgetStarts() {
-        ask("reset-failed", NAME);
+    static void resetStartLimit() {
+        systemctl("reset-failed", NAME);
     }
 
     /** Returns the output of systemctl; empty if it fails or times out. */
-    private static Optional<String> ask(String... words) {
+    private static Optional<String> systemctl(String... words) {
         ProcessBuilder builder = new ProcessBuilder("systemctl");
         builder.command().addAll(List.of(words));
         builder.environment().put("LC_ALL", "C");
         builder.redirectError(ProcessBuilder.Redirect.DISCARD);
         try {
             Process process = builder.start();
-            Thread.ofPlatform().daemon().start(() -> limit(process));
+            Thread.ofPlatform().daemon().start(() -> killOnTimeout(process));
             try (InputStream answer = process.getInputStream()) {
                 byte[] text = answer.readNBytes(ANSWER_BYTES_MAX);
                 return process.waitFor() == 0
@@ -75,7 +75,7 @@ final class SystemdUnit {
     }
 
     /** Kills the process after the timeout, which also unblocks the reader of its output. */
-    private static void limit(Process process) {
+    private static void killOnTimeout(Process process) {
         try {
             if (!process.waitFor(ANSWER_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();

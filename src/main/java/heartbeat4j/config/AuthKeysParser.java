@@ -27,9 +27,9 @@ final class AuthKeysParser {
     private boolean keyLineFailed;
 
     /** The key number of the last auth line; negative before the first one. */
-    private int wanted = -1;
+    private int selected = -1;
 
-    private Place wantedAt;
+    private Place selectedAt;
 
     /** The signing key: the last key that was defined below an auth line that selects it. */
     private int signing = -1;
@@ -37,7 +37,7 @@ final class AuthKeysParser {
     private AuthKeysParser(String file, Problems problems) {
         this.file = file;
         this.problems = problems;
-        this.wantedAt = problems.at(file, 0);
+        this.selectedAt = problems.at(file, 0);
     }
 
     static Optional<AuthKeys> parse(String file, String text, Problems problems) {
@@ -52,7 +52,7 @@ final class AuthKeysParser {
         if (line.isEmpty() || line.startsWith("#")) {
             return;
         }
-        if (piece.torn()) {
+        if (piece.overflow()) {
             place.error("longer than %d bytes; shorten the line", ConfigText.PIECE_BYTES_MAX);
             keyLineFailed = true;
         } else if (line.startsWith("a")) {
@@ -69,7 +69,7 @@ final class AuthKeysParser {
             place.error(
                     "this line starts with \"a\" but is not \"auth NUMBER\"; write for example"
                             + " \"auth 1\", or start a comment with #");
-            wantedAt = place;
+            selectedAt = place;
             keyLineFailed = true;
             return;
         }
@@ -78,8 +78,8 @@ final class AuthKeysParser {
                     "\"auth%d\" is read as \"auth %d\"; add the space",
                     number.value(), number.value());
         }
-        wanted = number.value();
-        wantedAt = place;
+        selected = number.value();
+        selectedAt = place;
     }
 
     private void keyLine(Place place, String line) {
@@ -104,7 +104,7 @@ final class AuthKeysParser {
             place.error(
                     "key %d has an unknown method%s; valid methods are %s, in lower case",
                     number.value(), suggestion(words.getFirst()), methods());
-        } else if (fits(place, number.value(), method, words)) {
+        } else if (hasValidSecret(place, number.value(), method, words)) {
             keep(place, number.value(), method, words);
             return;
         }
@@ -127,7 +127,8 @@ final class AuthKeysParser {
         return String.join(", ", Arrays.stream(Method.values()).map(Method::word).toList());
     }
 
-    private static boolean fits(Place place, int number, Method method, List<String> words) {
+    private static boolean hasValidSecret(
+            Place place, int number, Method method, List<String> words) {
         if (method == Method.CRC && words.size() > 1) {
             place.error(
                     "key %d: crc takes no key, and a comment is read as one; remove what follows"
@@ -150,7 +151,7 @@ final class AuthKeysParser {
         }
         String secret = method == Method.CRC ? "" : words.get(1);
         keys.put(number, new AuthKeys.Key(number, method, secret));
-        if (number == wanted) {
+        if (number == selected) {
             signing = number;
         }
         if (words.size() > 2 && !words.get(2).startsWith("#")) {
@@ -159,10 +160,10 @@ final class AuthKeysParser {
                             + " marks",
                     number);
         }
-        remarkOnStrength(place, number, method, secret);
+        checkStrength(place, number, method, secret);
     }
 
-    private static void remarkOnStrength(Place place, int number, Method method, String secret) {
+    private static void checkStrength(Place place, int number, Method method, String secret) {
         if (method == Method.CRC) {
             place.warn(
                     "key %d: crc is only a checksum, so anyone on the network can forge"
@@ -183,9 +184,9 @@ final class AuthKeysParser {
     }
 
     private Optional<AuthKeys> finish() {
-        if (wanted < 0) {
+        if (selected < 0) {
             if (!keyLineFailed) {
-                wantedAt.error("no signing key is selected; add \"auth NUMBER\" above the keys");
+                selectedAt.error("no signing key is selected; add \"auth NUMBER\" above the keys");
             }
             return Optional.empty();
         }
@@ -193,13 +194,14 @@ final class AuthKeysParser {
             explainMissingKey();
             return Optional.empty();
         }
-        if (signing != wanted) {
-            wantedAt.warn(
-                    "key %d is not defined below this line; signing with key %d", wanted, signing);
+        if (signing != selected) {
+            selectedAt.warn(
+                    "key %d is not defined below this line; signing with key %d",
+                    selected, signing);
         }
         AuthKeys.Key key = keys.get(signing);
         if (key.method() == Method.SHA256 || key.method() == Method.SHA512) {
-            wantedAt.note(
+            selectedAt.note(
                     "Heartbeat 3 does not support %s; all nodes must run heartbeat4j",
                     key.method().word());
         }
@@ -207,12 +209,12 @@ final class AuthKeysParser {
     }
 
     private void explainMissingKey() {
-        if (keys.containsKey(wanted)) {
-            wantedAt.error("key %d must be defined below the line that selects it", wanted);
+        if (keys.containsKey(selected)) {
+            selectedAt.error("key %d must be defined below the line that selects it", selected);
         } else if (!keyLineFailed) {
-            wantedAt.error(
+            selectedAt.error(
                     "key %d is selected but not defined; add \"%d sha1 SECRET\" below",
-                    wanted, wanted);
+                    selected, selected);
         }
     }
 }

@@ -46,17 +46,17 @@ public record ConfigFiles(
     }
 
     /** Validates all three files in one pass and reports all their problems. */
-    public ConfigResult check(HostFacts surroundings) {
+    public ConfigResult check(HostFacts hostFacts) {
         Problems problems = new Problems();
         ConfigDraft draft =
-                new ConfigDraft(HA_CF, surroundings, problems, selfOf(surroundings, problems));
+                new ConfigDraft(HA_CF, hostFacts, problems, selfOf(hostFacts, problems));
         present(problems, HA_CF, haCf).ifPresent(text -> HaCfParser.parse(draft, text));
         if (haCf.isPresent()) {
             CrossChecks.run(draft);
         }
-        haCf.ifPresent(_ -> rights(problems, surroundings, HA_CF));
-        haresources.ifPresent(_ -> rights(problems, surroundings, HARESOURCES));
-        Optional<AuthKeys> keys = keys(problems, surroundings);
+        haCf.ifPresent(_ -> checkPermissions(problems, hostFacts, HA_CF));
+        haresources.ifPresent(_ -> checkPermissions(problems, hostFacts, HARESOURCES));
+        Optional<AuthKeys> keys = keys(problems, hostFacts);
         List<Group> groups =
                 present(problems, HARESOURCES, haresources)
                         .map(text -> HaResourcesParser.parse(HARESOURCES, text, draft))
@@ -67,7 +67,7 @@ public record ConfigFiles(
         // Names in ha.cf cannot be resolved against an invalid haresources.
         if (!problems.failed(HARESOURCES)) {
             HealthTargets targets = new HealthTargets(draft, groups);
-            health = targets.orders();
+            health = targets.healthConfig();
             timeouts = draft.timeouts.resolve(targets);
         }
         if (problems.failed() || keys.isEmpty()) {
@@ -80,24 +80,24 @@ public record ConfigFiles(
 
     /** A heartbeat carries a limited number of groups; further groups get no votes. */
     private static void count(ConfigDraft draft, int groups, Problems.Place file) {
-        if (groups <= OwnershipReport.WORDS_MAX) {
+        if (groups <= OwnershipReport.ENTRIES_MAX) {
             return;
         }
         if (draft.nodes.size() > 2) {
             file.warn(
                     "%d groups exceed the voting limit of %d, and the rest never start; combine"
                             + " resources into fewer lines",
-                    groups, OwnershipReport.WORDS_MAX);
+                    groups, OwnershipReport.ENTRIES_MAX);
         } else if ("alone".equals(draft.parameters.get("groups_move"))) {
             file.error(
                     "%d groups, but at most %d can move alone; combine resources into fewer"
                             + " lines, or set \"groups_move together\" in ha.cf",
-                    groups, OwnershipReport.WORDS_MAX);
+                    groups, OwnershipReport.ENTRIES_MAX);
         }
     }
 
-    private static NodeName selfOf(HostFacts surroundings, Problems problems) {
-        String name = ConfigText.lowerCase(surroundings.nodeName());
+    private static NodeName selfOf(HostFacts hostFacts, Problems problems) {
+        String name = ConfigText.lowerCase(hostFacts.nodeName());
         if (NodeName.isValid(name)) {
             return new NodeName(name);
         }
@@ -122,8 +122,8 @@ public record ConfigFiles(
     }
 
     /** Checks the permissions of ha.cf or haresources, which name programs that root runs. */
-    private static void rights(Problems problems, HostFacts host, String file) {
-        SafeFiles.warn(host, problems.at(file, 0), host.folder() + "/" + file, false);
+    private static void checkPermissions(Problems problems, HostFacts host, String file) {
+        SafeFiles.warn(host, problems.at(file, 0), host.directory() + "/" + file, false);
     }
 
     private static String purpose(String file) {
@@ -135,18 +135,18 @@ public record ConfigFiles(
         };
     }
 
-    private Optional<AuthKeys> keys(Problems problems, HostFacts surroundings) {
+    private Optional<AuthKeys> keys(Problems problems, HostFacts hostFacts) {
         Optional<String> text = present(problems, AUTHKEYS, authkeys);
         if (text.isPresent()) {
-            surroundings
+            hostFacts
                     .authkeys()
-                    .ifPresent(file -> rights(problems.at(AUTHKEYS, 0), surroundings, file));
+                    .ifPresent(file -> checkPermissions(problems.at(AUTHKEYS, 0), hostFacts, file));
         }
         return text.flatMap(t -> AuthKeysParser.parse(AUTHKEYS, t, problems));
     }
 
     /** Anyone who can read or replace the keys controls the cluster. */
-    private static void rights(Place place, HostFacts host, Entry file) {
+    private static void checkPermissions(Place place, HostFacts host, Entry file) {
         int mode = file.mode() & PERMISSIONS;
         boolean readable = (mode & READABLE_BY_OTHERS) != 0;
         if (readable || (mode & WRITABLE_BY_OTHERS) != 0) {

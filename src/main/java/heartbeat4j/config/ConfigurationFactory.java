@@ -112,7 +112,7 @@ final class ConfigurationFactory {
     private GroupMoves groupMoves(List<Group> groups) {
         return Optional.ofNullable(draft.parameters.get("groups_move"))
                 .map(word -> GroupMoves.valueOf(word.toUpperCase(Locale.ROOT)))
-                .orElseGet(() -> GroupMoves.usual(draft.nodes.size(), groups));
+                .orElseGet(() -> GroupMoves.defaultFor(draft.nodes.size(), groups));
     }
 
     private Duration millis(String name) {
@@ -156,9 +156,9 @@ final class ConfigurationFactory {
                 parameter("logfacility").filter(facility -> !facility.equals("none")),
                 draft.occurred("logfile") ? parameter("logfile") : Optional.empty(),
                 draft.occurred("debugfile") ? parameter("debugfile") : Optional.empty(),
-                Optional.ofNullable(draft.truths.get("use_logd")),
+                Optional.ofNullable(draft.booleans.get("use_logd")),
                 draft.numbers.get("debug"),
-                draft.truths.get("log_badpack"));
+                draft.booleans.get("log_badpack"));
     }
 
     private Wire wire() {
@@ -166,7 +166,7 @@ final class ConfigurationFactory {
                 MessageFormat.valueOf(upper("msgfmt")),
                 Compression.valueOf(upper("compression")),
                 draft.numbers.get("compression_threshold"),
-                draft.truths.get("traditional_compression"));
+                draft.booleans.get("traditional_compression"));
     }
 
     private String upper(String name) {
@@ -178,7 +178,7 @@ final class ConfigurationFactory {
         return new Daemon(
                 Source.valueOf(upper("uuidfrom")),
                 Source.valueOf(upper("hbgenmethod")),
-                draft.truths.get("realtime"),
+                draft.booleans.get("realtime"),
                 priority == null ? OptionalInt.empty() : OptionalInt.of(priority),
                 parameter("watchdog"));
     }
@@ -191,15 +191,15 @@ final class ConfigurationFactory {
     }
 
     private ScriptLimits limits(List<ResourceTimeout> timeouts) {
-        ScriptLimits usual = ScriptLimits.DEFAULT;
+        ScriptLimits defaults = ScriptLimits.DEFAULT;
         Long limit = draft.millis.get("script_timeout");
-        Duration script = limit == null ? usual.start() : Duration.ofMillis(limit);
+        Duration script = limit == null ? defaults.start() : Duration.ofMillis(limit);
         return new ScriptLimits(
                 script,
-                limit == null ? usual.stop() : script,
-                usual.status(),
-                stopRetries(usual.stopRetries()),
-                usual.stopRetryDelay(),
+                limit == null ? defaults.stop() : script,
+                defaults.status(),
+                stopRetries(defaults.stopRetries()),
+                defaults.stopRetryDelay(),
                 timeouts);
     }
 
@@ -207,7 +207,7 @@ final class ConfigurationFactory {
         Long delay = draft.millis.get("fence_delay");
         return new FenceConfig(
                 draft.fence,
-                delay == null ? FenceConfig.usualDelay(draft.fence) : Duration.ofMillis(delay),
+                delay == null ? FenceConfig.defaultDelay(draft.fence) : Duration.ofMillis(delay),
                 stopFailure());
     }
 
@@ -223,25 +223,25 @@ final class ConfigurationFactory {
         boolean take = parameter("address_conflict").filter("take"::equals).isPresent();
         boolean any = parameter("dual_stack").filter("any"::equals).isPresent();
         return new AddressRules(
-                orOff("address_probe", AddressRules.usualProbe(millis("deadtime"))),
+                orOff("address_probe", AddressRules.defaultProbe(millis("deadtime"))),
                 take ? AddressRules.Conflict.TAKE : AddressRules.Conflict.REFUSE,
                 any ? AddressRules.Families.ANY : AddressRules.Families.ALL,
                 orOff("announce_refresh", AddressRules.REFRESH_DEFAULT));
     }
 
     /** The duration of a directive that also accepts {@code off}; empty for off. */
-    private Optional<Duration> orOff(String name, Duration usual) {
+    private Optional<Duration> orOff(String name, Duration defaults) {
         if (parameter(name).filter("off"::equals).isPresent()) {
             return Optional.empty();
         }
         Long millis = draft.millis.get(name);
-        return Optional.of(millis == null ? usual : Duration.ofMillis(millis));
+        return Optional.of(millis == null ? defaults : Duration.ofMillis(millis));
     }
 
-    private int stopRetries(int usual) {
+    private int stopRetries(int defaults) {
         String text = draft.env.get("STOPRETRYMAX");
         if (text == null) {
-            return usual;
+            return defaults;
         }
         int retries = ValueParser.integer(text).value();
         return retries <= 0 ? STOP_RETRIES_MAX : Math.min(retries, STOP_RETRIES_MAX);

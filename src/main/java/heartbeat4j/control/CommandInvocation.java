@@ -20,7 +20,7 @@ public record CommandInvocation(
         boolean coloured,
         boolean dated,
         List<String> arguments) {
-    private static final String WORD = "call";
+    private static final String KEYWORD = "call";
 
     /** The field separator; fields may be empty or contain spaces. */
     private static final String TAB = "\t";
@@ -34,7 +34,7 @@ public record CommandInvocation(
     /** Empty for other requests. */
     static Optional<CommandInvocation> parse(String line) {
         List<String> words = List.of(line.split(TAB, -1));
-        return words.size() < ARGUMENTS_AT || !words.getFirst().equals(WORD)
+        return words.size() < ARGUMENTS_AT || !words.getFirst().equals(KEYWORD)
                 ? Optional.empty()
                 : Optional.of(
                         new CommandInvocation(

@@ -14,21 +14,21 @@ public interface ConnectionSlot {
     int uid();
 
     /** The time of the client's last activity, by {@link System#nanoTime}. */
-    long lastHeardNanos();
+    long lastActiveNanos();
 
     /**
      * Selects the client to evict when all slots are taken: the longest idle client of the user
      * with the most connections, so that no user can lock others out. Root's clients are never
      * evicted.
      */
-    static <G extends ConnectionSlot> Optional<G> toLeave(Collection<G> guests) {
-        Map<Integer, Integer> places = new HashMap<>();
-        guests.forEach(guest -> places.merge(guest.uid(), 1, Integer::sum));
+    static <G extends ConnectionSlot> Optional<G> toEvict(Collection<G> clients) {
+        Map<Integer, Integer> counts = new HashMap<>();
+        clients.forEach(client -> counts.merge(client.uid(), 1, Integer::sum));
         long now = System.nanoTime();
-        return guests.stream()
-                .filter(guest -> guest.uid() != ROOT)
+        return clients.stream()
+                .filter(client -> client.uid() != ROOT)
                 .max(
-                        Comparator.comparingInt((G guest) -> places.get(guest.uid()))
-                                .thenComparingLong(guest -> now - guest.lastHeardNanos()));
+                        Comparator.comparingInt((G client) -> counts.get(client.uid()))
+                                .thenComparingLong(client -> now - client.lastActiveNanos()));
     }
 }

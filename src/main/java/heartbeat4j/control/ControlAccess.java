@@ -22,19 +22,19 @@ record ControlAccess(List<String> users, String group, Path groupFile) {
     }
 
     boolean allows(ControlRequest request, SocketChannel client) {
-        return request.readsOnly() || mayOrder(request, client);
+        return request.readsOnly() || mayChange(request, client);
     }
 
-    private boolean mayOrder(ControlRequest request, SocketChannel client) {
+    private boolean mayChange(ControlRequest request, SocketChannel client) {
         try {
             UnixDomainPrincipal peer = client.getOption(ExtendedSocketOptions.SO_PEERCRED);
-            return mayOrder(request, peer.user().getName(), peer.group().getName());
+            return mayChange(request, peer.user().getName(), peer.group().getName());
         } catch (IOException e) {
             return false; // Deny if the credentials are unavailable.
         }
     }
 
-    boolean mayOrder(ControlRequest request, String user, String primaryGroup) {
+    boolean mayChange(ControlRequest request, String user, String primaryGroup) {
         return users.contains(user)
                 || (openToGroup(request) && (primaryGroup.equals(group) || isMember(user)));
     }

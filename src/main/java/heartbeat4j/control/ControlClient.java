@@ -69,7 +69,7 @@ public final class ControlClient {
                                 () -> {
                                     try {
                                         preparation.run();
-                                        result.add(talk(socket, request, prepared::countDown));
+                                        result.add(exchange(socket, request, prepared::countDown));
                                     } finally {
                                         prepared.countDown();
                                     }
@@ -87,7 +87,7 @@ public final class ControlClient {
         return new ControlResult.Hung(limit);
     }
 
-    private static ControlResult talk(Path socket, ControlRequest request, Runnable prepared) {
+    private static ControlResult exchange(Path socket, ControlRequest request, Runnable prepared) {
         if (Files.notExists(socket)) {
             return new ControlResult.NotRunning();
         }
@@ -136,7 +136,7 @@ public final class ControlClient {
                 return new ControlResult.Failed("the daemon's response is incomplete");
             }
             if (line.isEmpty()) {
-                return judge(first, lines);
+                return toResult(first, lines);
             }
             size += line.length();
             if (size > ANSWER_CHARS_MAX) {
@@ -147,7 +147,7 @@ public final class ControlClient {
         }
     }
 
-    private static ControlResult judge(String first, List<String> lines) {
+    private static ControlResult toResult(String first, List<String> lines) {
         if (first.equals("ok")) {
             return new ControlResult.Answered(lines);
         }

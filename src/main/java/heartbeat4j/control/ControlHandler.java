@@ -20,10 +20,11 @@ public interface ControlHandler {
      * Runs a command on behalf of a client, on the client's thread. Empty if the client must run it
      * itself.
      *
-     * @param asked handles requests with that client's permissions
+     * @param endpoint handles requests with that client's permissions
      */
     default Optional<List<String>> run(
-            CommandInvocation call, SocketChannel client, DaemonEndpoint asked) throws IOException {
+            CommandInvocation call, SocketChannel client, DaemonEndpoint endpoint)
+            throws IOException {
         return Optional.empty();
     }
 }

@@ -9,13 +9,13 @@ import java.time.Duration;
  *
  * @param clients when reached, a new client evicts another: see {@link ConnectionSlot}
  * @param lineBytes a longer line is answered with an error and the client disconnected
- * @param firstWord a client that has sent no request by then is disconnected
+ * @param firstRequest a client that has sent no request by then is disconnected
  * @param idle a client that neither sends nor reads for this long is disconnected
  * @param answer how long the event loop may take before the client gets an error. It exceeds the
  *     clients' own 5 s, so that they can distinguish a hung daemon from a refusal
  */
 public record ControlLimits(
-        int clients, int lineBytes, Duration firstWord, Duration idle, Duration answer) {
+        int clients, int lineBytes, Duration firstRequest, Duration idle, Duration answer) {
     public static final ControlLimits DEFAULT =
             new ControlLimits(
                     64,
@@ -28,15 +28,15 @@ public record ControlLimits(
         check(clients > 0, "%d clients", clients);
         check(lineBytes > 0, "lines of %d bytes", lineBytes);
         check(
-                firstWord.isPositive() && idle.isPositive() && answer.isPositive(),
+                firstRequest.isPositive() && idle.isPositive() && answer.isPositive(),
                 "first request %s, idle %s, answer %s",
-                firstWord,
+                firstRequest,
                 idle,
                 answer);
     }
 
     /** The idle timeout of a client that has sent no request yet. */
-    Duration beforeFirstWord() {
-        return firstWord.compareTo(idle) < 0 ? firstWord : idle;
+    Duration beforeFirstRequest() {
+        return firstRequest.compareTo(idle) < 0 ? firstRequest : idle;
     }
 }

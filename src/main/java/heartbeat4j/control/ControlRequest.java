@@ -47,7 +47,7 @@ public sealed interface ControlRequest {
         public static final Duration DRY_RUN_TIMEOUT = Duration.ofSeconds(40);
 
         public Fence {
-            check(NodeName.isValid(node) && isWord(node), "node name \"%s\"", node);
+            check(NodeName.isValid(node) && isToken(node), "node name \"%s\"", node);
         }
 
         @Override
@@ -67,8 +67,8 @@ public sealed interface ControlRequest {
         public static final long SECONDS_MAX = 10L * 365 * 86_400;
 
         public Move {
-            check(isWord(group), "group \"%s\"", group);
-            check(NodeName.isValid(node) && isWord(node), "node name \"%s\"", node);
+            check(isToken(group), "group \"%s\"", group);
+            check(NodeName.isValid(node) && isToken(node), "node name \"%s\"", node);
             check(0 <= seconds && seconds <= SECONDS_MAX, "%d seconds", seconds);
             check(reason.chars().noneMatch(c -> c < ' '), "reason \"%s\"", reason);
         }
@@ -77,7 +77,7 @@ public sealed interface ControlRequest {
     /** Clear the group's recorded failures on this node. */
     record Clear(String group) implements ControlRequest {
         public Clear {
-            check(isWord(group), "group \"%s\"", group);
+            check(isToken(group), "group \"%s\"", group);
         }
     }
 
@@ -96,8 +96,8 @@ public sealed interface ControlRequest {
         public Administer {
             check(AdminSetting.Kind.parse(kind).isPresent(), "kind \"%s\"", kind);
             check(0 <= seconds && seconds <= Move.SECONDS_MAX, "%d seconds", seconds);
-            check(isWord(user) && user.length() <= USER_MAX, "user \"%s\"", user);
-            check(target.isEmpty() || isWord(target), "target \"%s\"", target);
+            check(isToken(user) && user.length() <= USER_MAX, "user \"%s\"", user);
+            check(target.isEmpty() || isToken(target), "target \"%s\"", target);
         }
     }
 
@@ -107,16 +107,16 @@ public sealed interface ControlRequest {
     /**
      * Override the weight of a real server.
      *
-     * @param weight replaces the configured weight; {@link #AS_WRITTEN} restores it
+     * @param weight replaces the configured weight; {@link #CONFIGURED} restores it
      * @param seconds after which the override expires; 0 means never
      */
     record Weigh(String server, int weight, long seconds) implements ControlRequest {
-        public static final int AS_WRITTEN = -1;
+        public static final int CONFIGURED = -1;
         public static final int WEIGHT_MAX = 65_535;
 
         public Weigh {
-            check(isWord(server), "server \"%s\"", server);
-            check(AS_WRITTEN <= weight && weight <= WEIGHT_MAX, "weight %d", weight);
+            check(isToken(server), "server \"%s\"", server);
+            check(CONFIGURED <= weight && weight <= WEIGHT_MAX, "weight %d", weight);
             check(0 <= seconds && seconds <= Move.SECONDS_MAX, "%d seconds", seconds);
         }
     }
@@ -139,7 +139,7 @@ public sealed interface ControlRequest {
     /** The value of one ha.cf directive. */
     record Parameter(String name) implements ControlRequest {
         public Parameter {
-            check(isWord(name), "parameter name \"%s\"", name);
+            check(isToken(name), "parameter name \"%s\"", name);
         }
     }
 
@@ -158,9 +158,9 @@ public sealed interface ControlRequest {
 
     /** A parsed request, or the reason why the line is invalid. */
     sealed interface Parsed {
-        record Understood(ControlRequest request) implements Parsed {}
+        record Valid(ControlRequest request) implements Parsed {}
 
-        record Misunderstood(String reason) implements Parsed {}
+        record Invalid(String reason) implements Parsed {}
     }
 
     /** Reads a line without its newline. */
@@ -177,16 +177,16 @@ public sealed interface ControlRequest {
             case "standby", "takeover" -> scoped(words);
             case "parameter" ->
                     words.size() == 2
-                            ? new Parsed.Understood(new Parameter(words.get(1)))
-                            : new Parsed.Misunderstood("usage: parameter NAME");
+                            ? new Parsed.Valid(new Parameter(words.get(1)))
+                            : new Parsed.Invalid("usage: parameter NAME");
             case "fence-confirm" ->
                     words.size() == 2 && NodeName.isValid(words.get(1))
-                            ? new Parsed.Understood(new ConfirmFence(words.get(1)))
-                            : new Parsed.Misunderstood("usage: fence-confirm NODE");
+                            ? new Parsed.Valid(new ConfirmFence(words.get(1)))
+                            : new Parsed.Invalid("usage: fence-confirm NODE");
             case "clear" ->
                     words.size() == 2
-                            ? new Parsed.Understood(new Clear(words.get(1)))
-                            : new Parsed.Misunderstood("usage: clear GROUP");
+                            ? new Parsed.Valid(new Clear(words.get(1)))
+                            : new Parsed.Invalid("usage: clear GROUP");
             case "restart" -> restart(words);
             case "fence" -> fence(words);
             case "debug" -> debug(words);
@@ -195,7 +195,7 @@ public sealed interface ControlRequest {
             case "balancer" -> bare(bare, command, new Balancer());
             case "weigh" -> weigh(words);
             default ->
-                    new Parsed.Misunderstood(
+                    new Parsed.Invalid(
                             "unknown command \""
                                     + printable(command)
                                     + "\"; known: status standby takeover stop restart reload fence"
@@ -206,22 +206,21 @@ public sealed interface ControlRequest {
 
     private static Parsed bare(boolean bare, String command, ControlRequest request) {
         return bare
-                ? new Parsed.Understood(request)
-                : new Parsed.Misunderstood(command + " takes no argument");
+                ? new Parsed.Valid(request)
+                : new Parsed.Invalid(command + " takes no argument");
     }
 
     private static Parsed scoped(List<String> words) {
         if (words.size() == 2) {
             var scope = ResourceScope.parse(words.get(1));
             if (scope.isPresent()) {
-                return new Parsed.Understood(
+                return new Parsed.Valid(
                         words.getFirst().equals("standby")
                                 ? new Standby(scope.get())
                                 : new Takeover(scope.get()));
             }
         }
-        return new Parsed.Misunderstood(
-                "usage: " + words.getFirst() + " all|local|foreign|failback");
+        return new Parsed.Invalid("usage: " + words.getFirst() + " all|local|foreign|failback");
     }
 
     private static Parsed restart(List<String> words) {
@@ -231,8 +230,8 @@ public sealed interface ControlRequest {
                         && Restart.SECONDS_MIN <= Integer.parseInt(seconds)
                         && Integer.parseInt(seconds) <= Restart.SECONDS_MAX;
         return number
-                ? new Parsed.Understood(new Restart(Integer.parseInt(seconds)))
-                : new Parsed.Misunderstood(
+                ? new Parsed.Valid(new Restart(Integer.parseInt(seconds)))
+                : new Parsed.Invalid(
                         "usage: restart SECONDS (%d to %d)"
                                 .formatted(Restart.SECONDS_MIN, Restart.SECONDS_MAX));
     }
@@ -243,15 +242,15 @@ public sealed interface ControlRequest {
                         && NodeName.isValid(words.get(1))
                         && List.of("yes", "dry-run").contains(words.get(2));
         return whole
-                ? new Parsed.Understood(new Fence(words.get(1), words.get(2).equals("dry-run")))
-                : new Parsed.Misunderstood("usage: fence NODE yes|dry-run");
+                ? new Parsed.Valid(new Fence(words.get(1), words.get(2).equals("dry-run")))
+                : new Parsed.Invalid("usage: fence NODE yes|dry-run");
     }
 
     private static Parsed debug(List<String> words) {
         return switch (words.size() == 2 ? words.get(1) : "") {
-            case "+1" -> new Parsed.Understood(new Debug(1));
-            case "-1" -> new Parsed.Understood(new Debug(-1));
-            default -> new Parsed.Misunderstood("usage: debug +1|-1");
+            case "+1" -> new Parsed.Valid(new Debug(1));
+            case "-1" -> new Parsed.Valid(new Debug(-1));
+            default -> new Parsed.Invalid("usage: debug +1|-1");
         };
     }
 
@@ -263,32 +262,32 @@ public sealed interface ControlRequest {
                         && words.get(3).matches("[0-9]{1,9}")
                         && Long.parseLong(words.get(3)) <= Move.SECONDS_MAX;
         return whole
-                ? new Parsed.Understood(
+                ? new Parsed.Valid(
                         new Weigh(
                                 words.get(1),
                                 Integer.parseInt(words.get(2)),
                                 Long.parseLong(words.get(3))))
-                : new Parsed.Misunderstood("usage: weigh SERVER WEIGHT SECONDS");
+                : new Parsed.Invalid("usage: weigh SERVER WEIGHT SECONDS");
     }
 
     private static Parsed set(List<String> words) {
         boolean whole =
                 (words.size() == 5 || words.size() == 6)
-                        && words.stream().allMatch(ControlRequest::isWord)
+                        && words.stream().allMatch(ControlRequest::isToken)
                         && AdminSetting.Kind.parse(words.get(1)).isPresent()
                         && words.get(2).matches("on|off")
                         && words.get(3).matches("[0-9]{1,9}")
                         && Long.parseLong(words.get(3)) <= Move.SECONDS_MAX
                         && words.get(4).length() <= Administer.USER_MAX;
         return whole
-                ? new Parsed.Understood(
+                ? new Parsed.Valid(
                         new Administer(
                                 words.get(1),
                                 words.get(2).equals("on"),
                                 Long.parseLong(words.get(3)),
                                 words.get(4),
                                 words.size() == 6 ? words.get(5) : ""))
-                : new Parsed.Misunderstood(
+                : new Parsed.Invalid(
                         "usage: set maintenance|standby|disabled on|off SECONDS USER [TARGET]");
     }
 
@@ -300,13 +299,13 @@ public sealed interface ControlRequest {
                         && words.get(3).matches("[0-9]{1,9}")
                         && Long.parseLong(words.get(3)) <= Move.SECONDS_MAX;
         return whole
-                ? new Parsed.Understood(
+                ? new Parsed.Valid(
                         new Move(
                                 words.get(1),
                                 words.get(2),
                                 Long.parseLong(words.get(3)),
                                 words.size() == 5 ? words.get(4) : ""))
-                : new Parsed.Misunderstood("usage: move GROUP NODE SECONDS [REASON]");
+                : new Parsed.Invalid("usage: move GROUP NODE SECONDS [REASON]");
     }
 
     /** The line that {@link #parse} reads, without its newline. */
@@ -358,7 +357,7 @@ public sealed interface ControlRequest {
     }
 
     /** Whether the text can be sent as one argument: not empty, no spaces or control characters. */
-    static boolean isWord(String text) {
+    static boolean isToken(String text) {
         return !text.isEmpty() && text.chars().allMatch(c -> c > ' ' && c != 127);
     }
 

@@ -17,7 +17,7 @@ public final class ControlServer implements AutoCloseable {
     private static final Duration OTHER_DAEMON_LIMIT = Duration.ofSeconds(2);
 
     /** At shutdown, how long to wait for a pending response to be written to a client. */
-    private static final Duration LAST_WORDS = Duration.ofSeconds(1);
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
 
     private final UnixListener listener;
     private final ControlHandler handler;
@@ -52,7 +52,7 @@ public final class ControlServer implements AutoCloseable {
             ControlAccess access,
             PeerUser users) {
         try {
-            createFolder(path);
+            createDirectory(path);
             if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
                 switch (ControlClient.ask(path, new ControlRequest.Ping(), OTHER_DAEMON_LIMIT)) {
                     case ControlResult.NotRunning _ -> Files.delete(path);
@@ -80,7 +80,7 @@ public final class ControlServer implements AutoCloseable {
     }
 
     /** Uses mode 0755, so that unprivileged users can query the status. */
-    private static void createFolder(Path path) throws IOException {
+    private static void createDirectory(Path path) throws IOException {
         Path folder = path.toAbsolutePath().getParent();
         if (!Files.isDirectory(folder)) {
             Files.createDirectories(folder);
@@ -102,7 +102,7 @@ public final class ControlServer implements AutoCloseable {
             return;
         }
         if (sessions.size() >= limits.clients()) {
-            ConnectionSlot.toLeave(sessions).ifPresent(this::dismiss);
+            ConnectionSlot.toEvict(sessions).ifPresent(this::evict);
         }
         ControlSession session =
                 new ControlSession(client, uid, handler, limits, access, sessions::remove);
@@ -111,16 +111,16 @@ public final class ControlServer implements AutoCloseable {
         Thread.ofPlatform()
                 .daemon()
                 .name("control client")
-                .start(full ? session::turnAway : session::serve);
+                .start(full ? session::reject : session::serve);
     }
 
-    private void dismiss(ControlSession session) {
+    private void evict(ControlSession session) {
         sessions.remove(session);
         session.close();
     }
 
     private void disconnectIdleClients() {
-        Duration step = limits.beforeFirstWord().dividedBy(4);
+        Duration step = limits.beforeFirstRequest().dividedBy(4);
         while (listener.isOpen()) {
             UnixListener.pause(step);
             sessions.forEach(ControlSession::closeIfIdle);
@@ -131,6 +131,6 @@ public final class ControlServer implements AutoCloseable {
     @Override
     public void close() throws IOException {
         listener.close();
-        sessions.forEach(session -> session.finish(LAST_WORDS));
+        sessions.forEach(session -> session.finish(FLUSH_TIMEOUT));
     }
 }

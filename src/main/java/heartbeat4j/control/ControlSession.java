@@ -26,7 +26,7 @@ final class ControlSession implements ConnectionSlot {
     private volatile boolean asked;
 
     /** A response is ready but has not been written to the client yet. */
-    private volatile boolean owes;
+    private volatile boolean responsePending;
 
     ControlSession(
             SocketChannel client,
@@ -50,7 +50,7 @@ final class ControlSession implements ConnectionSlot {
     }
 
     @Override
-    public long lastHeardNanos() {
+    public long lastActiveNanos() {
         return lastActive.get();
     }
 
@@ -65,7 +65,7 @@ final class ControlSession implements ConnectionSlot {
                 while (line != null) {
                     asked = true;
                     write(answer(line));
-                    owes = false;
+                    responsePending = false;
                     line = lines.next();
                 }
                 if (lines.overflowed()) {
@@ -81,7 +81,7 @@ final class ControlSession implements ConnectionSlot {
     }
 
     /** Rejects the client because the connection limit is reached. */
-    void turnAway() {
+    void reject() {
         try (client) {
             write(
                     new ControlAnswer.Failed(
@@ -101,9 +101,8 @@ final class ControlSession implements ConnectionSlot {
                     .orElseGet(() -> new ControlAnswer.Refused("cannot run inside the daemon"));
         }
         return switch (ControlRequest.parse(line)) {
-            case ControlRequest.Parsed.Misunderstood(String reason) ->
-                    new ControlAnswer.Failed(reason);
-            case ControlRequest.Parsed.Understood(ControlRequest request) -> ask(request);
+            case ControlRequest.Parsed.Invalid(String reason) -> new ControlAnswer.Failed(reason);
+            case ControlRequest.Parsed.Valid(ControlRequest request) -> ask(request);
         };
     }
 
@@ -115,7 +114,7 @@ final class ControlSession implements ConnectionSlot {
         handler.handle(
                 request,
                 given -> {
-                    owes = true;
+                    responsePending = true;
                     answer.complete(given);
                 });
         Duration limit = limits.answer().plus(request.deviceTimeout());
@@ -138,16 +137,16 @@ final class ControlSession implements ConnectionSlot {
     }
 
     void closeIfIdle() {
-        Duration limit = asked ? limits.idle() : limits.beforeFirstWord();
+        Duration limit = asked ? limits.idle() : limits.beforeFirstRequest();
         if (System.nanoTime() - lastActive.get() > limit.toNanos()) {
             close();
         }
     }
 
     /** Closes the connection at shutdown, after waiting briefly for a pending response. */
-    void finish(Duration patience) {
-        long end = System.nanoTime() + patience.toNanos();
-        while (owes && System.nanoTime() - end < 0) {
+    void finish(Duration timeout) {
+        long end = System.nanoTime() + timeout.toNanos();
+        while (responsePending && System.nanoTime() - end < 0) {
             UnixListener.pause(Duration.ofMillis(1));
         }
         close();

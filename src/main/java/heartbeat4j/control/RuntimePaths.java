@@ -18,12 +18,12 @@ public record RuntimePaths(
         Path fifo) {
     public static RuntimePaths of(Map<String, String> environment) {
         String run = environment.getOrDefault("HA_RUN_DIR", "");
-        Path state = folder(environment, "HA_LIB_DIR", "/var/lib/heartbeat");
-        Path runFolder = folder(environment, "HA_RUN_DIR", "/run/heartbeat");
+        Path state = directory(environment, "HA_LIB_DIR", "/var/lib/heartbeat");
+        Path runDirectory = directory(environment, "HA_RUN_DIR", "/run/heartbeat");
         return new RuntimePaths(
-                folder(environment, "HA_DIR", "/etc/ha.d"),
-                runFolder.resolve("control"),
-                runFolder.resolve("register"),
+                directory(environment, "HA_DIR", "/etc/ha.d"),
+                runDirectory.resolve("control"),
+                runDirectory.resolve("register"),
                 // Heartbeat's pid file is outside its run directory; a custom one contains it.
                 run.isEmpty() ? Path.of("/run/heartbeat.pid") : Path.of(run, "heartbeat.pid"),
                 state,
@@ -40,7 +40,7 @@ public record RuntimePaths(
     }
 
     /** An empty variable counts as unset, as in shell scripts. */
-    private static Path folder(Map<String, String> environment, String name, String standard) {
+    private static Path directory(Map<String, String> environment, String name, String standard) {
         String value = environment.getOrDefault(name, "");
         return Path.of(value.isEmpty() ? standard : value);
     }

@@ -37,12 +37,12 @@ public record AdminSetting(
                     .thenComparing(it -> !it.on)
                     .thenComparing(AdminSetting::key);
 
-    private static final Pattern WORD = Pattern.compile("[^\\x00-\\x20\\x7f]+");
+    private static final Pattern TOKEN = Pattern.compile("[^\\x00-\\x20\\x7f]+");
 
     private static final Pattern ROW =
             Pattern.compile(
                     "([a-z]+) (%1$s) (on|off) (\\d{1,18}) (%1$s) (%1$s) (\\d{1,12}) (\\d{1,12}|-)"
-                            .formatted(WORD));
+                            .formatted(TOKEN));
 
     /** What an operator can switch on and off. */
     public enum Kind {
@@ -71,7 +71,7 @@ public record AdminSetting(
      */
     public record SettingKey(Kind kind, String target) implements Comparable<SettingKey> {
         public SettingKey {
-            check(WORD.matcher(target).matches(), "target \"%s\"", target);
+            check(TOKEN.matcher(target).matches(), "target \"%s\"", target);
         }
 
         /** Whether the target is a single group. */
@@ -86,7 +86,7 @@ public record AdminSetting(
     }
 
     public AdminSetting {
-        check(WORD.matcher(user).matches(), "user \"%s\"", user);
+        check(TOKEN.matcher(user).matches(), "user \"%s\"", user);
         check(version >= 0 && setAt >= 0, "version %d, set at %d", version, setAt);
         check(left.filter(Duration::isNegative).isEmpty(), "%s left", left);
     }

@@ -43,7 +43,7 @@ public final class Formats {
     }
 
     /** {@code 5 min} or {@code 42 s}: as operators write it in ha.cf. */
-    public static String round(Duration duration) {
+    public static String minutesOrSeconds(Duration duration) {
         long seconds = duration.toSeconds();
         return seconds >= 60 && seconds % 60 == 0 ? seconds / 60 + " min" : seconds(duration);
     }

@@ -69,7 +69,7 @@ public enum Holdings {
     }
 
     /** Parses the argument of hb_takeover, from the taker's viewpoint; failback means local. */
-    public static Optional<Holdings> asked(String word) {
+    public static Optional<Holdings> parseRequest(String word) {
         return word.equals("failback")
                 ? Optional.of(LOCAL)
                 : parse(word).filter(scope -> scope != NONE);

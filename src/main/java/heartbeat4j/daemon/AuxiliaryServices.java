@@ -47,14 +47,14 @@ final class AuxiliaryServices {
         this.reboot = new Reboot(System.getenv().getOrDefault("HA_REBOOT", ""));
         this.programs =
                 new RespawnedPrograms(
-                        run.resolve("respawn"), state.resolve("cores"), context::say, this::reboot);
-        this.routes = RouteBackups.start(context::floats, context::say);
+                        run.resolve("respawn"), state.resolve("cores"), context::log, this::reboot);
+        this.routes = RouteBackups.start(context::isVirtualIp, context::log);
         this.takeover = new TakeoverCheck(context);
         programs.endedAtStart().forEach(this::ended);
     }
 
     private void ended(ScriptRunner.Ended left) {
-        context.say(
+        context.log(
                 left.gone() ? Level.WARN : Level.CRIT,
                 "program %s (pid %d) was left running by a killed heartbeat daemon; it %s"
                         .formatted(
@@ -65,7 +65,7 @@ final class AuxiliaryServices {
 
     private boolean reboot(String why) {
         if (reboot.now(why) instanceof Outcome.Failed(String reason)) {
-            context.say(Level.CRIT, "Unable to force reboot: " + reason);
+            context.log(Level.CRIT, "Unable to force reboot: " + reason);
             return false;
         }
         return true;
@@ -76,8 +76,8 @@ final class AuxiliaryServices {
      * the reboot fails, the watchdog expires. Without a watchdog the daemon keeps running, because
      * peers would otherwise take over resources that it cannot stop.
      */
-    void rebootForGood(String why) {
-        watchdog.starve();
+    void rebootAndHalt(String why) {
+        watchdog.stopFeeding();
         Thread.ofPlatform()
                 .daemon()
                 .start(
@@ -88,7 +88,7 @@ final class AuxiliaryServices {
                         });
     }
 
-    WatchdogManager guard() {
+    WatchdogManager watchdog() {
         return watchdog;
     }
 
@@ -101,12 +101,12 @@ final class AuxiliaryServices {
         if (!joined) {
             joined = true;
             fencer.watch();
-            keepPrograms();
+            updatePrograms();
             takeover.start();
         }
     }
 
-    private void keepPrograms() {
+    private void updatePrograms() {
         programs.keep(
                 ConfigMapper.programs(context.configuration()),
                 context.environment().forResources());
@@ -119,13 +119,13 @@ final class AuxiliaryServices {
         systemd.limit(context.configuration().timing().deadtime());
         boolean opensNow = now.quorum().selfFence() && old.daemon().watchdog().isEmpty();
         if (!opensNow && !now.daemon().watchdog().equals(old.daemon().watchdog())) {
-            context.say(Level.WARN, "the watchdog changed; it takes effect at the next start");
+            context.log(Level.WARN, "the watchdog changed; it takes effect at the next start");
         }
         if (joined) {
             if (!now.fencing().equals(old.fencing())) {
                 fencer.watch();
             }
-            keepPrograms();
+            updatePrograms();
             takeover.start();
         }
     }
@@ -134,7 +134,7 @@ final class AuxiliaryServices {
     void leave() {
         Configuration configuration = context.configuration();
         systemd.extendStop(configuration.limits().raisedShutdownTime(configuration.groups()));
-        programs.leave();
+        programs.beginShutdown();
     }
 
     List<StatusDocument.Helper> view(Status status, Optional<String> unarmed) {

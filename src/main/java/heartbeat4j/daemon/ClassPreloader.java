@@ -40,7 +40,7 @@ final class ClassPreloader {
     private ClassPreloader() {}
 
     /** Starts loading in the background, in parallel with the rest of the startup. */
-    static ClassPreloader begin() {
+    static ClassPreloader start() {
         ClassPreloader preloader = new ClassPreloader();
         Thread.ofPlatform().daemon().name("provisions").start(preloader::load);
         return preloader;

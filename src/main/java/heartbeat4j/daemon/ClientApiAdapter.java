@@ -46,7 +46,7 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
 
     private final DaemonContext context;
     private final Function<Engine, StatusDocument> status;
-    private final ClientApiService desk = new ClientApiService(this);
+    private final ClientApiService service = new ClientApiService(this);
     private Optional<ClientSocket> socket = Optional.empty();
     private Engine engine;
 
@@ -67,14 +67,14 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
                 case OpenResult.Ready<ClientSocket>(ClientSocket opened) ->
                         socket = Optional.of(opened);
                 case OpenResult.Failed<ClientSocket>(String reason) ->
-                        context.say(Notice.Level.ERROR, reason);
+                        context.log(Notice.Level.ERROR, reason);
             }
         }
-        later(desk::introduceAll);
+        later(service::republishClients);
     }
 
-    void tell(Supplier<List<Field>> message, boolean news) {
-        desk.tell(message, news);
+    void publish(Supplier<List<Field>> message, boolean news) {
+        service.publish(message, news);
     }
 
     static ClientCredentials credentials(SocketChannel client) throws IOException {
@@ -97,22 +97,22 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
     }
 
     @Override
-    public void said(ClientChannel line, ClientMessage message, Runnable heard) {
+    public void received(ClientChannel line, ClientMessage message, Runnable heard) {
         onLoop(
                 d -> {
-                    d.said(line, message, heard);
+                    d.received(line, message, heard);
                     resumeLater();
                 });
     }
 
     @Override
-    public void gone(ClientChannel line, String why) {
-        onLoop(d -> d.gone(line, why));
+    public void disconnected(ClientChannel line, String why) {
+        onLoop(d -> d.disconnected(line, why));
     }
 
     @Override
-    public void complain(String text) {
-        context.say(Notice.Level.WARN, text);
+    public void warn(String text) {
+        context.log(Notice.Level.WARN, text);
     }
 
     /** Signs on a command that runs inside the daemon; blocks until the event loop responds. */
@@ -135,11 +135,11 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
 
     private void onLoop(Engine present, Consumer<ClientApiService> work) {
         engine = present;
-        work.accept(desk);
+        work.accept(service);
     }
 
     private void resumeLater() {
-        if (desk.waiting()) {
+        if (service.waiting()) {
             context.loop()
                     .later(
                             RESUME_DELAY,
@@ -234,11 +234,11 @@ final class ClientApiAdapter implements ClientListener, ClientApiContext, AutoCl
 
     @Override
     public void send(List<Message.Text> texts) {
-        engine.scriptSaid(context.now(), texts);
+        engine.scriptMessage(context.now(), texts);
     }
 
     @Override
-    public void wanted(NodeName node, String client, String asker) {
+    public void queryClientStatus(NodeName node, String client, String asker) {
         engine.clientWanted(context.now(), node, client, asker);
     }
 

@@ -36,7 +36,7 @@ final class ConfigReloader {
     }
 
     /** Returns immediately, because reading the files may block on DNS. */
-    void ask(Consumer<ControlAnswer> reply) {
+    void reload(Consumer<ControlAnswer> reply) {
         Thread.ofPlatform()
                 .daemon()
                 .start(
@@ -50,11 +50,11 @@ final class ConfigReloader {
     }
 
     private ControlAnswer apply(Engine engine, ConfigResult checked) {
-        checked.problems().forEach(problem -> ConfigProblemLog.say(problem));
+        checked.problems().forEach(problem -> ConfigProblemLog.log(problem));
         return switch (checked) {
             case ConfigResult.Rejected(List<Problem> problems) -> keepOld(first(problems));
             case ConfigResult.Accepted(Configuration changed, List<Problem> problems) ->
-                    switch (takeOver(engine, changed)) {
+                    switch (activate(engine, changed)) {
                         case ControlAnswer.Ok _ -> accepted(problems);
                         case ControlAnswer refused -> refused;
                     };
@@ -89,7 +89,7 @@ final class ConfigReloader {
         return new ControlAnswer.Refused(reason);
     }
 
-    private ControlAnswer takeOver(Engine engine, Configuration changed) {
+    private ControlAnswer activate(Engine engine, Configuration changed) {
         Configuration old = context.configuration();
         if (!changed.self().equals(old.self()) || !changed.nodes().equals(old.nodes())) {
             return keepOld("the node list changed; restart heartbeat to apply it");
@@ -97,7 +97,9 @@ final class ConfigReloader {
         boolean otherDevice =
                 old.daemon().watchdog().isPresent()
                         && !old.daemon().watchdog().equals(changed.daemon().watchdog());
-        if (otherDevice && changed.quorum().selfFence() && components.helpers().guard().isOpen()) {
+        if (otherDevice
+                && changed.quorum().selfFence()
+                && components.services().watchdog().isOpen()) {
             return keepOld("the self_fence watchdog changed; stop and start heartbeat to apply it");
         }
         LinkSet links = components.links();
@@ -126,12 +128,12 @@ final class ConfigReloader {
                             });
         }
         if (!changed.logging().equals(old.logging())) {
-            context.say(
+            context.log(
                     Notice.Level.WARN,
                     "the log directives changed; they take effect at the next start");
         }
         components.change(changed, links, pings);
-        components.helpers().changed(old);
+        components.services().changed(old);
         components.addresses().changed();
         components.health().changed();
         components.director().changed();

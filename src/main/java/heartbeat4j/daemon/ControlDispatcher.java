@@ -26,7 +26,7 @@ final class ControlDispatcher implements ControlHandler {
     private final DaemonContext context;
     private final DaemonComponents components;
     private final RealEffects effects;
-    private final ReloadCommandHandler rereading;
+    private final ReloadCommandHandler reloadHandler;
 
     ControlDispatcher(
             DaemonContext context,
@@ -36,7 +36,7 @@ final class ControlDispatcher implements ControlHandler {
         this.context = context;
         this.components = components;
         this.effects = effects;
-        this.rereading = new ReloadCommandHandler(context, reload);
+        this.reloadHandler = new ReloadCommandHandler(context, reload);
     }
 
     @Override
@@ -45,9 +45,11 @@ final class ControlDispatcher implements ControlHandler {
             case ControlRequest.Status _ ->
                     context.loop().post(engine -> reply.accept(status(engine)));
             case ControlRequest.Standby standby ->
-                    order(new Event.Order.Standby(standby.scope().holdings()), reply);
+                    operatorCommand(
+                            new Event.OperatorCommand.Standby(standby.scope().holdings()), reply);
             case ControlRequest.Takeover takeover ->
-                    order(new Event.Order.Takeover(takeover.scope().word()), reply);
+                    operatorCommand(
+                            new Event.OperatorCommand.Takeover(takeover.scope().word()), reply);
             case ControlRequest.Stop _ ->
                     context.loop()
                             .post(
@@ -56,24 +58,26 @@ final class ControlDispatcher implements ControlHandler {
                                         reply.accept(ControlAnswer.Ok.of("stopping"));
                                     });
             case ControlRequest.Restart(int seconds) -> restart(seconds, reply);
-            case ControlRequest.Reload _ -> rereading.ask(reply);
+            case ControlRequest.Reload _ -> reloadHandler.handle(reply);
             case ControlRequest.ConfirmFence(String node) ->
-                    order(new Event.Order.ConfirmFence(NodeName.of(node)), reply);
+                    operatorCommand(
+                            new Event.OperatorCommand.ConfirmFence(NodeName.of(node)), reply);
             case ControlRequest.Fence(String node, boolean dryRun) ->
                     fence(NodeName.of(node), dryRun, reply);
             case ControlRequest.Move(String group, String node, long seconds, String reason) ->
-                    order(
-                            new Event.Order.Move(
+                    operatorCommand(
+                            new Event.OperatorCommand.Move(
                                     new GroupName(group),
                                     NodeName.of(node),
                                     Duration.ofSeconds(seconds),
                                     reason),
                             reply);
             case ControlRequest.Clear(String group) ->
-                    order(new Event.Order.Clear(new GroupName(group)), reply);
-            case ControlRequest.Administer command -> order(administer(command), reply);
+                    operatorCommand(new Event.OperatorCommand.Clear(new GroupName(group)), reply);
+            case ControlRequest.Administer command -> operatorCommand(administer(command), reply);
             case ControlRequest.Balancer _ -> components.director().view(reply);
-            case ControlRequest.Weigh order -> components.director().weigh(order, reply);
+            case ControlRequest.Weigh operatorCommand ->
+                    components.director().weigh(operatorCommand, reply);
             case ControlRequest.Parameter(String name) ->
                     context.loop().post(_ -> reply.accept(parameter(name)));
             case ControlRequest.Debug(int step) -> reply.accept(debug(step));
@@ -91,8 +95,8 @@ final class ControlDispatcher implements ControlHandler {
         return context.options().commands().run(call, caller);
     }
 
-    private Event.Order administer(ControlRequest.Administer command) {
-        return new Event.Order.Administer(
+    private Event.OperatorCommand administer(ControlRequest.Administer command) {
+        return new Event.OperatorCommand.Administer(
                 AdminSetting.Kind.parse(command.kind()).orElseThrow(),
                 command.target(),
                 command.on(),
@@ -107,20 +111,24 @@ final class ControlDispatcher implements ControlHandler {
                     .post(
                             engine ->
                                     components
-                                            .helpers()
+                                            .services()
                                             .fencer()
-                                            .rehearse(
+                                            .dryRun(
                                                     node,
                                                     engine.fenceAdvice(context.now(), node),
                                                     reply));
         } else {
-            order(new Event.Order.Fence(node), reply);
+            operatorCommand(new Event.OperatorCommand.Fence(node), reply);
         }
     }
 
-    private void order(Event.Order order, Consumer<ControlAnswer> reply) {
+    private void operatorCommand(
+            Event.OperatorCommand operatorCommand, Consumer<ControlAnswer> reply) {
         context.loop()
-                .post(engine -> engine.operatorAsked(context.now(), effects.asks(reply), order));
+                .post(
+                        engine ->
+                                engine.operatorCommand(
+                                        context.now(), effects.register(reply), operatorCommand));
     }
 
     private void restart(int seconds, Consumer<ControlAnswer> reply) {
@@ -128,7 +136,8 @@ final class ControlDispatcher implements ControlHandler {
         if (obstacle.isPresent()) {
             reply.accept(new ControlAnswer.Refused(obstacle.get()));
         } else {
-            context.loop().post(e -> e.restartAsked(context.now(), effects.asks(reply), seconds));
+            context.loop()
+                    .post(e -> e.requestRestart(context.now(), effects.register(reply), seconds));
         }
     }
 

@@ -50,10 +50,10 @@ public final class Daemon {
     public static final int EXIT_NOT_PERMITTED = 4;
 
     /** A daemon that systemd did not start, and so cannot supervise, is already running. */
-    public static final int EXIT_ELSEWHERE = 69;
+    public static final int EXIT_UNSUPERVISED = 69;
 
     /** An internal error; the peer takes over and the service manager restarts the daemon. */
-    public static final int EXIT_BROKEN = 70;
+    public static final int EXIT_INTERNAL_ERROR = 70;
 
     private final DaemonOptions options;
     private final DaemonProcess process;
@@ -74,12 +74,12 @@ public final class Daemon {
     }
 
     /** Whether that process is still a daemon; it exits shortly after removing its pid file. */
-    public static boolean lives(long pid, String mainClass) {
+    public static boolean isAlive(long pid, String mainClass) {
         return PidFile.isDaemon(pid, mainClass);
     }
 
     /** Whether that process is Heartbeat 3, which accepts signals but no control requests. */
-    public static boolean isForeign(long pid, String mainClass) {
+    public static boolean isHeartbeat3(long pid, String mainClass) {
         return PidFile.isForeign(pid, mainClass);
     }
 
@@ -88,22 +88,22 @@ public final class Daemon {
         Configuration configuration = files.configuration();
         process.claim(options.paths().pidFile(), "heartbeat: already running", "ha restart --stop");
         process.logTo(LogSetup.asConfigured(options, configuration));
-        ConfigProblemLog.say(files);
-        process.say(INFO, "Configuration validated. Starting heartbeat " + Version.text());
-        process.say(INFO, "heartbeat: version " + Version.text());
+        ConfigProblemLog.log(files);
+        process.log(INFO, "Configuration validated. Starting heartbeat " + Version.text());
+        process.log(INFO, "heartbeat: version " + Version.text());
         if (options.verbose()) {
             configuration
                     .parameters()
-                    .forEach((name, value) -> process.say(INFO, name + " = " + value));
+                    .forEach((name, value) -> process.log(INFO, name + " = " + value));
         }
-        makeFolders();
+        createDirectories();
         NodeUuid uuid = uuid(configuration);
         DaemonContext context = new DaemonContext(options, configuration, process.journal());
-        DaemonComponents components = new DaemonComponents(context, process.supervisor());
+        DaemonComponents components = new DaemonComponents(context, process.systemd());
         RealEffects effects = new RealEffects(context, components);
         Generation generation =
-                effects.nextGeneration(Generation.UNKNOWN).orElseThrow(StartRefusal::alreadySaid);
-        process.say(INFO, "Heartbeat generation: " + generation);
+                effects.nextGeneration(Generation.UNKNOWN).orElseThrow(StartRefusal::alreadyLogged);
+        process.log(INFO, "Heartbeat generation: " + generation);
         closeAtEnd(components, effects);
         components.addresses().changed();
         startLinks(components);
@@ -111,8 +111,8 @@ public final class Daemon {
         serve(context, components, effects, reload);
         listenToSignals(context, components, reload);
         // All slow steps come before the engine first reads the clock.
-        beRealtime(context);
-        components.helpers().guard().open();
+        enableRealtime(context);
+        components.services().watchdog().open();
         NetworkEventDispatcher network =
                 new NetworkEventDispatcher(
                         context,
@@ -124,13 +124,13 @@ public final class Daemon {
         network.start();
         components.health().changed();
         components.director().changed();
-        List<Group> leftRunning = components.marks().all(configuration.groups());
+        List<Group> leftRunning = components.markers().all(configuration.groups());
         List<AddressEvent> adopted = components.leases().adopt(leftRunning);
         process.ready();
-        if (process.supervisor().ready() instanceof Outcome.Failed(String reason)) {
-            process.say(WARN, reason);
+        if (process.systemd().ready() instanceof Outcome.Failed(String reason)) {
+            process.log(WARN, reason);
         }
-        process.supervisor().limit(configuration.timing().deadtime());
+        process.systemd().limit(configuration.timing().deadtime());
         Engine engine =
                 Engine.begin(
                         context.now(),
@@ -150,10 +150,10 @@ public final class Daemon {
         process.closeAtEnd(() -> components.pings().close());
         // Closed after the respawned programs, which would report the lost connection.
         process.closeAtEnd(effects.clients());
-        process.closeAtEnd(() -> components.silentHosts().close());
-        process.closeAtEnd(() -> components.helpers().close());
+        process.closeAtEnd(() -> components.silentPeers().close());
+        process.closeAtEnd(() -> components.services().close());
         process.closeAtEnd(() -> components.leases().close());
-        process.closeAtEnd(effects.calls());
+        process.closeAtEnd(effects.resources());
         process.closeAtEnd(components.addresses());
     }
 
@@ -164,22 +164,26 @@ public final class Daemon {
             Configuration configuration)
             throws InterruptedException {
         try {
-            context.loop().run(engine, components.helpers().guard()::feed, () -> turned(context));
+            context.loop()
+                    .run(
+                            engine,
+                            components.services().watchdog()::feed,
+                            () -> notifyWatchdog(context));
         } catch (RuntimeException e) {
             LogSetup.crashed(e);
-            return EXIT_BROKEN;
+            return EXIT_INTERNAL_ERROR;
         }
-        components.helpers().guard().disarm();
-        process.supervisor().stopping();
-        process.say(INFO, configuration.self() + " Heartbeat shutdown complete.");
+        components.services().watchdog().disarm();
+        process.systemd().stopping();
+        process.log(INFO, configuration.self() + " Heartbeat shutdown complete.");
         return 0;
     }
 
-    private void turned(DaemonContext context) {
-        process.supervisor().turned(context.now(), reason -> process.say(WARN, reason));
+    private void notifyWatchdog(DaemonContext context) {
+        process.systemd().pingWatchdog(context.now(), reason -> process.log(WARN, reason));
     }
 
-    private void mayRead() throws StartRefusal {
+    private void checkReadable() throws StartRefusal {
         Path folder = options.paths().configuration();
         for (String name :
                 List.of(ConfigFiles.HA_CF, ConfigFiles.AUTHKEYS, ConfigFiles.HARESOURCES)) {
@@ -194,11 +198,11 @@ public final class Daemon {
     }
 
     private ConfigResult.Accepted readConfiguration() throws StartRefusal {
-        mayRead();
+        checkReadable();
         ConfigResult checked = ConfigReader.read(options.paths().configuration(), Optional.empty());
         return switch (checked) {
             case ConfigResult.Rejected(List<Problem> problems) -> {
-                problems.forEach(problem -> ConfigProblemLog.say(problem));
+                problems.forEach(problem -> ConfigProblemLog.log(problem));
                 throw new StartRefusal(
                         EXIT_CONFIGURATION, ERROR, "Configuration error, heartbeat not started.");
             }
@@ -206,7 +210,7 @@ public final class Daemon {
         };
     }
 
-    private void makeFolders() throws StartRefusal {
+    private void createDirectories() throws StartRefusal {
         Path run = options.paths().controlSocket().toAbsolutePath().getParent();
         for (Path folder : List.of(run, options.paths().state())) {
             try {
@@ -224,7 +228,7 @@ public final class Daemon {
         }
         return switch (new UuidFile(options.paths().state().resolve("hb_uuid")).read()) {
             case UuidFile.Identity.Known(NodeUuid uuid, Optional<String> notice) -> {
-                notice.ifPresent(text -> process.say(WARN, text));
+                notice.ifPresent(text -> process.log(WARN, text));
                 yield uuid;
             }
             case UuidFile.Identity.Failed(String reason) ->
@@ -239,7 +243,7 @@ public final class Daemon {
         }
         if (fatal) {
             // The link has already logged cause and fix.
-            throw StartRefusal.alreadySaid();
+            throw StartRefusal.alreadyLogged();
         }
     }
 
@@ -249,16 +253,16 @@ public final class Daemon {
             RealEffects effects,
             ConfigReloader reload)
             throws StartRefusal {
-        process.need(
+        process.require(
                 ControlServer.open(
                         options.paths().controlSocket(),
                         new ControlDispatcher(context, components, effects, reload),
                         client -> PeerCredentials.of(client).uid()));
-        process.need(
+        process.require(
                 Fifo.open(
                         options.paths().fifo(),
-                        texts -> context.loop().post(e -> e.scriptSaid(context.now(), texts)),
-                        complaint -> process.say(WARN, complaint)));
+                        texts -> context.loop().post(e -> e.scriptMessage(context.now(), texts)),
+                        complaint -> process.log(WARN, complaint)));
     }
 
     private void listenToSignals(
@@ -266,7 +270,7 @@ public final class Daemon {
         process.on(
                 Signals.Name.TERM,
                 () -> context.loop().post(engine -> components.stop(engine, "signal TERM")));
-        process.on(Signals.Name.HUP, () -> reload.ask(_ -> {}));
+        process.on(Signals.Name.HUP, () -> reload.reload(_ -> {}));
         process.on(Signals.Name.INT, () -> {});
         process.on(Signals.Name.USR1, () -> debug(1));
         process.on(Signals.Name.USR2, () -> debug(-1));
@@ -276,19 +280,22 @@ public final class Daemon {
         Journal journal = process.journal();
         int level = journal.debugLevel(journal.debugLevel() + step);
         long pid = ProcessHandle.current().pid();
-        process.say(INFO, "debug now set to %d [pid %d]".formatted(level, pid));
+        process.log(INFO, "debug now set to %d [pid %d]".formatted(level, pid));
     }
 
     /** Called on the event loop's thread, whose latency decides whether heartbeats are on time. */
-    private void beRealtime(DaemonContext context) {
+    private void enableRealtime(DaemonContext context) {
         if (context.priority().isEmpty()) {
             return;
         }
         int priority = context.priority().getAsInt();
         for (Outcome outcome :
-                List.of(Libc.realtime(priority), Libc.hurryOthers(priority), Libc.lockMemory())) {
+                List.of(
+                        Libc.realtime(priority),
+                        Libc.prioritizeOtherThreads(priority),
+                        Libc.lockMemory())) {
             if (outcome instanceof Outcome.Failed(String reason)) {
-                process.say(WARN, reason);
+                process.log(WARN, reason);
             }
         }
     }

@@ -50,21 +50,21 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class DaemonComponents implements LinkListener {
 
-    private static final Duration HANDLER_LIMIT = Duration.ofMinutes(5);
+    private static final Duration HOOK_TIMEOUT = Duration.ofMinutes(5);
 
     private final DaemonContext context;
     private final SystemdNotifier systemd;
     private final Counters counters = new Counters();
     private final ScriptRunner runner;
-    private final HookRunner handlers;
-    private final GroupMarkerFiles marks;
+    private final HookRunner hooks;
+    private final GroupMarkerFiles markers;
     private final GenerationFile generations;
-    private final AuxiliaryServices helpers;
+    private final AuxiliaryServices services;
     private final HealthManager health;
     private final KernelLeases leases;
     private final DirectorManager director;
     private final KnownInterfaces interfaces = new KnownInterfaces();
-    private final SilentPeerDiagnosis silentHosts;
+    private final SilentPeerDiagnosis silentPeers;
     private final VipManager vips;
 
     private final AtomicLong loopedBack = new AtomicLong();
@@ -80,21 +80,21 @@ final class DaemonComponents implements LinkListener {
         Path run = context.options().paths().controlSocket().toAbsolutePath().getParent();
 
         runner = new ScriptRunner(context.options().paths().state(), run.resolve("scripts"));
-        runner.endedAtStart().forEach(context::ended);
-        handlers =
+        runner.endedAtStart().forEach(context::logOrphan);
+        hooks =
                 new HookRunner(
                         etc.resolve("rc.d"),
                         etc.resolve("harc"),
                         runner,
-                        HANDLER_LIMIT,
-                        this::handled);
-        marks = new GroupMarkerFiles(run.resolve("groups"));
+                        HOOK_TIMEOUT,
+                        this::logHookFailure);
+        markers = new GroupMarkerFiles(run.resolve("groups"));
         generations =
                 new GenerationFile(context.options().paths().state().resolve("hb_generation"));
-        helpers = new AuxiliaryServices(context, systemd, run, context.options().paths().state());
+        services = new AuxiliaryServices(context, systemd, run, context.options().paths().state());
         health = new HealthManager(context, interfaces, run, context.options().paths().state());
-        director = new DirectorManager(context, marks, run, context.options().paths().state());
-        silentHosts = new SilentPeerDiagnosis(context);
+        director = new DirectorManager(context, markers, run, context.options().paths().state());
+        silentPeers = new SilentPeerDiagnosis(context);
         links = linksOf(context.configuration());
         pings = pingsOf(context.configuration());
         vips = new VipManager(context);
@@ -102,24 +102,24 @@ final class DaemonComponents implements LinkListener {
     }
 
     @Override
-    public void carries() {
-        context.beUrgent();
+    public void onThreadStart() {
+        context.enableRealtime();
     }
 
-    private void handled(HookRunner.Report report) {
+    private void logHookFailure(HookRunner.Report report) {
         if (!report.result().succeeded()) {
             String how =
                     report.result().timedOut()
                             ? "timed out and was killed"
                             : "exited with code " + report.result().exitCode();
-            context.say(Notice.Level.WARN, report.script() + " " + how);
+            context.log(Notice.Level.WARN, report.script() + " " + how);
         }
     }
 
     LinkSet linksOf(Configuration changed) {
         return new LinkSet(
                 ConfigMapper.media(changed),
-                new LinkDevices(context::floats),
+                new LinkDevices(context::isVirtualIp),
                 this,
                 () -> context.now().nanos());
     }
@@ -132,20 +132,20 @@ final class DaemonComponents implements LinkListener {
         return runner;
     }
 
-    HookRunner handlers() {
-        return handlers;
+    HookRunner hooks() {
+        return hooks;
     }
 
-    GroupMarkerFiles marks() {
-        return marks;
+    GroupMarkerFiles markers() {
+        return markers;
     }
 
     GenerationFile generations() {
         return generations;
     }
 
-    AuxiliaryServices helpers() {
-        return helpers;
+    AuxiliaryServices services() {
+        return services;
     }
 
     HealthManager health() {
@@ -168,8 +168,8 @@ final class DaemonComponents implements LinkListener {
         return interfaces;
     }
 
-    SilentPeerDiagnosis silentHosts() {
-        return silentHosts;
+    SilentPeerDiagnosis silentPeers() {
+        return silentPeers;
     }
 
     LinkSet links() {
@@ -196,9 +196,9 @@ final class DaemonComponents implements LinkListener {
     void stop(Engine engine, String why) {
         // Before the groups stop, which may take long.
         systemd.stopping();
-        helpers.leave();
+        services.leave();
         health.leave();
-        engine.shutdownAsked(context.now(), why);
+        engine.requestShutdown(context.now(), why);
     }
 
     // ---- calls from the links, on their threads ----
@@ -212,7 +212,7 @@ final class DaemonComponents implements LinkListener {
             return;
         }
         LinkName link = new LinkName(packet.link());
-        boolean waits =
+        boolean queued =
                 context.loop()
                         .offer(
                                 packet.sender(),
@@ -223,8 +223,8 @@ final class DaemonComponents implements LinkListener {
                                                 bytes,
                                                 link,
                                                 packet.sender().getHostAddress(),
-                                                opening -> came(opening, packet.sender())));
-        if (!waits) {
+                                                opening -> diagnose(opening, packet.sender())));
+        if (!queued) {
             String from = packet.sender().getHostAddress();
             packetDropped(
                     link, DropReason.FLOODED, from + " exceeds its share of the receive queue");
@@ -232,13 +232,13 @@ final class DaemonComponents implements LinkListener {
     }
 
     /** On the loop's thread. */
-    private void came(SignedMessageCodec.Opening opening, InetAddress sender) {
+    private void diagnose(SignedMessageCodec.Result opening, InetAddress sender) {
         switch (opening) {
-            case SignedMessageCodec.Opening.Let(Message message) ->
-                    silentHosts.heard(message, sender);
-            case SignedMessageCodec.Opening.Kept(DropReason reason, _) -> {
+            case SignedMessageCodec.Result.Accepted(Message message) ->
+                    silentPeers.received(message, sender);
+            case SignedMessageCodec.Result.Dropped(DropReason reason, _) -> {
                 if (reason == DropReason.BAD_SIGNATURE) {
-                    silentHosts.refused(sender);
+                    silentPeers.refused(sender);
                 }
             }
         }
@@ -246,7 +246,7 @@ final class DaemonComponents implements LinkListener {
 
     @Override
     public void opened(Link link) {
-        context.say(
+        context.log(
                 Notice.Level.INFO, "UDP heartbeat started on %s (%s)".formatted(link.name(), link));
     }
 
@@ -264,7 +264,7 @@ final class DaemonComponents implements LinkListener {
         counters.count(reason.counter());
         if (context.configuration().logging().badPackets()) {
             String line = "packet from %s dropped: %s".formatted(link, text);
-            String kind = "packets dropped: " + reason.counter().words();
+            String kind = "packets dropped: " + reason.counter().label();
             Log.write(new Notice(Notice.Level.WARN, line, ""), kind);
         }
     }
@@ -278,13 +278,13 @@ final class DaemonComponents implements LinkListener {
                 linkCounts().entrySet().stream()
                         .map(e -> new StatusDocument.Counters(e.getKey(), e.getValue()))
                         .toList();
-        StatusDocument.Surroundings surroundings =
-                new StatusDocument.Surroundings(
+        StatusDocument.DaemonState surroundings =
+                new StatusDocument.DaemonState(
                         Version.text(),
                         ProcessHandle.current().pid(),
                         parameters(),
                         carried,
-                        helpers().view(status, engine.unarmed()),
+                        services().view(status, engine.unarmed()),
                         director().summary(),
                         vips.view(engine),
                         health.watches()::nextMillis,

@@ -26,7 +26,7 @@ public final class DaemonProcess {
     private final DaemonOptions options;
     private final SystemdNotifier systemd = SystemdNotifier.ofThisProcess();
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
-    private final ClassPreloader preloader = ClassPreloader.begin();
+    private final ClassPreloader preloader = ClassPreloader.start();
     private Journal journal;
 
     private DaemonProcess(DaemonOptions options) {
@@ -48,8 +48,8 @@ public final class DaemonProcess {
         // Log any thread that dies; the event loop reports its own failure.
         Thread.setDefaultUncaughtExceptionHandler(
                 (thread, e) -> LogSetup.crashed(thread.getName(), e));
-        if (Signals.heedIgnored() instanceof Outcome.Failed(String reason)) {
-            process.say(WARN, reason);
+        if (Signals.resetIgnored() instanceof Outcome.Failed(String reason)) {
+            process.log(WARN, reason);
         }
         try {
             return work.run(process);
@@ -65,7 +65,7 @@ public final class DaemonProcess {
         }
     }
 
-    SystemdNotifier supervisor() {
+    SystemdNotifier systemd() {
         return systemd;
     }
 
@@ -80,7 +80,7 @@ public final class DaemonProcess {
         JournalProvider.install(journal);
     }
 
-    public void say(Notice.Level level, String line) {
+    public void log(Notice.Level level, String line) {
         Log.write(LogSetup.notice(level, line));
     }
 
@@ -105,11 +105,11 @@ public final class DaemonProcess {
             return new StartRefusal(0, INFO, running);
         }
         String advice = " systemd did not start it. Stop it with \"%s\", then start the unit.";
-        return new StartRefusal(Daemon.EXIT_ELSEWHERE, ERROR, running + advice.formatted(end));
+        return new StartRefusal(Daemon.EXIT_UNSUPERVISED, ERROR, running + advice.formatted(end));
     }
 
     /** Registers a required socket or pipe; refuses to start if it could not be opened. */
-    public void need(OpenResult<? extends AutoCloseable> socket) throws StartRefusal {
+    public void require(OpenResult<? extends AutoCloseable> socket) throws StartRefusal {
         switch (socket) {
             case OpenResult.Ready<? extends AutoCloseable>(AutoCloseable ready) ->
                     closeAtEnd(ready);
@@ -132,7 +132,7 @@ public final class DaemonProcess {
     public void on(Signals.Name signal, Runnable reaction) {
         Runnable elsewhere = () -> Thread.ofPlatform().daemon().start(reaction);
         if (Signals.handle(signal, elsewhere) instanceof Outcome.Failed(String reason)) {
-            say(WARN, reason);
+            log(WARN, reason);
         }
     }
 
@@ -141,7 +141,7 @@ public final class DaemonProcess {
             try {
                 opened.pop().close();
             } catch (Exception e) {
-                say(CRIT, "error during shutdown: " + e);
+                log(CRIT, "error during shutdown: " + e);
             }
         }
         journal.close();

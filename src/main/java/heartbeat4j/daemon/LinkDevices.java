@@ -45,7 +45,7 @@ public final class LinkDevices implements Devices {
     }
 
     @Override
-    public boolean floats(InetAddress address) {
+    public boolean isVirtualIp(InetAddress address) {
         return floating.test(address);
     }
 

@@ -45,9 +45,9 @@ final class NetworkEventDispatcher implements AutoCloseable {
                             NetlinkMonitor.start(
                                     event ->
                                             context.loop()
-                                                    .post(engine -> happened(engine, event))));
+                                                    .post(engine -> dispatch(engine, event))));
         } catch (IOException e) {
-            context.say(
+            context.log(
                     Notice.Level.WARN,
                     "Cannot monitor network changes; track_interface has no effect, and a deleted"
                             + " virtual IP is restored only at its next lease renewal (never"
@@ -56,44 +56,44 @@ final class NetworkEventDispatcher implements AutoCloseable {
         }
     }
 
-    private void happened(Engine engine, NetworkEvent event) {
+    private void dispatch(Engine engine, NetworkEvent event) {
         switch (event) {
             case NetworkEvent.AddressAdded(InterfaceAddress address) ->
                     leases.added(engine, address, known().name(address), known().all());
             case NetworkEvent.AddressRemoved(InterfaceAddress address) ->
                     leases.removed(engine, address, known().name(address), known().all());
             case NetworkEvent.InterfaceAdded(InterfaceState state) -> {
-                known().is(state);
+                known().update(state);
                 carrier(engine, state, state.carrier());
             }
             case NetworkEvent.InterfaceRenamed(InterfaceState before, InterfaceState state) -> {
-                known().is(state);
+                known().update(state);
                 before.names().stream()
                         .filter(name -> !state.isCalled(name))
                         .forEach(name -> carrier(engine, name, false));
                 carrier(engine, state, state.carrier());
             }
-            case NetworkEvent.LookAgain(String _, var all, var addresses) -> {
-                known().are(all);
+            case NetworkEvent.Resync(String _, var all, var addresses) -> {
+                known().replaceAll(all);
                 all.forEach(state -> carrier(engine, state, state.carrier()));
                 leases.reconcile(engine, addresses, all);
             }
             case NetworkEvent.InterfaceUp(InterfaceState state) -> {
-                known().is(state);
+                known().update(state);
                 carrier(engine, state, true);
             }
             case NetworkEvent.InterfaceDown(InterfaceState state) -> {
-                known().is(state);
+                known().update(state);
                 carrier(engine, state, false);
             }
             case NetworkEvent.InterfaceRemoved(InterfaceState state) -> {
-                known().gone(state);
+                known().remove(state);
                 carrier(engine, state, false);
             }
             case NetworkEvent.AddressChanged _, NetworkEvent.MacChanged _ -> {}
         }
-        vips.happened(event);
-        health.happened(event);
+        vips.handle(event);
+        health.handle(event);
     }
 
     /** Reports the carrier under every name of the interface, since ha.cf may use any. */

@@ -20,24 +20,25 @@ import java.util.concurrent.CompletionStage;
 final class RealAddressEffects implements AddressEffects {
     private final DaemonContext context;
     private final DaemonComponents components;
-    private final ResourceExecutor calls;
+    private final ResourceExecutor resources;
 
     /** When each running rc.d/status hook for a dead node was started, oldest first. */
     private final List<Moment> statusHooks = new ArrayList<>();
 
-    RealAddressEffects(DaemonContext context, DaemonComponents components, ResourceExecutor calls) {
+    RealAddressEffects(
+            DaemonContext context, DaemonComponents components, ResourceExecutor resources) {
         this.context = context;
         this.components = components;
-        this.calls = calls;
+        this.resources = resources;
     }
 
     @Override
     public void execute(AddressAction.Command command) {
         switch (command) {
             case AddressAction.Probe it -> components.addresses().probe(it);
-            case AddressAction.Query it -> calls.query(it);
-            case AddressAction.Add it -> calls.add(it);
-            case AddressAction.Remove it -> calls.remove(it);
+            case AddressAction.Query it -> resources.query(it);
+            case AddressAction.Add it -> resources.add(it);
+            case AddressAction.Remove it -> resources.remove(it);
             case AddressAction.Announce it -> components.addresses().announce(it);
             case AddressAction.Renew it -> components.leases().renew(it);
             case AddressAction.Extend it -> components.leases().extend(it);
@@ -52,7 +53,7 @@ final class RealAddressEffects implements AddressEffects {
 
     @Override
     public boolean supportsLease(Vip vip) {
-        return calls.supportsLease(vip.resource());
+        return resources.supportsLease(vip.resource());
     }
 
     @Override

@@ -58,15 +58,15 @@ final class RealEffects implements Effects {
      * Message types that the daemon answers itself. Heartbeat leaves them to rc.d handlers, whose
      * replies through the FIFO would be duplicates and are discarded.
      */
-    private static final List<String> ANSWERED_BY_US =
+    private static final List<String> ANSWERED_BY_DAEMON =
             List.of("hb_takeover", "ask_resources", "ip-request", "ip-request-resp");
 
     private final DaemonContext context;
     private final DaemonComponents components;
     private final ClientApiAdapter clients;
-    private final Map<RequestId, Consumer<ControlAnswer>> askers = new LinkedHashMap<>();
+    private final Map<RequestId, Consumer<ControlAnswer>> pendingReplies = new LinkedHashMap<>();
     private final RealAddressEffects addresses;
-    private final ResourceExecutor calls;
+    private final ResourceExecutor resources;
     private final PeerGenerationsFile peerGenerations;
     private final AdminStateFile adminState;
     private final Message.Text version = PeerVersion.advertise(Version.text());
@@ -85,32 +85,32 @@ final class RealEffects implements Effects {
         Executor writer =
                 Executors.newSingleThreadExecutor(
                         Thread.ofPlatform().name("state-files").daemon().factory());
-        Consumer<String> errors = why -> context.say(Notice.Level.ERROR, why);
+        Consumer<String> errors = why -> context.log(Notice.Level.ERROR, why);
         this.peerGenerations = new PeerGenerationsFile(state, writer, errors);
         this.adminState = new AdminStateFile(state, writer, errors);
         this.clients = new ClientApiAdapter(context, components::status);
-        this.calls =
+        this.resources =
                 new ResourceExecutor(
                         context,
                         components.runner(),
                         components.addresses(),
                         components.leases(),
                         components.director());
-        this.addresses = new RealAddressEffects(context, components, calls);
+        this.addresses = new RealAddressEffects(context, components, resources);
     }
 
     ClientApiAdapter clients() {
         return clients;
     }
 
-    ResourceExecutor calls() {
-        return calls;
+    ResourceExecutor resources() {
+        return resources;
     }
 
     @Override
     public void transmit(byte[] packet) {
         components.send(packet);
-        components.silentHosts().sent(packet);
+        components.silentPeers().sent(packet);
     }
 
     @Override
@@ -120,12 +120,12 @@ final class RealEffects implements Effects {
 
     @Override
     public void run(Action.RunScript job) {
-        calls.run(job);
+        resources.run(job);
     }
 
     @Override
     public void abort(JobId job) {
-        calls.abort(job);
+        resources.abort(job);
     }
 
     private void warn(String text) {
@@ -134,16 +134,16 @@ final class RealEffects implements Effects {
 
     @Override
     public void held(Group line) {
-        components.marks().set(line).ifPresent(this::warn);
+        components.markers().set(line).ifPresent(this::warn);
     }
 
     @Override
     public void released(GroupName group) {
-        components.marks().remove(group);
+        components.markers().remove(group);
     }
 
     @Override
-    public void foresee(List<GroupName> groups, Moment from) {
+    public void expectTakeover(List<GroupName> groups, Moment from) {
         components.director().expect();
     }
 
@@ -154,27 +154,27 @@ final class RealEffects implements Effects {
 
     @Override
     public void fence(Action.Fence attempt) {
-        components.helpers().fencer().reset(attempt);
+        components.services().fencer().reset(attempt);
     }
 
     @Override
     public void endFence(FenceId attempt) {
-        components.helpers().fencer().end(attempt);
+        components.services().fencer().end(attempt);
     }
 
     @Override
     public Optional<Event.WatchdogReport> feedWatchdog(Action.FeedWatchdog feed) {
-        return components.helpers().guard().selfFence(feed);
+        return components.services().watchdog().selfFence(feed);
     }
 
     @Override
     public void endSelfFence() {
-        components.helpers().guard().endSelfFence();
+        components.services().watchdog().endSelfFence();
     }
 
     @Override
     public void keepWatchdogArmed() {
-        components.helpers().guard().keepArmed();
+        components.services().watchdog().keepArmed();
     }
 
     @Override
@@ -200,7 +200,7 @@ final class RealEffects implements Effects {
     @Override
     public void storeTakeoverWait(Duration wait) {
         if (takeoverWaitFile().write(wait) instanceof Outcome.Failed(String why)) {
-            context.say(Notice.Level.ERROR, why);
+            context.log(Notice.Level.ERROR, why);
         }
     }
 
@@ -215,20 +215,20 @@ final class RealEffects implements Effects {
 
     @Override
     public void reboot(String why) {
-        components.helpers().rebootForGood(why);
+        components.services().rebootAndHalt(why);
     }
 
     @Override
     public List<Message.Text> heartbeatTexts() {
-        return Stream.concat(components.addresses().introduction().stream(), Stream.of(version))
+        return Stream.concat(components.addresses().heartbeatFields().stream(), Stream.of(version))
                 .toList();
     }
 
     @Override
     public void heartbeatSent(OptionalInt lease) {
         components.leases().heartbeatSent(context.now(), lease);
-        components.addresses().beat();
-        components.helpers().guard().feed();
+        components.addresses().heartbeatSent();
+        components.services().watchdog().feed();
     }
 
     @Override
@@ -239,33 +239,33 @@ final class RealEffects implements Effects {
     @Override
     public void observePeers(List<Peer> peers) {
         components.addresses().observePeers(peers);
-        components.silentHosts().look(peers);
+        components.silentPeers().probe(peers);
     }
 
     @Override
     public void joined() {
         // Open the socket before starting the programs that may sign on to it.
         clients.open();
-        components.helpers().joined();
+        components.services().joined();
         components.health().joined();
         // All long-lived threads exist by now.
-        context.othersBeUrgent();
+        context.raiseOtherThreads();
     }
 
     @Override
     public void handle(String type, List<Message.Text> fields, String ownState) {
         Map<String, String> texts = new LinkedHashMap<>();
         fields.forEach(field -> texts.put(field.name(), field.value()));
-        components.director().heard(type, texts);
+        components.director().received(type, texts);
         Map<String, String> ours = new LinkedHashMap<>();
         ours.put("HA_OSTATUS", ownState);
         if (context.configuration().failback() != Failback.LEGACY) {
             ours.put("HA_NICEFAILBACK", "yes");
         }
-        if (ANSWERED_BY_US.contains(type)) {
+        if (ANSWERED_BY_DAEMON.contains(type)) {
             ours.put("HA_FIFO", "/dev/null");
         }
-        switch (components.handlers().notify(type, context.environment().forMessage(texts, ours))) {
+        switch (components.hooks().notify(type, context.environment().forMessage(texts, ours))) {
             case HookRunner.Answer.Queued(Path _, CompletionStage<ScriptResult> ended) -> {
                 if (type.equals("status") && "dead".equals(texts.get("st"))) {
                     addresses.trackStatusHook(ended);
@@ -277,25 +277,25 @@ final class RealEffects implements Effects {
     }
 
     @Override
-    public void tellClients(Supplier<List<Field>> message, boolean news) {
-        clients.tell(message, news);
+    public void notifyClients(Supplier<List<Field>> message, boolean news) {
+        clients.publish(message, news);
     }
 
     @Override
-    public void tellRole(Action.TellRole role) {
-        components.health().tell(role);
+    public void notifyRole(Action.NotifyRole role) {
+        components.health().notifyRole(role);
     }
 
     /** Registers the callback for a request that the engine answers later. */
-    RequestId asks(Consumer<ControlAnswer> asker) {
+    RequestId register(Consumer<ControlAnswer> asker) {
         RequestId request = new RequestId(++lastRequest);
-        askers.put(request, asker);
+        pendingReplies.put(request, asker);
         return request;
     }
 
     @Override
     public void reply(RequestId request, boolean accepted, String text) {
-        Consumer<ControlAnswer> asker = askers.remove(request);
+        Consumer<ControlAnswer> asker = pendingReplies.remove(request);
         if (asker != null) {
             asker.accept(accepted ? ControlAnswer.Ok.of(text) : new ControlAnswer.Refused(text));
         }
@@ -346,7 +346,7 @@ final class RealEffects implements Effects {
 
     @Override
     public void leaveRunning(Moment until) {
-        components.helpers().leave();
+        components.services().leave();
         components.health().leave();
         components.director().leave();
         announce(

@@ -21,10 +21,10 @@ final class ReloadCommandHandler {
     ReloadCommandHandler(DaemonContext context, ConfigReloader reload) {
         this.context = context;
         this.reload = reload;
-        known = changed();
+        known = modifiedTime();
     }
 
-    private Optional<FileTime> changed() {
+    private Optional<FileTime> modifiedTime() {
         Path file = context.options().paths().configuration().resolve(ConfigFiles.HA_CF);
         try {
             return Optional.of(Files.getLastModifiedTime(file));
@@ -33,23 +33,23 @@ final class ReloadCommandHandler {
         }
     }
 
-    void ask(Consumer<ControlAnswer> reply) {
+    void handle(Consumer<ControlAnswer> reply) {
         long pid = ProcessHandle.current().pid();
-        context.say(
+        context.log(
                 Level.INFO, "Signalling heartbeat pid %d to reread config files".formatted(pid));
-        reload.ask(
+        reload.reload(
                 answer -> {
                     if (answer instanceof ControlAnswer.Ok) {
-                        say();
+                        logReloaded();
                     }
                     reply.accept(answer);
                 });
     }
 
     /** On the loop's thread. */
-    private void say() {
-        Optional<FileTime> now = changed();
-        context.say(
+    private void logReloaded() {
+        Optional<FileTime> now = modifiedTime();
+        context.log(
                 Level.INFO,
                 now.equals(known)
                         ? "Rereading authentication file."

@@ -34,13 +34,13 @@ import java.util.concurrent.Executors;
  * reported as a dead node. Called on the event loop's thread; the probes run on their own thread.
  */
 final class SilentPeerDiagnosis implements AutoCloseable {
-    private static final Duration PAUSE = Duration.ofSeconds(5);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
 
     /** Rejected packets are reported at most this often. */
-    private static final Duration REFUSAL_PAUSE = Duration.ofSeconds(1);
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
 
     /** The number of missed heartbeats after which a host is probed. */
-    private static final int BEATS = 3;
+    private static final int MISSED_HEARTBEATS = 3;
 
     private static final int ANSWER_MILLIS = 1000;
 
@@ -53,7 +53,7 @@ final class SilentPeerDiagnosis implements AutoCloseable {
                         created.setDaemon(true);
                         return created;
                     });
-    private Moment nextLook = new Moment(0);
+    private Moment nextProbe = new Moment(0);
     private Moment nextRefusal = new Moment(0);
     private byte[] heartbeat = {};
 
@@ -67,19 +67,19 @@ final class SilentPeerDiagnosis implements AutoCloseable {
     }
 
     /** Probes the silent peers if that is due; called with each heartbeat. */
-    void look(List<Peer> peers) {
+    void probe(List<Peer> peers) {
         Moment now = context.now();
-        Duration patience = context.configuration().timing().keepalives(BEATS);
+        Duration threshold = context.configuration().timing().keepalives(MISSED_HEARTBEATS);
         Map<NodeName, List<String>> silent = new TreeMap<>();
         for (Peer peer : peers) {
-            if (peer.silentFor(now, patience)) {
+            if (peer.silentFor(now, threshold)) {
                 silent.put(peer.name(), peer.endpoints().sources());
             }
         }
-        if (silent.isEmpty() || !now.reached(nextLook)) {
+        if (silent.isEmpty() || !now.reached(nextProbe)) {
             return;
         }
-        nextLook = now.plus(PAUSE);
+        nextProbe = now.plus(PROBE_INTERVAL);
         byte[] last = heartbeat;
         List<Medium> media = ConfigMapper.media(context.configuration());
         List<NodeName> others = context.configuration().others();
@@ -87,7 +87,7 @@ final class SilentPeerDiagnosis implements AutoCloseable {
                 () ->
                         silent.forEach(
                                 (node, sources) ->
-                                        look(
+                                        probe(
                                                 node,
                                                 hostsOf(node, sources, others, media),
                                                 media,
@@ -99,39 +99,39 @@ final class SilentPeerDiagnosis implements AutoCloseable {
         Moment now = context.now();
         NodeName node = hosts.get(from);
         if (node != null && now.reached(nextRefusal)) {
-            nextRefusal = now.plus(REFUSAL_PAUSE);
-            thread.execute(() -> tell(node, HostEvidence.OTHER_KEY, ""));
+            nextRefusal = now.plus(REPORT_INTERVAL);
+            thread.execute(() -> report(node, HostEvidence.OTHER_KEY, ""));
         }
     }
 
     /** Reports a correctly signed message, which may name a node that is not in ha.cf. */
-    void heard(Message message, InetAddress from) {
+    void received(Message message, InetAddress from) {
         NodeName source = message.header().source();
         NodeName node = hosts.get(from);
-        boolean stranger = !context.configuration().nodes().contains(source);
-        if (stranger && node != null && context.now().reached(nextRefusal)) {
-            nextRefusal = context.now().plus(REFUSAL_PAUSE);
-            thread.execute(() -> tell(node, HostEvidence.OTHER_NAME, source.text()));
+        boolean unknownNode = !context.configuration().nodes().contains(source);
+        if (unknownNode && node != null && context.now().reached(nextRefusal)) {
+            nextRefusal = context.now().plus(REPORT_INTERVAL);
+            thread.execute(() -> report(node, HostEvidence.OTHER_NAME, source.text()));
         }
     }
 
     // ---- on the probe thread ----
 
-    private void look(
+    private void probe(
             NodeName node, Set<InetAddress> candidates, List<Medium> media, byte[] packet) {
         String port = media.isEmpty() ? "694" : String.valueOf(media.getFirst().port());
         for (InetAddress host : candidates) {
             hosts.put(host, node);
             boolean unicast = media.stream().anyMatch(Medium.Ucast.class::isInstance);
             if (unicast && refuses(new InetSocketAddress(host, Integer.parseInt(port)), packet)) {
-                tell(node, HostEvidence.PORT_CLOSED, port);
+                report(node, HostEvidence.PORT_CLOSED, port);
             } else if (answers(host)) {
-                tell(node, HostEvidence.ANSWERS, port);
+                report(node, HostEvidence.ANSWERS, port);
             }
         }
     }
 
-    private void tell(NodeName node, HostEvidence sign, String detail) {
+    private void report(NodeName node, HostEvidence sign, String detail) {
         context.loop().post(engine -> engine.hostSeen(context.now(), node, sign, detail));
     }
 
@@ -142,11 +142,11 @@ final class SilentPeerDiagnosis implements AutoCloseable {
         if (!known.isEmpty()) {
             return known;
         }
-        List<InetAddress> named = foreign(node.text());
+        List<InetAddress> named = remote(node.text());
         Set<InetAddress> found = new LinkedHashSet<>();
         for (Medium medium : media) {
             if (medium instanceof Medium.Ucast ucast) {
-                foreign(ucast.host()).stream()
+                remote(ucast.host()).stream()
                         .filter(host -> others.size() == 1 || named.contains(host))
                         .forEach(found::add);
             }
@@ -156,19 +156,19 @@ final class SilentPeerDiagnosis implements AutoCloseable {
     }
 
     /** Resolves a name, leaving out the addresses of this host. */
-    private static List<InetAddress> foreign(String name) {
-        List<InetAddress> foreign = new ArrayList<>();
+    private static List<InetAddress> remote(String name) {
+        List<InetAddress> remote = new ArrayList<>();
         try {
             for (InetAddress address : InetAddress.getAllByName(name)) {
                 if (!address.isLoopbackAddress()
                         && NetworkInterface.getByInetAddress(address) == null) {
-                    foreign.add(address);
+                    remote.add(address);
                 }
             }
         } catch (IOException _) {
             // The name does not resolve, so there is nothing to probe.
         }
-        return foreign;
+        return remote;
     }
 
     private static boolean answers(InetAddress host) {

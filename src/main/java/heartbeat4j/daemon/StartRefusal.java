@@ -16,7 +16,7 @@ public final class StartRefusal extends Exception {
     }
 
     /** The reason is in the log already. */
-    static StartRefusal alreadySaid() {
+    static StartRefusal alreadyLogged() {
         return new StartRefusal(Daemon.EXIT_FAILED, Notice.Level.ERROR, "heartbeat not started.");
     }
 

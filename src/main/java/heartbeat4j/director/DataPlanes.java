@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  * only while a file uses it, so that a host that uses IPVS needs no nft.
  */
 final class DataPlanes implements DataPlane {
-    private final DirectorContext host;
+    private final DirectorContext context;
     private final Supplier<DataPlane> nftables;
     private final Map<DataPlaneKind, DataPlane> planes = new EnumMap<>(DataPlaneKind.class);
 
@@ -44,14 +44,14 @@ final class DataPlanes implements DataPlane {
     /** No file uses nftables, and the next {@link #apply} removes its state. */
     private boolean nftablesObsolete;
 
-    DataPlanes(DirectorContext host, Supplier<DataPlane> nftables) {
-        this(host, nftables, new IpvsDataPlane(host));
+    DataPlanes(DirectorContext context, Supplier<DataPlane> nftables) {
+        this(context, nftables, new IpvsDataPlane(context));
     }
 
-    DataPlanes(DirectorContext host, Supplier<DataPlane> nftables, DataPlane ipvs) {
-        this.host = host;
+    DataPlanes(DirectorContext context, Supplier<DataPlane> nftables, DataPlane ipvs) {
+        this.context = context;
         this.nftables = nftables;
-        this.nftablesMarker = host.settings().resolveSibling("director.uses-nftables");
+        this.nftablesMarker = context.sysctlFile().resolveSibling("director.uses-nftables");
         planes.put(DataPlaneKind.IPVS, ipvs);
     }
 
@@ -80,7 +80,7 @@ final class DataPlanes implements DataPlane {
                 !used
                         && (planes.containsKey(DataPlaneKind.NFTABLES)
                                 || Files.exists(nftablesMarker)
-                                || Files.exists(host.settings()));
+                                || Files.exists(context.sysctlFile()));
         planes.forEach((kind, plane) -> plane.configure(filesOf(kind)));
         moved.forEach(name -> planeOf(name).activate(name));
     }
@@ -93,14 +93,14 @@ final class DataPlanes implements DataPlane {
                     if (file.dataPlane()
                             != (before == null ? DataPlaneKind.NFTABLES : before.dataPlane())) {
                         boolean ipvs = file.dataPlane() == DataPlaneKind.IPVS;
-                        host.log().say(false, name + " uses " + (ipvs ? "IPVS" : "nftables"));
+                        context.log().log(false, name + " uses " + (ipvs ? "IPVS" : "nftables"));
                     }
                     DataPlaneChoice.fallback(file)
                             .ifPresent(why -> fallbacks.add(name + ": " + why));
                 });
         fallbacks.stream()
                 .filter(it -> !notes.contains(it))
-                .forEach(it -> host.log().say(false, it));
+                .forEach(it -> context.log().log(false, it));
         notes = fallbacks;
     }
 
@@ -122,7 +122,7 @@ final class DataPlanes implements DataPlane {
                 Files.deleteIfExists(nftablesMarker);
             }
         } catch (IOException e) {
-            host.log().say(true, "cannot update " + nftablesMarker + ": " + e);
+            context.log().log(true, "cannot update " + nftablesMarker + ": " + e);
         }
     }
 

@@ -74,12 +74,12 @@ public final class Director implements AutoCloseable {
      * Until every real server has a health check result, the previous daemon's kernel tables are
      * left unchanged for up to this long, because they reflect the last known server states.
      */
-    private static final Duration FIRST_LOOKS_MAX = Duration.ofSeconds(10);
+    private static final Duration INITIAL_CHECKS_MAX = Duration.ofSeconds(10);
 
     /** If more services come up at once, the log gives their count instead of their names. */
     private static final int NAMED_MAX = 20;
 
-    private final DirectorContext host;
+    private final DirectorContext context;
 
     /** The configuration files, by name. */
     private Map<String, DirectorFile> files;
@@ -94,9 +94,9 @@ public final class Director implements AutoCloseable {
     private final ServiceCommands commands;
     private final DataPlaneWorker kernel;
     private final FileWorker disk;
-    private final EmailAlerts mails;
-    private final WeightOverrides orders;
-    private final ServerHealthTracker verdicts;
+    private final EmailAlerts emailAlerts;
+    private final WeightOverrides overrides;
+    private final ServerHealthTracker tracker;
     private final Thread thread;
 
     /** Read on other threads. */
@@ -109,17 +109,17 @@ public final class Director implements AutoCloseable {
     private volatile Optional<String> stale = Optional.empty();
 
     /** The weight overrides last passed to the health tracker, by server. */
-    private Map<String, WeightOverride> obeyed = Map.of();
+    private Map<String, WeightOverride> appliedOverrides = Map.of();
 
     private Moment nextRound;
 
     /** Until this time the data plane is not programmed from incomplete health check results. */
-    private Moment patience;
+    private Moment initialChecksDeadline;
 
     /** Whether the maintenance directories have been scanned at least once. */
-    private boolean folders;
+    private boolean maintenanceScanned;
 
-    private boolean ends;
+    private boolean stopping;
 
     /**
      * Starts health checks immediately.
@@ -127,63 +127,68 @@ public final class Director implements AutoCloseable {
      * @param files by name; no service may appear in two files
      * @param adopted the files whose virtual IPs were on this node before the daemon started
      */
-    public Director(Map<String, DirectorFile> files, List<String> adopted, DirectorContext host) {
-        this(files, adopted, host, new NftProcess());
+    public Director(
+            Map<String, DirectorFile> files, List<String> adopted, DirectorContext context) {
+        this(files, adopted, context, new NftProcess());
     }
 
     Director(
             Map<String, DirectorFile> files,
             List<String> adopted,
-            DirectorContext host,
+            DirectorContext context,
             NftProcess nft) {
-        DirectorFile file = DirectorFile.together(files.values());
+        DirectorFile file = DirectorFile.merged(files.values());
         this.files = files;
-        this.host = host;
-        this.probes = new ProbeRunner(host.programs());
-        this.checks = new CheckSupervisor(host.log());
-        this.commands = new ServiceCommands(host.programs(), host.log());
+        this.context = context;
+        this.probes = new ProbeRunner(context.programs());
+        this.checks = new CheckSupervisor(context.log());
+        this.commands = new ServiceCommands(context.programs(), context.log());
         this.kernel =
                 new DataPlaneWorker(
                         new DataPlanes(
-                                host,
+                                context,
                                 () ->
                                         new NftDataPlane(
-                                                host,
+                                                context,
                                                 nft,
                                                 (place, why) ->
-                                                        events.add(() -> dead(place, why)))),
+                                                        events.add(
+                                                                () ->
+                                                                        onPassiveFailure(
+                                                                                place, why)))),
                         files);
         adopted.forEach(kernel::adopt);
-        this.disk = new FileWorker(host);
-        this.mails = new EmailAlerts(new Mailer(), it -> kernel.snapshot().owns(it), host.log());
-        this.orders = new WeightOverrides(host.orders(), System::currentTimeMillis);
-        this.verdicts = new ServerHealthTracker(file);
-        this.nextRound = host.clock().get();
-        this.patience = nextRound.plus(FIRST_LOOKS_MAX);
+        this.disk = new FileWorker(context);
+        this.emailAlerts =
+                new EmailAlerts(new Mailer(), it -> kernel.snapshot().owns(it), context.log());
+        this.overrides = new WeightOverrides(context.overridesFile(), System::currentTimeMillis);
+        this.tracker = new ServerHealthTracker(file);
+        this.nextRound = context.clock().get();
+        this.initialChecksDeadline = nextRound.plus(INITIAL_CHECKS_MAX);
         this.thread = Thread.ofPlatform().daemon().name("director").unstarted(this::run);
-        events.add(this::remember);
+        events.add(this::loadOverrides);
         events.add(() -> schedule.plan(now(), file));
         thread.start();
     }
 
     private Moment now() {
-        return host.clock().get();
+        return context.clock().get();
     }
 
     // --- director thread -----------------------------------------------------------------------
 
     private void run() {
         try {
-            while (!ends) {
+            while (!stopping) {
                 Moment next = Moment.earlier(nextRound, schedule.next());
                 long wait = Math.max(0, next.since(now()).toMillis() + 1);
                 Runnable event = events.poll(wait, TimeUnit.MILLISECONDS);
                 while (event != null) {
-                    carefully(event);
+                    runGuarded(event);
                     event = events.poll();
                 }
-                if (!ends) {
-                    carefully(() -> turn(now()));
+                if (!stopping) {
+                    runGuarded(() -> turn(now()));
                 }
             }
         } catch (InterruptedException _) {
@@ -192,7 +197,7 @@ public final class Director implements AutoCloseable {
     }
 
     /** Reports an exception to the uncaught exception handler and keeps the loop running. */
-    private void carefully(Runnable work) {
+    private void runGuarded(Runnable work) {
         try {
             work.run();
         } catch (RuntimeException e) {
@@ -205,38 +210,38 @@ public final class Director implements AutoCloseable {
         boolean round = now.reached(nextRound);
         if (round) {
             nextRound = now.plus(ROUND);
-            obey();
-            disk.look(files, servers -> events.add(() -> maintained(servers)));
-            mails.round(now, verdicts);
-            commands.startFallbacks(verdicts.down());
+            applyOverrides();
+            disk.poll(files, servers -> events.add(() -> onMaintenanceScan(servers)));
+            emailAlerts.round(now, tracker);
+            commands.startFallbacks(tracker.down());
             reportStale(schedule.stale(now));
         }
-        unchecked = verdicts.incomplete();
-        boolean complete = folders && !unchecked;
-        boolean overdue = now.reached(patience) && checks.problem().isEmpty();
+        unchecked = tracker.incomplete();
+        boolean complete = maintenanceScanned && !unchecked;
+        boolean overdue = now.reached(initialChecksDeadline) && checks.problem().isEmpty();
         if (complete || overdue || kernel.snapshot().applied()) {
-            kernel.apply(files, verdicts.shares());
+            kernel.apply(files, tracker.shares());
         }
-        published = verdicts.shares();
+        published = tracker.shares();
     }
 
     private void start(ServerCheck check) {
-        ServerCheck turn = schedule.turn(check);
-        Consumer<CheckResult> then = answer -> events.add(() -> answered(check, answer));
+        ServerCheck turn = schedule.nextVariant(check);
+        Consumer<CheckResult> then = answer -> events.add(() -> onResult(check, answer));
         if (turn instanceof ServerCheck.Program || turn instanceof ServerCheck.Fixed) {
-            probes.look(turn, then);
+            probes.run(turn, then);
         } else {
             checks.run(turn, then);
         }
     }
 
     private void reportStale(Set<ServerCheck> overdue) {
-        List<Endpoint> servers = verdicts.servers(overdue);
+        List<Endpoint> servers = tracker.servers(overdue);
         Optional<String> before = stale;
         stale = servers.isEmpty() ? Optional.empty() : Optional.of(staleText(servers));
         if (stale.isPresent() != before.isPresent()) {
-            host.log()
-                    .say(stale.isPresent(), stale.orElse("health check results are current again"));
+            context.log().log(
+                    stale.isPresent(), stale.orElse("health check results are current again"));
         }
     }
 
@@ -248,52 +253,52 @@ public final class Director implements AutoCloseable {
     }
 
     /** Restores the weight overrides that were saved before a restart. */
-    private void remember() {
+    private void loadOverrides() {
         try {
-            orders.read(now());
+            overrides.read(now());
         } catch (IOException e) {
-            host.log().say(true, "cannot restore the saved weight overrides: " + e);
+            context.log().log(true, "cannot restore the saved weight overrides: " + e);
         }
-        obey();
+        applyOverrides();
     }
 
     /** Applies weight overrides that were added, changed or have expired. */
-    private void obey() {
-        Map<String, WeightOverride> wanted = orders.now(now());
-        if (!wanted.equals(obeyed)) {
-            obeyed = wanted;
-            Map<Endpoint, WeightOverride> meant = new HashMap<>();
+    private void applyOverrides() {
+        Map<String, WeightOverride> wanted = overrides.now(now());
+        if (!wanted.equals(appliedOverrides)) {
+            appliedOverrides = wanted;
+            Map<Endpoint, WeightOverride> matching = new HashMap<>();
             for (Endpoint server : servers()) {
                 Optional.ofNullable(wanted.get(server.toString()))
-                        .ifPresent(order -> meant.put(server, order));
+                        .ifPresent(override -> matching.put(server, override));
             }
-            say(verdicts.ordered(meant));
+            report(tracker.setOverrides(matching));
         }
     }
 
     private Set<Endpoint> servers() {
         Set<Endpoint> servers = new LinkedHashSet<>();
-        verdicts.file()
+        tracker.file()
                 .services()
                 .forEach(service -> service.servers().forEach(s -> servers.add(s.endpoint())));
         return servers;
     }
 
-    private void answered(ServerCheck check, CheckResult answer) {
+    private void onResult(ServerCheck check, CheckResult answer) {
         schedule.ended(check, answer);
         schedule.refresh(now(), check);
-        say(verdicts.answered(now(), check, answer));
+        report(tracker.onResult(now(), check, answer));
     }
 
     /**
      * Handles a passive health check failure. The last server of a service stays until its active
      * check fails, because the fault may be the clients'.
      */
-    private void dead(NftTable.Place place, String why) {
-        ServerCheck check = place.server().look();
+    private void onPassiveFailure(NftTable.ServiceServer place, String why) {
+        ServerCheck check = place.server().healthCheck();
         Endpoint endpoint = place.server().endpoint();
         boolean others =
-                verdicts.shares().stream()
+                tracker.shares().stream()
                         .filter(
                                 share ->
                                         share.service().virtual().equals(place.service().virtual()))
@@ -302,36 +307,38 @@ public final class Director implements AutoCloseable {
         if (others
                 && kernel.snapshot().owns(place.service().virtual())
                 && !(check instanceof ServerCheck.Fixed)) {
-            say(verdicts.dead(now(), check, new CheckResult(false, why, Duration.ZERO)));
-            schedule.hurry(now(), check);
+            report(
+                    tracker.onPassiveFailure(
+                            now(), check, new CheckResult(false, why, Duration.ZERO)));
+            schedule.runEarly(now(), check);
         }
     }
 
-    private void say(List<ServiceEvent> news) {
-        boolean starts = !now().reached(patience) && verdicts.incomplete();
-        say(starts ? State.STARTING : State.RUNNING, news);
+    private void report(List<ServiceEvent> changes) {
+        boolean starts = !now().reached(initialChecksDeadline) && tracker.incomplete();
+        report(starts ? State.STARTING : State.RUNNING, changes);
     }
 
-    private void say(State state, List<ServiceEvent> news) {
-        mails.news(state, news);
-        List<ServiceEvent> good = news.stream().filter(ServiceEvent::risen).toList();
+    private void report(State state, List<ServiceEvent> changes) {
+        emailAlerts.report(state, changes);
+        List<ServiceEvent> good = changes.stream().filter(ServiceEvent::isServiceUp).toList();
         boolean all = good.size() <= NAMED_MAX;
-        news.stream()
-                .filter(one -> all || !one.risen())
-                .forEach(one -> host.log().say(one.worse(), one.text()));
+        changes.stream()
+                .filter(one -> all || !one.isServiceUp())
+                .forEach(one -> context.log().log(one.warning(), one.text()));
         if (!all) {
-            host.log().say(false, good.size() + " virtual services are up");
+            context.log().log(false, good.size() + " virtual services are up");
         }
-        news.stream()
+        changes.stream()
                 .filter(one -> one.kind() == ServiceEvent.Kind.SERVICE)
-                .forEach(commands::tell);
+                .forEach(commands::notifyCommands);
     }
 
     // --- files ---------------------------------------------------------------------------------
 
-    private void maintained(Set<Endpoint> servers) {
-        folders = true;
-        say(verdicts.maintained(servers));
+    private void onMaintenanceScan(Set<Endpoint> servers) {
+        maintenanceScanned = true;
+        report(tracker.maintained(servers));
     }
 
     private void reloaded(Map<String, DirectorFile> changed) {
@@ -340,15 +347,15 @@ public final class Director implements AutoCloseable {
             return;
         }
         files = changed;
-        DirectorFile file = DirectorFile.together(changed.values());
-        say(State.RELOADING, verdicts.reloaded(file));
-        obeyed = Map.of();
-        obey();
+        DirectorFile file = DirectorFile.merged(changed.values());
+        report(State.RELOADING, tracker.reloaded(file));
+        appliedOverrides = Map.of();
+        applyOverrides();
         schedule.plan(now(), file);
         changed.forEach(
                 (name, its) -> {
                     if (!its.equals(before.get(name))) {
-                        host.log().say(false, "reloaded " + name);
+                        context.log().log(false, "reloaded " + name);
                         its.callback().ifPresent(c -> commands.run(c, List.of(name)));
                     }
                 });
@@ -356,7 +363,7 @@ public final class Director implements AutoCloseable {
 
     // --- requests from other threads -----------------------------------------------------------
 
-    private <T> CompletableFuture<T> ask(Supplier<T> work) {
+    private <T> CompletableFuture<T> submit(Supplier<T> work) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         events.add(
                 () -> {
@@ -370,7 +377,7 @@ public final class Director implements AutoCloseable {
     }
 
     /** Starts data plane work without blocking the director thread. */
-    private <T> CompletableFuture<T> askKernel(Supplier<CompletableFuture<T>> work) {
+    private <T> CompletableFuture<T> submitToKernel(Supplier<CompletableFuture<T>> work) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         events.add(
                 () -> {
@@ -395,7 +402,7 @@ public final class Director implements AutoCloseable {
      * Prepares for virtual IPs that may move here soon. Stale connections are flushed now: a flush
      * after the move could delete a new connection, whose next packet would go to another server.
      */
-    public void expect() {
+    public void prepare() {
         kernel.prepare();
     }
 
@@ -404,23 +411,23 @@ public final class Director implements AutoCloseable {
      *
      * @return the error, or empty on success
      */
-    public CompletableFuture<Optional<String>> begin(String name) {
-        return askKernel(() -> kernel.activate(name, files, verdicts.shares()));
+    public CompletableFuture<Optional<String>> activate(String name) {
+        return submitToKernel(() -> kernel.activate(name, files, tracker.shares()));
     }
 
     /** Deactivates a file whose virtual IPs are leaving this node. */
-    public CompletableFuture<Optional<String>> finish(String name) {
-        return askKernel(
+    public CompletableFuture<Optional<String>> deactivate(String name) {
+        return submitToKernel(
                 () -> {
                     if (owned(name) && files.containsKey(name)) {
-                        mails.stopped(host.name(), files.get(name).services());
+                        emailAlerts.stopped(context.name(), files.get(name).services());
                     }
                     return kernel.deactivate(name).thenApply(_ -> Optional.empty());
                 });
     }
 
     public CompletableFuture<Boolean> owns(String name) {
-        return ask(() -> owned(name));
+        return submit(() -> owned(name));
     }
 
     private boolean owned(String name) {
@@ -431,13 +438,14 @@ public final class Director implements AutoCloseable {
      * Sets or clears an operator's weight override.
      *
      * @param server ADDRESS, or ADDRESS:PORT
-     * @param order empty to restore the configured weight
+     * @param override empty to restore the configured weight
      * @return the matching real servers
      */
-    public CompletableFuture<List<String>> order(String server, Optional<WeightOverride> order) {
-        return ask(
+    public CompletableFuture<List<String>> override(
+            String server, Optional<WeightOverride> override) {
+        return submit(
                 () -> {
-                    List<Endpoint> meant =
+                    List<Endpoint> matching =
                             servers().stream()
                                     .filter(
                                             it ->
@@ -445,11 +453,11 @@ public final class Director implements AutoCloseable {
                                                             || Endpoint.shown(it.address())
                                                                     .equals(server))
                                     .toList();
-                    List<String> names = meant.stream().map(Endpoint::toString).toList();
-                    names.forEach(name -> orders.say(name, order));
+                    List<String> names = matching.stream().map(Endpoint::toString).toList();
+                    names.forEach(name -> overrides.set(name, override));
                     if (!names.isEmpty()) {
-                        ordered(names, "");
-                        repeatOrders();
+                        onOverridesChanged(names, "");
+                        sendOverrides();
                     }
                     return names;
                 });
@@ -458,34 +466,34 @@ public final class Director implements AutoCloseable {
     /**
      * @param where a log suffix that names the node where the override was set; empty for this node
      */
-    private void ordered(List<String> servers, String where) {
+    private void onOverridesChanged(List<String> servers, String where) {
         for (String server : servers) {
-            String what = orders.inWords(now(), server);
-            host.log().say(false, what + " by operator command" + where);
+            String what = overrides.describe(now(), server);
+            context.log().log(false, what + " by operator command" + where);
         }
-        obey();
-        disk.keep(orders, orders.kept(now()));
+        applyOverrides();
+        disk.save(overrides, overrides.stateLines(now()));
     }
 
     /** Sends all weight overrides to the peers, which may not have them. */
-    public void tellOrders() {
-        events.add(this::repeatOrders);
+    public void advertiseOverrides() {
+        events.add(this::sendOverrides);
     }
 
-    private void repeatOrders() {
-        List<String> all = orders.text(now());
+    private void sendOverrides() {
+        List<String> all = overrides.text(now());
         if (!all.isEmpty()) {
-            host.others().accept(all);
+            context.sendOverrides().accept(all);
         }
     }
 
     /** Merges the weight overrides received from a peer. */
-    public void hearOrders(String node, List<String> words) {
+    public void receiveOverrides(String node, List<String> entries) {
         events.add(
                 () -> {
-                    List<String> news = orders.hear(now(), words);
-                    if (!news.isEmpty()) {
-                        ordered(news, " on " + node);
+                    List<String> changes = overrides.merge(now(), entries);
+                    if (!changes.isEmpty()) {
+                        onOverridesChanged(changes, " on " + node);
                     }
                 });
     }
@@ -514,7 +522,7 @@ public final class Director implements AutoCloseable {
     }
 
     public CompletableFuture<DirectorView> view() {
-        return ask(
+        return submit(
                 () -> {
                     List<DirectorView.File> all =
                             files.keySet().stream()
@@ -533,7 +541,7 @@ public final class Director implements AutoCloseable {
 
     private List<DirectorView.Service> services() {
         List<DirectorView.Service> services = new ArrayList<>();
-        for (TrafficDistribution share : verdicts.shares()) {
+        for (TrafficDistribution share : tracker.shares()) {
             VirtualService service = share.service();
             services.add(
                     new DirectorView.Service(
@@ -553,15 +561,15 @@ public final class Director implements AutoCloseable {
                         .mapToInt(TrafficDistribution.Member::weight)
                         .findFirst()
                         .orElse(0);
-        Optional<Streak> streak = verdicts.streak(server);
+        Optional<Streak> streak = tracker.streak(server);
         return new DirectorView.Server(
                 server.endpoint().toString(),
                 server.forward().word(),
                 weight,
-                isFull(share.service(), server) ? "full" : verdicts.state(share.service(), server),
+                isFull(share.service(), server) ? "full" : tracker.state(share.service(), server),
                 Stream.of(
                                 streak.map(s -> ServerHealthTracker.reason(s, server)),
-                                verdicts.agent(server).inWords())
+                                tracker.agent(server).describe())
                         .flatMap(Optional::stream)
                         .collect(Collectors.joining("; ")),
                 streak.map(s -> now().since(s.at()).toMillis()).orElse(-1L));
@@ -579,17 +587,17 @@ public final class Director implements AutoCloseable {
     /**
      * Stops the health checks and the worker threads.
      *
-     * @param leave keep forwarding, for the next daemon to adopt
+     * @param keepForwarding keep forwarding, for the next daemon to adopt
      */
-    public void end(boolean leave) {
+    public void shutDown(boolean keepForwarding) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         events.add(
                 () -> {
-                    ends = true;
-                    if (leave) {
+                    stopping = true;
+                    if (keepForwarding) {
                         ended.complete(null);
                     } else {
-                        commands.end(verdicts.up());
+                        commands.end(tracker.up());
                         var _ = kernel.remove().thenAccept(_ -> ended.complete(null));
                     }
                 });
@@ -599,10 +607,10 @@ public final class Director implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (java.util.concurrent.ExecutionException
                 | java.util.concurrent.TimeoutException e) {
-            host.log().say(true, "the load balancer did not shut down cleanly: " + e);
+            context.log().log(true, "the load balancer did not shut down cleanly: " + e);
         }
         commands.close();
-        mails.close();
+        emailAlerts.close();
         probes.close();
         checks.close();
         kernel.close();
@@ -611,6 +619,6 @@ public final class Director implements AutoCloseable {
 
     @Override
     public void close() {
-        end(false);
+        shutDown(false);
     }
 }

@@ -34,37 +34,38 @@ final class EmailAlerts implements AutoCloseable {
     private static final int SENDERS_MAX = 10;
 
     /** How long shutdown waits for deliveries in progress. */
-    private static final Duration LEFT_MAX = Duration.ofSeconds(5);
+    private static final Duration SHUTDOWN_WAIT_MAX = Duration.ofSeconds(5);
 
-    private record Seat(ServiceAddress virtual, Endpoint server) {}
+    private record ServerKey(ServiceAddress virtual, Endpoint server) {}
 
     private final Mailer mailer;
-    private final Predicate<ServiceAddress> ours;
+    private final Predicate<ServiceAddress> isOwned;
     private final DirectorLog log;
     private final Map<AlertSettings, List<String>> waiting = new LinkedHashMap<>();
 
     /** The servers that are down, with the time of their last alert. */
-    private final Map<Seat, Moment> told = new HashMap<>();
+    private final Map<ServerKey, Moment> lastAlerted = new HashMap<>();
 
     private final List<Thread> senders = new ArrayList<>();
 
     /**
      * Creates the alerts of one node.
      *
-     * @param ours selects the services that this node reports on; its peer checks the same servers
+     * @param isOwned selects the services that this node reports on; its peer checks the same
+     *     servers
      */
-    EmailAlerts(Mailer mailer, Predicate<ServiceAddress> ours, DirectorLog log) {
+    EmailAlerts(Mailer mailer, Predicate<ServiceAddress> isOwned, DirectorLog log) {
         this.mailer = mailer;
-        this.ours = ours;
+        this.isOwned = isOwned;
         this.log = log;
     }
 
-    void news(State state, List<ServiceEvent> news) {
-        for (ServiceEvent one : news) {
+    void report(State state, List<ServiceEvent> report) {
+        for (ServiceEvent one : report) {
             AlertSettings alerts = one.service().alerts();
             if (one.kind() == ServiceEvent.Kind.SERVER
                     && alerts.wantedIn(state)
-                    && ours.test(one.service().virtual())) {
+                    && isOwned.test(one.service().virtual())) {
                 waiting.computeIfAbsent(alerts, _ -> new ArrayList<>()).add(one.text());
             }
         }
@@ -81,18 +82,18 @@ final class EmailAlerts implements AutoCloseable {
     }
 
     /** Called periodically: queues the reminders that are due and sends all queued alerts. */
-    void round(Moment now, ServerHealthTracker verdicts) {
-        Set<Seat> out = new HashSet<>();
-        for (VirtualService service : verdicts.file().services()) {
+    void round(Moment now, ServerHealthTracker tracker) {
+        Set<ServerKey> out = new HashSet<>();
+        for (VirtualService service : tracker.file().services()) {
             if (service.alerts().repeatSeconds() > 0
                     && service.alerts().wantedIn(State.RUNNING)
-                    && ours.test(service.virtual())) {
+                    && isOwned.test(service.virtual())) {
                 service.servers().stream()
-                        .filter(it -> verdicts.standing(service, it) == ServerState.OUT)
-                        .forEach(server -> out.add(repeat(now, verdicts, service, server)));
+                        .filter(it -> tracker.serverState(service, it) == ServerState.OUT)
+                        .forEach(server -> out.add(repeat(now, tracker, service, server)));
             }
         }
-        told.keySet().retainAll(out);
+        lastAlerted.keySet().retainAll(out);
         send();
     }
 
@@ -101,26 +102,26 @@ final class EmailAlerts implements AutoCloseable {
         waiting.clear();
     }
 
-    private Seat repeat(
-            Moment now, ServerHealthTracker verdicts, VirtualService service, RealServer server) {
-        Seat seat = new Seat(service.virtual(), server.endpoint());
+    private ServerKey repeat(
+            Moment now, ServerHealthTracker tracker, VirtualService service, RealServer server) {
+        ServerKey key = new ServerKey(service.virtual(), server.endpoint());
         Duration pause = Duration.ofSeconds(service.alerts().repeatSeconds());
-        Moment last = told.putIfAbsent(seat, now);
+        Moment last = lastAlerted.putIfAbsent(key, now);
         if (last != null && now.reached(last.plus(pause))) {
-            told.put(seat, now);
-            String why = verdicts.streak(server).map(it -> ": " + it.last()).orElse("");
+            lastAlerted.put(key, now);
+            String why = tracker.streak(server).map(it -> ": " + it.last()).orElse("");
             waiting.computeIfAbsent(service.alerts(), _ -> new ArrayList<>())
                     .add(
                             "real server %s of %s is still down%s"
                                     .formatted(server.endpoint(), service.virtual(), why));
         }
-        return seat;
+        return key;
     }
 
     private void send(AlertSettings alerts, List<String> lines) {
         senders.removeIf(thread -> !thread.isAlive());
         if (senders.size() >= SENDERS_MAX) {
-            log.say(
+            log.log(
                     true,
                     "email alert of "
                             + lines.size()
@@ -139,10 +140,11 @@ final class EmailAlerts implements AutoCloseable {
                                     try {
                                         mailer.send(alerts, subject, text);
                                     } catch (IOException e) {
-                                        log.say(
+                                        log.log(
                                                 true,
                                                 "cannot send email alert: "
-                                                        + CheckResult.shown(ProbeRunner.words(e)));
+                                                        + CheckResult.shown(
+                                                                ProbeRunner.describe(e)));
                                     }
                                 }));
     }
@@ -151,7 +153,7 @@ final class EmailAlerts implements AutoCloseable {
     @Override
     public void close() {
         send();
-        long end = System.nanoTime() + LEFT_MAX.toNanos();
+        long end = System.nanoTime() + SHUTDOWN_WAIT_MAX.toNanos();
         try {
             for (Thread sender : senders) {
                 sender.join(Duration.ofNanos(Math.max(1, end - System.nanoTime())));

@@ -26,14 +26,14 @@ import java.util.stream.Stream;
  */
 final class FileWorker implements AutoCloseable {
     /** How long shutdown waits for weight overrides to be written. */
-    private static final Duration END_MAX = Duration.ofSeconds(3);
+    private static final Duration SHUTDOWN_WAIT_MAX = Duration.ofSeconds(3);
 
-    private final DirectorContext host;
-    private final AtomicBoolean looks = new AtomicBoolean();
+    private final DirectorContext context;
+    private final AtomicBoolean polling = new AtomicBoolean();
     private final SerialWorker worker = new SerialWorker("director-disk");
 
-    FileWorker(DirectorContext host) {
-        this.host = host;
+    FileWorker(DirectorContext context) {
+        this.context = context;
     }
 
     /**
@@ -41,36 +41,36 @@ final class FileWorker implements AutoCloseable {
      *
      * @param maintained receives the servers named in a maintenance directory, on another thread
      */
-    void look(Map<String, DirectorFile> files, Consumer<Set<Endpoint>> maintained) {
-        if (!looks.getAndSet(true)) {
-            worker.order(
+    void poll(Map<String, DirectorFile> files, Consumer<Set<Endpoint>> maintained) {
+        if (!polling.getAndSet(true)) {
+            worker.execute(
                     () -> {
                         try {
-                            maintained.accept(look(files));
+                            maintained.accept(poll(files));
                         } finally {
-                            looks.set(false);
+                            polling.set(false);
                         }
                     });
         }
     }
 
-    private Set<Endpoint> look(Map<String, DirectorFile> files) {
+    private Set<Endpoint> poll(Map<String, DirectorFile> files) {
         Set<Endpoint> maintained = new LinkedHashSet<>();
         files.forEach(
                 (name, file) -> {
                     if (file.autoreload()) {
-                        host.reread().accept(name);
+                        context.reread().accept(name);
                     }
-                    Optional<String> folder = file.maintenanceFolder();
-                    folder.ifPresent(it -> maintained.addAll(maintained(Path.of(it), file)));
+                    Optional<String> directory = file.maintenanceDir();
+                    directory.ifPresent(it -> maintained.addAll(maintained(Path.of(it), file)));
                 });
         return maintained;
     }
 
-    private static Set<Endpoint> maintained(Path folder, DirectorFile file) {
+    private static Set<Endpoint> maintained(Path directory, DirectorFile file) {
         Set<String> names = Set.of();
-        if (Files.isDirectory(folder)) {
-            try (Stream<Path> all = Files.list(folder)) {
+        if (Files.isDirectory(directory)) {
+            try (Stream<Path> all = Files.list(directory)) {
                 names = all.map(f -> f.getFileName().toString()).collect(Collectors.toSet());
             } catch (IOException | java.io.UncheckedIOException _) {
                 // The directory was just removed, or is not readable.
@@ -89,20 +89,20 @@ final class FileWorker implements AutoCloseable {
     }
 
     /** Saves the weight overrides for the next daemon. */
-    void keep(WeightOverrides orders, List<String> lines) {
-        worker.order(
+    void save(WeightOverrides overrides, List<String> lines) {
+        worker.execute(
                 () -> {
                     try {
-                        orders.write(lines);
+                        overrides.write(lines);
                     } catch (IOException e) {
-                        host.log()
-                                .say(true, "cannot save weight overrides for the next start: " + e);
+                        context.log().log(
+                                true, "cannot save weight overrides for the next start: " + e);
                     }
                 });
     }
 
     @Override
     public void close() {
-        worker.end(END_MAX);
+        worker.shutDown(SHUTDOWN_WAIT_MAX);
     }
 }

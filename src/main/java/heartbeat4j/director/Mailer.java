@@ -24,7 +24,7 @@ final class Mailer {
     private static final int PORT = 25;
 
     /** The timeout for each SMTP reply, and for sendmail. */
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
 
     /** A longer subject loses its middle: a header line has at most 998 bytes. */
     private static final int SUBJECT_CHARS_MAX = 300;
@@ -72,22 +72,22 @@ final class Mailer {
     private void bySmtp(String server, AlertSettings alerts, String mail) throws IOException {
         SMTPClient client = new SMTPClient(StandardCharsets.UTF_8.name());
         client.setSocketFactory(new BoundedSockets());
-        client.setConnectTimeout((int) ANSWER_MAX.toMillis());
-        client.setDefaultTimeout((int) ANSWER_MAX.toMillis());
+        client.setConnectTimeout((int) REPLY_TIMEOUT.toMillis());
+        client.setDefaultTimeout((int) REPLY_TIMEOUT.toMillis());
         client.connect(server, port);
         try {
             String from = bare(alerts.from());
-            need(client, SMTPReply.isPositiveCompletion(client.getReplyCode()));
-            need(client, client.login(from.replaceFirst(".*@", "")));
-            need(client, client.setSender(from));
+            requireAccepted(client, SMTPReply.isPositiveCompletion(client.getReplyCode()));
+            requireAccepted(client, client.login(from.replaceFirst(".*@", "")));
+            requireAccepted(client, client.setSender(from));
             for (String to : alerts.to()) {
-                need(client, client.addRecipient(bare(to)));
+                requireAccepted(client, client.addRecipient(bare(to)));
             }
             try (Writer writer = client.sendMessageData()) {
-                need(client, writer != null);
+                requireAccepted(client, writer != null);
                 writer.write(mail);
             }
-            need(client, client.completePendingCommand());
+            requireAccepted(client, client.completePendingCommand());
             client.logout();
         } finally {
             client.disconnect();
@@ -125,7 +125,7 @@ final class Mailer {
         }
     }
 
-    private static void need(SMTPClient client, boolean accepted) throws IOException {
+    private static void requireAccepted(SMTPClient client, boolean accepted) throws IOException {
         if (!accepted) {
             throw new IOException("the mail server replied: " + client.getReplyString().strip());
         }
@@ -149,9 +149,9 @@ final class Mailer {
             in.write(mail.replace("\r\n", "\n"));
         }
         try {
-            if (!process.waitFor(ANSWER_MAX.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process.waitFor(REPLY_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 throw new IOException(
-                        program + " timed out after " + ANSWER_MAX.toSeconds() + " s");
+                        program + " timed out after " + REPLY_TIMEOUT.toSeconds() + " s");
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

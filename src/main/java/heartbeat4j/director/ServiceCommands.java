@@ -20,16 +20,16 @@ final class ServiceCommands implements AutoCloseable {
     private static final Duration COMMAND_MAX = Duration.ofMinutes(1);
 
     /** How long shutdown waits for each running command. */
-    private static final Duration LEFT_MAX = Duration.ofSeconds(5);
+    private static final Duration SHUTDOWN_WAIT_MAX = Duration.ofSeconds(5);
 
     /** How long a fallback command waits for the previous one, which may stay in the foreground. */
-    private static final Duration ORDER_MAX = Duration.ofSeconds(2);
+    private static final Duration PREDECESSOR_WAIT_MAX = Duration.ofSeconds(2);
 
     private final ProgramRunner programs;
     private final DirectorLog log;
 
     /** Services whose last fallback notification was "start". */
-    private final Map<ServiceAddress, VirtualService> told = new HashMap<>();
+    private final Map<ServiceAddress, VirtualService> inFallback = new HashMap<>();
 
     /** The last fallback command of each service: "stop" must not overtake "start". */
     private final Map<ServiceAddress, Thread> latest = new HashMap<>();
@@ -42,16 +42,17 @@ final class ServiceCommands implements AutoCloseable {
     }
 
     /** Runs the fallback and quorum commands of a service that went down or came up. */
-    void tell(ServiceEvent news) {
-        VirtualService service = news.service();
-        if (news.worse()) {
-            told.put(service.virtual(), service);
+    void notifyCommands(ServiceEvent event) {
+        VirtualService service = event.service();
+        if (event.warning()) {
+            inFallback.put(service.virtual(), service);
         } else {
-            told.remove(service.virtual());
+            inFallback.remove(service.virtual());
         }
-        service.fallbackCommand().ifPresent(command -> tell(command, service, news.worse()));
+        service.fallbackCommand()
+                .ifPresent(command -> notifyCommands(command, service, event.warning()));
         QuorumCommands commands = service.quorumCommands();
-        (news.worse() ? commands.down() : commands.up()).ifPresent(c -> run(c, List.of()));
+        (event.warning() ? commands.down() : commands.up()).ifPresent(c -> run(c, List.of()));
     }
 
     /**
@@ -60,16 +61,16 @@ final class ServiceCommands implements AutoCloseable {
      */
     void startFallbacks(List<VirtualService> down) {
         for (VirtualService service : down) {
-            VirtualService before = told.get(service.virtual());
+            VirtualService before = inFallback.get(service.virtual());
             if (service.fallbackCommand().isPresent()
                     && (before == null || before.fallbackCommand().isEmpty())) {
-                told.put(service.virtual(), service);
-                tell(service.fallbackCommand().get(), service, true);
+                inFallback.put(service.virtual(), service);
+                notifyCommands(service.fallbackCommand().get(), service, true);
             }
         }
     }
 
-    private void tell(String command, VirtualService service, boolean start) {
+    private void notifyCommands(String command, VirtualService service, boolean start) {
         String virtual =
                 switch (service.virtual()) {
                     case ServiceAddress.Address a -> a.endpoint().toString();
@@ -97,11 +98,11 @@ final class ServiceCommands implements AutoCloseable {
     private void runNow(Optional<Thread> previous, String command, List<String> arguments) {
         try {
             if (previous.isPresent()) {
-                var _ = previous.get().join(ORDER_MAX);
+                var _ = previous.get().join(PREDECESSOR_WAIT_MAX);
             }
-            ProgramRunner.Ended ended = programs.run(command, arguments, COMMAND_MAX);
+            ProgramRunner.ProgramResult ended = programs.run(command, arguments, COMMAND_MAX);
             if (!ended.succeeded()) {
-                log.say(true, "command " + command + " failed: " + ended.words());
+                log.log(true, "command " + command + " failed: " + ended.description());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -114,8 +115,8 @@ final class ServiceCommands implements AutoCloseable {
      * @param up the services that have quorum
      */
     void end(List<VirtualService> up) {
-        for (VirtualService service : told.values()) {
-            service.fallbackCommand().ifPresent(command -> tell(command, service, false));
+        for (VirtualService service : inFallback.values()) {
+            service.fallbackCommand().ifPresent(command -> notifyCommands(command, service, false));
         }
         up.stream()
                 .map(VirtualService::quorumCommands)
@@ -129,7 +130,7 @@ final class ServiceCommands implements AutoCloseable {
     public void close() {
         try {
             for (Thread command : running) {
-                command.join(LEFT_MAX);
+                command.join(SHUTDOWN_WAIT_MAX);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

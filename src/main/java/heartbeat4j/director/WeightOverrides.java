@@ -31,23 +31,23 @@ final class WeightOverrides {
     private static final int SERVERS_MAX = 10_000;
 
     /** An inactive entry is kept to this age; otherwise a peer's older entry would win again. */
-    private static final Duration ENDED_MAX = Duration.ofDays(30);
+    private static final Duration RETENTION = Duration.ofDays(30);
 
-    private static final Pattern WORD =
+    private static final Pattern ENTRY =
             Pattern.compile("(\\S{1,60}) (-|\\d{1,5}) (\\d{1,12})(?: (\\d{1,18}))?");
 
     /**
      * The latest entry for one server.
      *
-     * @param order empty if the configured weight applies
+     * @param override empty if the configured weight applies
      * @param number orders the entries of all nodes: the wall-clock time in milliseconds, or the
      *     highest known number plus one if that is greater
      */
-    private record Word(Optional<WeightOverride> order, long number) {}
+    private record OverrideEntry(Optional<WeightOverride> override, long number) {}
 
     private final Path file;
     private final LongSupplier wallMillis;
-    private final Map<String, Word> words = new LinkedHashMap<>();
+    private final Map<String, OverrideEntry> entries = new LinkedHashMap<>();
 
     /**
      * Creates an empty set that is saved in the given file.
@@ -60,20 +60,21 @@ final class WeightOverrides {
     }
 
     /** Records an override set on this node. */
-    void say(String server, Optional<WeightOverride> order) {
-        long last = words.values().stream().mapToLong(Word::number).max().orElse(0);
-        words.put(server, new Word(order, Math.max(wallMillis.getAsLong(), last + 1)));
+    void set(String server, Optional<WeightOverride> override) {
+        long last = entries.values().stream().mapToLong(OverrideEntry::number).max().orElse(0);
+        entries.put(
+                server, new OverrideEntry(override, Math.max(wallMillis.getAsLong(), last + 1)));
     }
 
     /** The overrides in effect, by server. */
     Map<String, WeightOverride> now(Moment now) {
-        Map<String, WeightOverride> orders = new LinkedHashMap<>();
-        words.forEach(
-                (server, word) ->
-                        word.order()
-                                .filter(order -> !now.reached(order.until()))
-                                .ifPresent(order -> orders.put(server, order)));
-        return orders;
+        Map<String, WeightOverride> overrides = new LinkedHashMap<>();
+        entries.forEach(
+                (server, entry) ->
+                        entry.override()
+                                .filter(override -> !now.reached(override.until()))
+                                .ifPresent(override -> overrides.put(server, override)));
+        return overrides;
     }
 
     // --- text form -----------------------------------------------------------------------------
@@ -85,16 +86,16 @@ final class WeightOverrides {
 
     private List<String> text(Moment now, long seconds) {
         List<String> lines = new ArrayList<>();
-        words.forEach(
-                (server, word) -> {
-                    Optional<WeightOverride> order =
-                            word.order().filter(it -> !now.reached(it.until()));
-                    String weight = order.map(it -> "" + it.weight()).orElse("-");
+        entries.forEach(
+                (server, entry) -> {
+                    Optional<WeightOverride> override =
+                            entry.override().filter(it -> !now.reached(it.until()));
+                    String weight = override.map(it -> "" + it.weight()).orElse("-");
                     long end =
-                            order.filter(it -> !it.until().equals(Moment.NEVER))
+                            override.filter(it -> !it.until().equals(Moment.NEVER))
                                     .map(it -> seconds + left(it.until(), now))
                                     .orElse(0L);
-                    lines.add("%s %s %d %d".formatted(server, weight, end, word.number()));
+                    lines.add("%s %s %d %d".formatted(server, weight, end, entry.number()));
                 });
         return lines;
     }
@@ -109,42 +110,42 @@ final class WeightOverrides {
      *
      * @return the servers whose entry changed
      */
-    List<String> hear(Moment now, List<String> lines) {
+    List<String> merge(Moment now, List<String> lines) {
         return lines.stream()
-                .filter(line -> hear(now, line, 0))
+                .filter(line -> merge(now, line, 0))
                 .map(line -> line.split(" ")[0])
                 .toList();
     }
 
     /** Describes a server's current override for the log. */
-    String inWords(Moment now, String server) {
-        WeightOverride order = now(now).get(server);
-        return order == null
+    String describe(Moment now, String server) {
+        WeightOverride override = now(now).get(server);
+        return override == null
                 ? server + " was reset to its configured weight"
-                : order.drains()
+                : override.drains()
                         ? server + " was drained"
-                        : server + " was set to weight " + order.weight();
+                        : server + " was set to weight " + override.weight();
     }
 
-    private boolean hear(Moment now, String line, long seconds) {
-        Matcher word = WORD.matcher(line);
-        if (!word.matches()) {
+    private boolean merge(Moment now, String line, long seconds) {
+        Matcher entry = ENTRY.matcher(line);
+        if (!entry.matches()) {
             return false;
         }
-        String server = word.group(1);
-        int weight = word.group(2).equals("-") ? 0 : Integer.parseInt(word.group(2));
-        long end = Long.parseLong(word.group(3));
-        long number = word.group(4) == null ? 0 : Long.parseLong(word.group(4));
-        Word before = words.get(server);
+        String server = entry.group(1);
+        int weight = entry.group(2).equals("-") ? 0 : Integer.parseInt(entry.group(2));
+        long end = Long.parseLong(entry.group(3));
+        long number = entry.group(4) == null ? 0 : Long.parseLong(entry.group(4));
+        OverrideEntry before = entries.get(server);
         if (weight > RealServer.WEIGHT_MAX
-                || (before == null ? words.size() >= SERVERS_MAX : before.number() >= number)) {
+                || (before == null ? entries.size() >= SERVERS_MAX : before.number() >= number)) {
             return false;
         }
-        boolean over = word.group(2).equals("-") || (end > 0 && end <= seconds);
+        boolean over = entry.group(2).equals("-") || (end > 0 && end <= seconds);
         Moment until = end == 0 ? Moment.NEVER : now.plus(Duration.ofSeconds(end - seconds));
-        words.put(
+        entries.put(
                 server,
-                new Word(
+                new OverrideEntry(
                         over ? Optional.empty() : Optional.of(new WeightOverride(weight, until)),
                         number));
         return true;
@@ -153,25 +154,25 @@ final class WeightOverrides {
     // --- on disk -------------------------------------------------------------------------------
 
     /** Drops old inactive entries and returns the lines of the state file. */
-    List<String> kept(Moment now) {
-        long old = wallMillis.getAsLong() - ENDED_MAX.toMillis();
+    List<String> stateLines(Moment now) {
+        long old = wallMillis.getAsLong() - RETENTION.toMillis();
         Map<String, WeightOverride> left = now(now);
-        words.entrySet()
+        entries.entrySet()
                 .removeIf(it -> !left.containsKey(it.getKey()) && it.getValue().number() < old);
         return text(now, wallMillis.getAsLong() / 1000);
     }
 
     /** May be called on any thread. */
-    void write(List<String> kept) throws IOException {
+    void write(List<String> stateLines) throws IOException {
         Path whole = file.resolveSibling(file.getFileName() + ".new");
-        Files.write(whole, kept);
+        Files.write(whole, stateLines);
         Files.move(whole, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     void read(Moment now) throws IOException {
         if (Files.exists(file)) {
             long seconds = wallMillis.getAsLong() / 1000;
-            Files.readAllLines(file).forEach(line -> hear(now, line, seconds));
+            Files.readAllLines(file).forEach(line -> merge(now, line, seconds));
         }
     }
 }

@@ -51,7 +51,7 @@ public interface Effects {
     void released(GroupName group);
 
     /** Prepares for a takeover of these groups, which may begin at that moment. */
-    default void foresee(List<GroupName> groups, Moment from) {}
+    default void expectTakeover(List<GroupName> groups, Moment from) {}
 
     /** Prepares for a handover: a live peer is stopping these groups for this node. */
     default void awaitHandOver(List<GroupName> groups) {}
@@ -134,10 +134,10 @@ public interface Effects {
      * @param message evaluated only if a client is listening
      * @param news false for messages that only clients which subscribed to everything receive
      */
-    default void tellClients(Supplier<List<Field>> message, boolean news) {}
+    default void notifyClients(Supplier<List<Field>> message, boolean news) {}
 
     /** Runs the notify commands for this node's new role in a group. */
-    default void tellRole(Action.TellRole role) {}
+    default void notifyRole(Action.NotifyRole role) {}
 
     void reply(RequestId request, boolean accepted, String text);
 

@@ -12,7 +12,7 @@ import heartbeat4j.core.address.AddressEvent;
 import heartbeat4j.core.address.AddressMachine;
 import heartbeat4j.core.address.AddressStatus;
 import heartbeat4j.core.address.Vip;
-import heartbeat4j.core.membership.FormerLife;
+import heartbeat4j.core.membership.PreviousGeneration;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.ClientEvent;
 import heartbeat4j.core.message.Message;
@@ -49,7 +49,7 @@ public final class Engine implements EventLoop.Driven {
     private static final Body UNSENT = new Body.Custom("h4j_unsent");
 
     private final Effects effects;
-    private final SignedMessageCodec door;
+    private final SignedMessageCodec codec;
     private final AddressMachine addresses;
     private EngineConfig setup;
     private RetransmitBuffer sent = new RetransmitBuffer();
@@ -68,7 +68,7 @@ public final class Engine implements EventLoop.Driven {
     private Engine(EngineConfig setup, Effects effects, Node node) {
         this.setup = setup;
         this.effects = effects;
-        this.door = new SignedMessageCodec(setup.keyring(), setup.sending());
+        this.codec = new SignedMessageCodec(setup.keyring(), setup.sending());
         this.node = node;
         this.addresses =
                 new AddressMachine(effects.addresses(), node, setup.policy(), setup.addresses());
@@ -93,7 +93,7 @@ public final class Engine implements EventLoop.Driven {
                         setup.uuid(),
                         generation,
                         leftRunning,
-                        FormerLife.stored(effects.storedTakeoverWait()));
+                        PreviousGeneration.stored(effects.storedTakeoverWait()));
         node.daemonStartedAt(now, effects.wallSeconds());
         node.restore(now, effects.storedPeerGenerations(), effects.storedAdminState());
         return new Engine(setup, effects, node);
@@ -113,21 +113,21 @@ public final class Engine implements EventLoop.Driven {
             byte[] packet,
             LinkName link,
             String sender,
-            Consumer<SignedMessageCodec.Opening> opened) {
-        SignedMessageCodec.Opening opening = door.open(packet);
+            Consumer<SignedMessageCodec.Result> opened) {
+        SignedMessageCodec.Result opening = codec.open(packet);
         opened.accept(opening);
         switch (opening) {
-            case SignedMessageCodec.Opening.Let(Message message) -> {
+            case SignedMessageCodec.Result.Accepted(Message message) -> {
                 if (message.body() instanceof Body.Unreadable(String type, String reason)) {
                     effects.rejected(
                             link, DropReason.UNUSABLE, "message [" + type + "]: " + reason);
                 }
 
-                if (concernsUs(message)) {
+                if (isRelevant(message)) {
                     step(now, new Event.MessageArrived(message, link, Optional.of(sender)));
                 }
             }
-            case SignedMessageCodec.Opening.Kept(DropReason reason, String text) ->
+            case SignedMessageCodec.Result.Dropped(DropReason reason, String text) ->
                     effects.rejected(link, reason, text);
         }
     }
@@ -136,7 +136,7 @@ public final class Engine implements EventLoop.Driven {
      * Filters out unnumbered messages for other nodes. In a large cluster most packets are such
      * acknowledgements, and without a sequence number they do not even reveal a lost packet.
      */
-    private boolean concernsUs(Message message) {
+    private boolean isRelevant(Message message) {
         Message.Header header = message.header();
         return header.sequence() != 0
                 || header.destination().map(setup.policy().self()::equals).orElse(true);
@@ -144,15 +144,15 @@ public final class Engine implements EventLoop.Driven {
 
     /** Handles a ping node's echo reply, which carries the status sent in that node's name. */
     public void pingAnswered(Moment now, NodeName node, byte[] packet) {
-        switch (door.open(packet)) {
-            case SignedMessageCodec.Opening.Let(Message message)
+        switch (codec.open(packet)) {
+            case SignedMessageCodec.Result.Accepted(Message message)
                     when message.body() instanceof Body.PingStatus
                             && message.header().source().equals(node) ->
-                    step(now, new Event.PingAnswered(node, message.extra()));
-            case SignedMessageCodec.Opening.Let _ ->
+                    step(now, new Event.PingReplied(node, message.extra()));
+            case SignedMessageCodec.Result.Accepted _ ->
                     effects.rejected(
                             linkTo(node), DropReason.UNUSABLE, "not a ping status of " + node);
-            case SignedMessageCodec.Opening.Kept(DropReason reason, String text) ->
+            case SignedMessageCodec.Result.Dropped(DropReason reason, String text) ->
                     effects.rejected(linkTo(node), reason, text);
         }
     }
@@ -208,8 +208,8 @@ public final class Engine implements EventLoop.Driven {
     }
 
     /** Reports the result of a health check. */
-    public void checkAnswered(Moment now, CheckName name, boolean good, String words) {
-        step(now, new Event.CheckAnswered(name, good, words));
+    public void checkCompleted(Moment now, CheckName name, boolean good, String detail) {
+        step(now, new Event.CheckFinished(name, good, detail));
     }
 
     /** See {@link Event.BuiltInCheck}. */
@@ -226,21 +226,21 @@ public final class Engine implements EventLoop.Driven {
         step(now, new Event.FenceFinished(attempt, result));
     }
 
-    public void operatorAsked(Moment now, RequestId request, Event.Order order) {
-        step(now, new Event.OperatorAsked(request, order));
+    public void operatorCommand(Moment now, RequestId request, Event.OperatorCommand order) {
+        step(now, new Event.CommandReceived(request, order));
     }
 
     /** Requests a restart that leaves resources running; the reply precedes the exit. */
-    public void restartAsked(Moment now, RequestId request, int seconds) {
-        step(now, new Event.RestartAsked(request, seconds));
+    public void requestRestart(Moment now, RequestId request, int seconds) {
+        step(now, new Event.RestartRequested(request, seconds));
     }
 
-    public void scriptSaid(Moment now, List<Message.Text> texts) {
-        step(now, new Event.ScriptSaid(texts));
+    public void scriptMessage(Moment now, List<Message.Text> texts) {
+        step(now, new Event.ScriptMessage(texts));
     }
 
-    public void shutdownAsked(Moment now, String why) {
-        step(now, new Event.ShutdownAsked(why));
+    public void requestShutdown(Moment now, String why) {
+        step(now, new Event.ShutdownRequested(why));
     }
 
     /** Reports the named client programs that are now signed on. */
@@ -250,13 +250,13 @@ public final class Engine implements EventLoop.Driven {
 
     /** Queries a client's status on a peer; the reply goes to the local client {@code asker}. */
     public void clientWanted(Moment now, NodeName node, String client, String asker) {
-        step(now, new Event.ClientWanted(node, client, asker));
+        step(now, new Event.ClientQueried(node, client, asker));
     }
 
     /** Applies a reloaded configuration, which must have the same nodes. */
     public void reload(Moment now, EngineConfig changed) {
         setup = changed;
-        door.change(changed.keyring(), changed.sending());
+        codec.change(changed.keyring(), changed.sending());
         addresses.reconfigure(node, setup.policy(), setup.addresses());
         step(now, new Event.PolicyChanged(changed.policy()));
     }
@@ -367,8 +367,8 @@ public final class Engine implements EventLoop.Driven {
                 effects.released(group);
                 addresses.groupReleased(group);
             }
-            case Action.Foresee(List<GroupName> groups, Moment from) -> {
-                effects.foresee(groups, from);
+            case Action.PrepareTakeover(List<GroupName> groups, Moment from) -> {
+                effects.expectTakeover(groups, from);
                 addresses.expectTakeover(groups, from);
             }
             case Action.AwaitHandOver(List<GroupName> groups) -> {
@@ -377,7 +377,7 @@ public final class Engine implements EventLoop.Driven {
             }
             case Action.DropAddresses _ -> addresses.dropAll();
             case Action.Fence attempt -> effects.fence(attempt);
-            case Action.EndFence(FenceId attempt) -> effects.endFence(attempt);
+            case Action.CancelFence(FenceId attempt) -> effects.endFence(attempt);
             case Action.FeedWatchdog feed -> effects.feedWatchdog(feed).ifPresent(this::fed);
             case Action.EndSelfFence _ -> endSelfFence();
             case Action.StorePeerGenerations store -> effects.storePeerGenerations(store.all());
@@ -386,10 +386,10 @@ public final class Engine implements EventLoop.Driven {
             case Action.Reboot(String why) -> effects.reboot(why);
             case Action.RunHandler(String type, Message message) ->
                     handle(type, MessageCodec.texts(stamped(message)));
-            case Action.TellLink(NodeName node, LinkName link, boolean up) ->
-                    tellLink(linkTexts(node, link, up));
-            case Action.TellRole role -> effects.tellRole(role);
-            case Action.TellClients(ClientEvent news) -> tellClients(news);
+            case Action.NotifyLink(NodeName node, LinkName link, boolean up) ->
+                    notifyLink(linkTexts(node, link, up));
+            case Action.NotifyRole role -> effects.notifyRole(role);
+            case Action.NotifyClients(ClientEvent news) -> notifyClients(news);
             case Action.Reply(RequestId request, boolean accepted, String text) ->
                     effects.reply(request, accepted, text);
             case Action.Announce(Notice notice) -> effects.announce(notice);
@@ -409,9 +409,9 @@ public final class Engine implements EventLoop.Driven {
         effects.handle(type, fields, node.state());
     }
 
-    private void tellLink(List<Message.Text> texts) {
+    private void notifyLink(List<Message.Text> texts) {
         handle("ifstat", texts);
-        effects.tellClients(() -> ClientNotifications.of(texts), true);
+        effects.notifyClients(() -> ClientNotifications.of(texts), true);
     }
 
     /** The fields of Heartbeat's local ifstat message, which scripts rely on. */
@@ -447,34 +447,34 @@ public final class Engine implements EventLoop.Driven {
 
     private void send(Moment now, Message message) {
         Message stamped = stamped(message);
-        switch (door.encode(stamped)) {
+        switch (codec.encode(stamped)) {
             case Encoded.Refused(String reason) -> {
                 effects.announce(new Notice(Notice.Level.ERROR, "message not sent: " + reason, ""));
-                sendInstead(now, stamped);
+                sendPlaceholder(now, stamped);
             }
             case Encoded.Body(byte[] body) -> {
                 sent(now, stamped, body);
-                tellOwnClients(stamped);
+                echoToClients(stamped);
             }
         }
     }
 
     /** Local clients receive this node's messages as they do those of a peer. */
-    private void tellOwnClients(Message message) {
+    private void echoToClients(Message message) {
         Message.Header header = message.header();
         boolean toUs = header.destination().map(header.source()::equals).orElse(true);
         if (toUs && message.body().numbered()) {
             boolean changed = !(message.body() instanceof Body.Status);
-            tellClients(new ClientEvent.Heard(message, changed));
+            notifyClients(new ClientEvent.Received(message, changed));
         }
     }
 
-    private void tellClients(ClientEvent news) {
+    private void notifyClients(ClientEvent news) {
         switch (news) {
-            case ClientEvent.Heard(Message message, boolean changed) ->
-                    effects.tellClients(() -> MessageCodec.encode(stamped(message)), changed);
+            case ClientEvent.Received(Message message, boolean changed) ->
+                    effects.notifyClients(() -> MessageCodec.encode(stamped(message)), changed);
             case ClientEvent.NodeDied(NodeName died, String kind) ->
-                    effects.tellClients(
+                    effects.notifyClients(
                             () -> ClientNotifications.died(died, kind, effects.wallSeconds()),
                             true);
         }
@@ -484,9 +484,9 @@ public final class Engine implements EventLoop.Driven {
      * Sends a placeholder under the refused message's sequence number. Peers would otherwise
      * request its retransmission, Heartbeat 3 peers indefinitely.
      */
-    private void sendInstead(Moment now, Message refused) {
+    private void sendPlaceholder(Moment now, Message refused) {
         if (refused.body().numbered()
-                && door.encode(new Message(refused.header(), UNSENT, List.of()))
+                && codec.encode(new Message(refused.header(), UNSENT, List.of()))
                         instanceof Encoded.Body(byte[] body)) {
             sent(now, refused, body);
         }
@@ -509,20 +509,20 @@ public final class Engine implements EventLoop.Driven {
 
     private void transmit(RetransmitBuffer.Sent packet, boolean redundant) {
         if (packet.heartbeat()) {
-            door.datagrams(packet.header(), packet.body(), node.allPeersReassemble(), redundant)
+            codec.datagrams(packet.header(), packet.body(), node.allPeersReassemble(), redundant)
                     .forEach(effects::transmit);
         } else {
-            effects.transmit(door.seal(packet.body()));
+            effects.transmit(codec.seal(packet.body()));
         }
     }
 
     private void ping(Message message) {
-        switch (door.encodePing(stamped(message))) {
+        switch (codec.encodePing(stamped(message))) {
             case Encoded.Refused(String reason) ->
                     effects.announce(
                             new Notice(Notice.Level.ERROR, "ping not sent: " + reason, ""));
             case Encoded.Body(byte[] body) ->
-                    effects.ping(message.header().source(), door.seal(body));
+                    effects.ping(message.header().source(), codec.seal(body));
         }
     }
 
@@ -569,7 +569,7 @@ public final class Engine implements EventLoop.Driven {
         List<Group> active = node.status(now).possiblyActive();
         sent = new RetransmitBuffer();
         watchdog = Optional.empty();
-        FormerLife former = node.remember(joined);
+        PreviousGeneration former = node.remember(joined);
         node = new Node(now, setup.policy(), setup.uuid(), generation.get(), active, former);
         node.restore(now, effects.storedPeerGenerations(), effects.storedAdminState());
         addresses.reconfigure(node, setup.policy(), setup.addresses());

@@ -4,8 +4,12 @@ import heartbeat4j.auth.Keyring;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.address.AddressPolicy;
 import heartbeat4j.core.policy.Policy;
-import heartbeat4j.wire.Sending;
+import heartbeat4j.wire.EncodingOptions;
 
 /** The part of the configuration that the engine needs. */
 public record EngineConfig(
-        Policy policy, AddressPolicy addresses, Keyring keyring, Sending sending, NodeUuid uuid) {}
+        Policy policy,
+        AddressPolicy addresses,
+        Keyring keyring,
+        EncodingOptions sending,
+        NodeUuid uuid) {}

@@ -32,7 +32,7 @@ public final class EventLoop<E extends EventLoop.Driven> {
     static final int QUEUE_MAX = 10_000;
 
     /** The longest sleep, so that a clock jump cannot delay the loop for long. */
-    private static final long NAP_NANOS_MAX = 500_000_000L;
+    private static final long SLEEP_NANOS_MAX = 500_000_000L;
 
     private final BlockingQueue<Consumer<E>> queue = new ArrayBlockingQueue<>(QUEUE_MAX);
     private final Supplier<Moment> clock;
@@ -50,11 +50,11 @@ public final class EventLoop<E extends EventLoop.Driven> {
         boolean room =
                 queue.offer(
                         engine -> {
-                            packets.taken(sender, length);
+                            packets.release(sender, length);
                             arrival.accept(engine);
                         });
         if (!room) {
-            packets.taken(sender, length);
+            packets.release(sender, length);
         }
         return room;
     }
@@ -88,16 +88,17 @@ public final class EventLoop<E extends EventLoop.Driven> {
      * Runs until the engine has ended.
      *
      * @param whileSilent called in every iteration in which the engine is {@link Driven#silent}
-     * @param turned called in every iteration, at least twice a second
+     * @param eachIteration called in every iteration, at least twice a second
      */
-    public void run(E engine, Runnable whileSilent, Runnable turned) throws InterruptedException {
+    public void run(E engine, Runnable whileSilent, Runnable eachIteration)
+            throws InterruptedException {
         engine.timePassed(clock.get());
         while (!engine.ended()) {
-            turned.run();
+            eachIteration.run();
             if (engine.silent()) {
                 whileSilent.run();
             }
-            Consumer<E> first = queue.poll(nap(engine), TimeUnit.NANOSECONDS);
+            Consumer<E> first = queue.poll(sleepNanos(engine), TimeUnit.NANOSECONDS);
             // Handle the events queued so far before checking timeouts, but no later ones, so that
             // a flood cannot postpone the check indefinitely.
             int waiting = queue.size();
@@ -113,12 +114,12 @@ public final class EventLoop<E extends EventLoop.Driven> {
         }
     }
 
-    private long nap(E engine) {
+    private long sleepNanos(E engine) {
         Moment wakeAt = engine.wakeAt();
         if (wakeAt.equals(Moment.NEVER)) {
-            return NAP_NANOS_MAX;
+            return SLEEP_NANOS_MAX;
         }
         long nanos = wakeAt.nanos() - clock.get().nanos();
-        return Math.clamp(nanos, 0, NAP_NANOS_MAX);
+        return Math.clamp(nanos, 0, SLEEP_NANOS_MAX);
     }
 }

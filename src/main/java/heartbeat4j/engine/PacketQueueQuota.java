@@ -31,7 +31,7 @@ final class PacketQueueQuota {
 
     private final Map<InetAddress, Waiting> waiting = new HashMap<>();
 
-    /** Reserves quota for a packet; on success the caller must later call {@link #taken}. */
+    /** Reserves quota for a packet; on success the caller must later call {@link #release}. */
     synchronized boolean admit(InetAddress sender, int length) {
         Waiting before = waiting.getOrDefault(sender, NOTHING);
         boolean room =
@@ -45,7 +45,7 @@ final class PacketQueueQuota {
     }
 
     /** Releases the quota of a packet that has left the queue. */
-    synchronized void taken(InetAddress sender, int length) {
+    synchronized void release(InetAddress sender, int length) {
         Waiting after = waiting.getOrDefault(sender, NOTHING).plus(-1, -length);
         check(
                 after.packets() >= 0 && after.bytes() >= 0,

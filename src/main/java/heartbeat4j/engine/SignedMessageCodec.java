@@ -9,13 +9,13 @@ import heartbeat4j.wire.Compression;
 import heartbeat4j.wire.Decoded;
 import heartbeat4j.wire.Encoded;
 import heartbeat4j.wire.Encoding;
+import heartbeat4j.wire.EncodingOptions;
 import heartbeat4j.wire.Envelope;
 import heartbeat4j.wire.Field;
 import heartbeat4j.wire.MessageCodec;
 import heartbeat4j.wire.PacketCodec;
 import heartbeat4j.wire.Reassembler;
 import heartbeat4j.wire.Segment;
-import heartbeat4j.wire.Sending;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,59 +26,61 @@ import java.util.List;
  */
 public final class SignedMessageCodec {
     /** For a heartbeat that exceeds the largest UDP packet; every release inflates it. */
-    private static final Sending COMPRESSED = new Sending(false, Compression.ZLIB, 0, true);
+    private static final EncodingOptions COMPRESSED =
+            new EncodingOptions(false, Compression.ZLIB, 0, true);
 
     /** More segments are sent only once, or they would overflow a link's send queue. */
     private static final int REPEATED_SEGMENTS_MAX = 32;
 
     private final Reassembler reassembler = new Reassembler();
     private Keyring keyring;
-    private Sending sending;
+    private EncodingOptions sending;
 
     /** The last packet and its result, cached because each further link delivers it again. */
     private byte[] last = {};
 
-    private Opening lastOpening;
+    private Result lastResult;
 
-    public SignedMessageCodec(Keyring keyring, Sending sending) {
+    public SignedMessageCodec(Keyring keyring, EncodingOptions sending) {
         this.keyring = keyring;
         this.sending = sending;
-        this.lastOpening = opened(last);
+        this.lastResult = opened(last);
     }
 
-    void change(Keyring changedKeyring, Sending changedSending) {
+    void change(Keyring changedKeyring, EncodingOptions changedSending) {
         keyring = changedKeyring;
         sending = changedSending;
         last = new byte[0];
-        lastOpening = opened(last);
+        lastResult = opened(last);
     }
 
     /** The result of verifying and decoding a packet. */
-    public sealed interface Opening {
+    public sealed interface Result {
         /** A correctly signed message. */
-        record Let(Message message) implements Opening {}
+        record Accepted(Message message) implements Result {}
 
         /** Dropped; the text holds no secret. */
-        record Kept(DropReason reason, String text) implements Opening {}
+        record Dropped(DropReason reason, String text) implements Result {}
     }
 
     /** Verifies and decodes a packet; the caller must not modify the array afterwards. */
-    public Opening open(byte[] packet) {
+    public Result open(byte[] packet) {
         if (!Arrays.equals(packet, last)) {
-            lastOpening = opened(packet);
+            lastResult = opened(packet);
             last = packet;
         }
-        return lastOpening;
+        return lastResult;
     }
 
-    private Opening opened(byte[] packet) {
+    private Result opened(byte[] packet) {
         return switch (Envelope.open(packet)) {
-            case Envelope.Rejected(String reason) -> new Opening.Kept(DropReason.MALFORMED, reason);
+            case Envelope.Rejected(String reason) ->
+                    new Result.Dropped(DropReason.MALFORMED, reason);
             case Envelope.Opened opened -> verified(opened);
         };
     }
 
-    private Opening verified(Envelope.Opened opened) {
+    private Result verified(Envelope.Opened opened) {
         Verdict verdict =
                 keyring.verify(
                         opened.keyNumber(),
@@ -87,16 +89,16 @@ public final class SignedMessageCodec {
                         formOf(opened.encoding()));
         return switch (verdict) {
             case Verdict.Invalid(String reason) ->
-                    new Opening.Kept(DropReason.BAD_SIGNATURE, reason);
+                    new Result.Dropped(DropReason.BAD_SIGNATURE, reason);
             case Verdict.Valid _ -> read(opened.body());
         };
     }
 
-    private Opening read(byte[] body) {
+    private Result read(byte[] body) {
         return switch (reassembler.decode(body)) {
-            case Decoded.Accepted<Message>(Message message) -> new Opening.Let(message);
+            case Decoded.Accepted<Message>(Message message) -> new Result.Accepted(message);
             case Decoded.Rejected<Message>(String reason) ->
-                    new Opening.Kept(DropReason.UNUSABLE, reason);
+                    new Result.Dropped(DropReason.UNUSABLE, reason);
         };
     }
 
@@ -142,7 +144,8 @@ public final class SignedMessageCodec {
 
     /** As in Heartbeat, a ping payload is always a netstring with both signatures. */
     Encoded encodePing(Message message) {
-        return PacketCodec.encode(MessageCodec.encode(message), Sending.DEFAULT, keyring::sign);
+        return PacketCodec.encode(
+                MessageCodec.encode(message), EncodingOptions.DEFAULT, keyring::sign);
     }
 
     byte[] seal(byte[] body) {

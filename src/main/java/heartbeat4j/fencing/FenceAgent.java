@@ -85,7 +85,8 @@ public final class FenceAgent {
         unlogged.remove("HA_DEBUGLOG");
         Consumer<ScriptResult> done =
                 result ->
-                        whenDone.accept(masked(device, FenceScript.judged(device.agent(), result)));
+                        whenDone.accept(
+                                masked(device, FenceScript.toResult(device.agent(), result)));
         runner.runWithSecret(
                 new FenceRunner.Call(job, unlogged, limit, done),
                 input(device, action),

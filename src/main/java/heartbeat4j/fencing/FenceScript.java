@@ -40,7 +40,7 @@ public final class FenceScript {
      *
      * @param limit on reaching it the script's process group is killed
      */
-    public void reset(
+    public void fence(
             FenceId attempt,
             Path script,
             NodeName node,
@@ -49,7 +49,7 @@ public final class FenceScript {
             Duration limit,
             Consumer<FenceResult> whenDone) {
         Consumer<ScriptResult> done =
-                runner.ended(attempt, result -> whenDone.accept(judged(script, result)));
+                runner.ended(attempt, result -> whenDone.accept(toResult(script, result)));
         runner.run(
                 new FenceRunner.Call(runner.begin(attempt), environment, limit, done),
                 script,
@@ -67,7 +67,7 @@ public final class FenceScript {
     }
 
     /** Checks that the script is executable and not world-writable, without running it. */
-    public static FenceResult look(Path script) {
+    public static FenceResult check(Path script) {
         if (!Files.isRegularFile(script) || !Files.isExecutable(script)) {
             String what = Files.exists(script) ? " is not executable" : " does not exist";
             return new FenceResult(Verdict.BAD, script + what);
@@ -82,7 +82,7 @@ public final class FenceScript {
     }
 
     /** Converts a script's result; the reason of a failure includes its last output. */
-    static FenceResult judged(Path script, ScriptResult result) {
+    static FenceResult toResult(Path script, ScriptResult result) {
         if (result.succeeded()) {
             return new FenceResult(Verdict.OK, "");
         }
@@ -91,9 +91,9 @@ public final class FenceScript {
                         ? script + " timed out and was killed"
                         : "%s exited with code %d".formatted(script, result.exitCode());
         String said =
-                result.complaint().isEmpty()
+                result.errorLine().isEmpty()
                         ? result.output().lines().reduce("", (_, last) -> last).strip()
-                        : result.complaint();
+                        : result.errorLine();
         return new FenceResult(Verdict.BAD, said.isEmpty() ? how : how + ": " + said);
     }
 }

@@ -37,7 +37,7 @@ public final class Fencer implements AutoCloseable {
     private final FenceScript script;
     private final FenceAgent agent;
     // The error of the last device test; empty if it passed.
-    private final AtomicReference<String> complaint = new AtomicReference<>("");
+    private final AtomicReference<String> lastError = new AtomicReference<>("");
     private Optional<Thread> checks = Optional.empty();
 
     public Fencer(DaemonContext context, Path workingDirectory, Path run) {
@@ -47,8 +47,8 @@ public final class Fencer implements AutoCloseable {
         this.agent = new FenceAgent(workingDirectory, run.resolve("fence-agent"));
     }
 
-    private Optional<FenceMethod> means() {
-        return context.configuration().fencing().means();
+    private Optional<FenceMethod> method() {
+        return context.configuration().fencing().method();
     }
 
     private static StonithCommand.Device device(FenceMethod.Stonith stonith) {
@@ -66,55 +66,55 @@ public final class Fencer implements AutoCloseable {
     }
 
     /** Starts a fencing attempt; the result goes to the engine. */
-    public void reset(Action.Fence order) {
-        Optional<FenceMethod> means = means();
-        if (means.isEmpty()) {
+    public void reset(Action.Fence action) {
+        Optional<FenceMethod> method = method();
+        if (method.isEmpty()) {
             // A reload has removed the device in the meantime.
-            answer(order, new FenceResult(Verdict.BAD, "no fence device is configured"));
+            answer(action, new FenceResult(Verdict.BAD, "no fence device is configured"));
             return;
         }
-        switch (means.get()) {
+        switch (method.get()) {
             case FenceMethod.Stonith stonith ->
                     command.reset(
-                            order.attempt(),
+                            action.attempt(),
                             device(stonith),
-                            order.node(),
+                            action.node(),
                             context.environment().forResources(),
-                            order.limit(),
-                            result -> answer(order, result));
+                            action.limit(),
+                            result -> answer(action, result));
             case FenceMethod.Command own ->
-                    script.reset(
-                            order.attempt(),
+                    script.fence(
+                            action.attempt(),
                             Path.of(own.path()),
-                            order.node(),
-                            order.reason(),
+                            action.node(),
+                            action.reason(),
                             context.environment().forResources(),
-                            order.limit(),
-                            result -> answer(order, result));
-            case FenceMethod.Agents agents -> fence(agents, order);
+                            action.limit(),
+                            result -> answer(action, result));
+            case FenceMethod.Agents agents -> fence(agents, action);
         }
     }
 
-    private void fence(FenceMethod.Agents agents, Action.Fence order) {
-        Optional<FenceAgent.Device> device = device(agents, order.node());
+    private void fence(FenceMethod.Agents agents, Action.Fence action) {
+        Optional<FenceAgent.Device> device = device(agents, action.node());
         if (device.isEmpty()) {
-            answer(order, noAgent(order.node()));
+            answer(action, noAgent(action.node()));
             return;
         }
         agent.fence(
-                order.attempt(),
+                action.attempt(),
                 device.get(),
                 context.environment().forResources(),
-                order.limit(),
-                result -> answer(order, result));
+                action.limit(),
+                result -> answer(action, result));
     }
 
-    private void answer(Action.Fence order, FenceResult result) {
+    private void answer(Action.Fence action, FenceResult result) {
         if (result.verdict() == Verdict.OK) {
-            context.say(Notice.Level.INFO, "node %s now reset.".formatted(order.node()));
+            context.log(Notice.Level.INFO, "node %s now reset.".formatted(action.node()));
         }
         context.loop()
-                .later(engine -> engine.fenceFinished(context.now(), order.attempt(), result));
+                .later(engine -> engine.fenceFinished(context.now(), action.attempt(), result));
     }
 
     public void end(FenceId attempt) {
@@ -128,12 +128,16 @@ public final class Fencer implements AutoCloseable {
     /** Tests the device, if there is one, now and every hour; called again after a change. */
     public void watch() {
         checks.ifPresent(Thread::interrupt);
-        complaint.set("");
+        lastError.set("");
         checks =
-                means().map(known -> Thread.ofPlatform().daemon().start(() -> checkForEver(known)));
+                method().map(
+                                known ->
+                                        Thread.ofPlatform()
+                                                .daemon()
+                                                .start(() -> checkPeriodically(known)));
     }
 
-    private void checkForEver(FenceMethod device) {
+    private void checkPeriodically(FenceMethod device) {
         try {
             while (true) {
                 check(device);
@@ -144,32 +148,32 @@ public final class Fencer implements AutoCloseable {
         }
     }
 
-    private void check(FenceMethod means) {
-        if (means instanceof FenceMethod.Stonith(String type, _, _)) {
-            context.say(Notice.Level.INFO, "Checking status of STONITH device [" + type + "]");
+    private void check(FenceMethod method) {
+        if (method instanceof FenceMethod.Stonith(String type, _, _)) {
+            context.log(Notice.Level.INFO, "Checking status of STONITH device [" + type + "]");
         }
-        look(means, peers(means), CHECK_LIMIT, result -> checked(means, result));
+        testDevice(method, peers(method), CHECK_LIMIT, result -> checked(method, result));
     }
 
     /** The nodes that have a device of their own, without this one. */
-    private List<NodeName> peers(FenceMethod means) {
+    private List<NodeName> peers(FenceMethod method) {
         NodeName self = context.configuration().self();
-        return means instanceof FenceMethod.Agents agents
+        return method instanceof FenceMethod.Agents agents
                 ? agents.byNode().keySet().stream().filter(it -> !it.equals(self)).toList()
                 : List.of();
     }
 
     /** Tests the device for these nodes without fencing; the result is delivered once. */
-    private void look(
-            FenceMethod means,
+    private void testDevice(
+            FenceMethod method,
             List<NodeName> nodes,
             Duration limit,
             Consumer<FenceResult> whenDone) {
-        switch (means) {
+        switch (method) {
             case FenceMethod.Stonith stonith ->
                     command.status(
                             device(stonith), context.environment().forResources(), limit, whenDone);
-            case FenceMethod.Command own -> whenDone.accept(FenceScript.look(Path.of(own.path())));
+            case FenceMethod.Command own -> whenDone.accept(FenceScript.check(Path.of(own.path())));
             case FenceMethod.Agents agents -> monitor(agents, nodes, limit, whenDone);
         }
     }
@@ -200,18 +204,18 @@ public final class Fencer implements AutoCloseable {
                         () -> whenDone.accept(noAgent(node)));
     }
 
-    private void checked(FenceMethod means, FenceResult result) {
-        complaint.set(result.reason());
+    private void checked(FenceMethod method, FenceResult result) {
+        lastError.set(result.reason());
         if (result.verdict() != Verdict.OK) {
-            Log.write(new Notice(Notice.Level.ERROR, complaintAbout(means), result.reason()));
+            Log.write(new Notice(Notice.Level.ERROR, errorLine(method), result.reason()));
         }
     }
 
-    private static String complaintAbout(FenceMethod means) {
-        return switch (means) {
+    private static String errorLine(FenceMethod method) {
+        return switch (method) {
             case FenceMethod.Stonith _, FenceMethod.Agents _ ->
-                    "STONITH device " + means.device() + " not operational!";
-            case FenceMethod.Command _ -> means.name() + " cannot be run!";
+                    "STONITH device " + method.device() + " not operational!";
+            case FenceMethod.Command _ -> method.name() + " cannot be run!";
         };
     }
 
@@ -220,27 +224,27 @@ public final class Fencer implements AutoCloseable {
      *
      * @param advice whether the node would be fenced automatically now
      */
-    public void rehearse(NodeName node, String advice, Consumer<ControlAnswer> reply) {
-        Optional<FenceMethod> means = means();
-        if (means.isEmpty()) {
+    public void dryRun(NodeName node, String advice, Consumer<ControlAnswer> reply) {
+        Optional<FenceMethod> method = method();
+        if (method.isEmpty()) {
             reply.accept(new ControlAnswer.Refused(advice));
             return;
         }
-        String command = "would run   " + commandLine(means.get(), node);
+        String command = "would run   " + commandLine(method.get(), node);
         String allowed = "automatic   " + advice;
-        look(
-                means.get(),
+        testDevice(
+                method.get(),
                 List.of(node),
                 ControlRequest.Fence.DRY_RUN_TIMEOUT,
                 result ->
                         reply.accept(
                                 ControlAnswer.Ok.of(
-                                        command, answers(means.get(), result), allowed)));
+                                        command, answers(method.get(), result), allowed)));
     }
 
     /** Describes the command without its parameters, which may contain a password. */
-    private static String commandLine(FenceMethod means, NodeName node) {
-        return switch (means) {
+    private static String commandLine(FenceMethod method, NodeName node) {
+        return switch (method) {
             case FenceMethod.Stonith(String type, Optional<String> file, _) ->
                     "stonith -t %s -F %s -T reset %s"
                             .formatted(type, file.orElse("PARAMETERS-OF-HA.CF"), node);
@@ -257,28 +261,28 @@ public final class Fencer implements AutoCloseable {
         };
     }
 
-    private static String answers(FenceMethod means, FenceResult result) {
+    private static String answers(FenceMethod method, FenceResult result) {
         if (result.verdict() != Verdict.OK) {
             return "device      " + result.reason();
         }
-        return switch (means) {
+        return switch (method) {
             case FenceMethod.Stonith _, FenceMethod.Agents _ -> "device      responds";
             case FenceMethod.Command _ -> "script      is executable (not run)";
         };
     }
 
     /** The row for {@code ha status}; empty without a device. */
-    public Optional<StatusDocument.Helper> view(List<Status.Fence> resets) {
-        return means().map(known -> view(known.name(), resets));
+    public Optional<StatusDocument.Helper> view(List<Status.Fence> pending) {
+        return method().map(known -> view(known.name(), pending));
     }
 
-    private StatusDocument.Helper view(String name, List<Status.Fence> resets) {
-        if (!resets.isEmpty()) {
-            String nodes = resets.stream().map(it -> it.node().text()).collect(joining(", "));
-            String how = resets.stream().map(Fencer::explanation).collect(joining("; "));
+    private StatusDocument.Helper view(String name, List<Status.Fence> pending) {
+        if (!pending.isEmpty()) {
+            String nodes = pending.stream().map(it -> it.node().text()).collect(joining(", "));
+            String how = pending.stream().map(Fencer::explanation).collect(joining("; "));
             return new StatusDocument.Helper(name, "resetting " + nodes, how, true);
         }
-        String wrong = complaint.get();
+        String wrong = lastError.get();
         return wrong.isEmpty()
                 ? new StatusDocument.Helper(name, "ready", "", false)
                 : new StatusDocument.Helper(name, "not operational", wrong, true);
@@ -286,7 +290,7 @@ public final class Fencer implements AutoCloseable {
 
     private static String explanation(Status.Fence reset) {
         return "%s; takeover is blocked. If %s is definitely off: ha fence-confirm %s"
-                .formatted(PendingFence.of(reset).words(), reset.node(), reset.node());
+                .formatted(PendingFence.of(reset).describe(), reset.node(), reset.node());
     }
 
     @Override

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 /** Reboots this machine at once: no script is stopped, no disk is synced. */
 public final class Reboot {
     /** With -f twice: every init system understands the first, and systemd needs both. */
-    private static final String USUAL = "/sbin/reboot -n -f -f";
+    private static final String DEFAULT = "/sbin/reboot -n -f -f";
 
     private final String command;
 
@@ -23,7 +23,7 @@ public final class Reboot {
      * @param command for {@code sh -c}; empty for the default
      */
     public Reboot(String command) {
-        this.command = command.isEmpty() ? USUAL : command;
+        this.command = command.isEmpty() ? DEFAULT : command;
     }
 
     public String command() {

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 
 /** Fences nodes and tests the device through cluster-glue's {@code stonith} command. */
 public final class StonithCommand {
-    private static final List<Path> PLACES =
+    private static final List<Path> PATHS =
             List.of(Path.of("/usr/sbin/stonith"), Path.of("/sbin/stonith"));
 
     /** Its exit code for a node that the device does not control. */
@@ -37,7 +37,7 @@ public final class StonithCommand {
                     "the device's outlet is switched off",
                     "the stonith command failed");
 
-    private final List<Path> places;
+    private final List<Path> paths;
     private final FenceRunner runner;
 
     /**
@@ -60,11 +60,11 @@ public final class StonithCommand {
      * @param folder a private directory for parameters and output
      */
     public StonithCommand(Path workingDirectory, Path folder) {
-        this(workingDirectory, folder, PLACES);
+        this(workingDirectory, folder, PATHS);
     }
 
-    StonithCommand(Path workingDirectory, Path folder, List<Path> places) {
-        this.places = places;
+    StonithCommand(Path workingDirectory, Path folder, List<Path> paths) {
+        this.paths = paths;
         this.runner = new FenceRunner(workingDirectory, folder);
     }
 
@@ -82,7 +82,7 @@ public final class StonithCommand {
                 List.of("-T", "reset", node.text()),
                 environment,
                 limit,
-                runner.ended(attempt, result -> whenDone.accept(judged(result))));
+                runner.ended(attempt, result -> whenDone.accept(toResult(result))));
     }
 
     /** Tests whether the device is reachable. */
@@ -91,7 +91,7 @@ public final class StonithCommand {
             Map<String, String> environment,
             Duration limit,
             Consumer<FenceResult> whenDone) {
-        Consumer<ScriptResult> done = result -> whenDone.accept(judged(result));
+        Consumer<ScriptResult> done = result -> whenDone.accept(toResult(result));
         run(runner.next(), device, List.of("-S"), environment, limit, done);
     }
 
@@ -108,11 +108,11 @@ public final class StonithCommand {
     private void run(
             JobId job,
             Device device,
-            List<String> order,
+            List<String> operation,
             Map<String, String> environment,
             Duration limit,
             Consumer<ScriptResult> whenDone) {
-        Optional<Path> command = places.stream().filter(Files::isExecutable).findFirst();
+        Optional<Path> command = paths.stream().filter(Files::isExecutable).findFirst();
         if (command.isEmpty()) {
             Thread.ofPlatform()
                     .daemon()
@@ -120,27 +120,27 @@ public final class StonithCommand {
                             () ->
                                     whenDone.accept(
                                             notRun(
-                                                    places.getFirst()
+                                                    paths.getFirst()
                                                             + " not found; install cluster-glue")));
             return;
         }
         FenceRunner.Call call = new FenceRunner.Call(job, environment, limit, whenDone);
         if (device.file().isPresent()) {
-            runner.run(call, command.get(), arguments(device, device.file().get(), order));
+            runner.run(call, command.get(), arguments(device, device.file().get(), operation));
         } else {
             runner.runWithSecret(
                     call,
                     device.parameters() + "\n",
                     command.get(),
-                    file -> arguments(device, file, order),
+                    file -> arguments(device, file, operation),
                     reason -> whenDone.accept(notRun(reason)));
         }
     }
 
-    private static List<String> arguments(Device device, Path parameters, List<String> order) {
+    private static List<String> arguments(Device device, Path parameters, List<String> operation) {
         List<String> arguments =
                 new ArrayList<>(List.of("-t", device.type(), "-F", parameters.toString()));
-        arguments.addAll(order);
+        arguments.addAll(operation);
         return arguments;
     }
 
@@ -148,7 +148,7 @@ public final class StonithCommand {
         return new ScriptResult(1, false, "", reason);
     }
 
-    static FenceResult judged(ScriptResult result) {
+    static FenceResult toResult(ScriptResult result) {
         if (result.succeeded()) {
             return new FenceResult(Verdict.OK, "");
         }
@@ -156,11 +156,11 @@ public final class StonithCommand {
         boolean known = code < MEANINGS.size() && !result.timedOut();
         String meaning = known ? MEANINGS.get(code) : "stonith exited with code " + code;
         String reason =
-                result.complaint().isEmpty()
+                result.errorLine().isEmpty()
                         ? meaning
                         : result.timedOut()
-                                ? result.complaint()
-                                : meaning + ": " + result.complaint();
+                                ? result.errorLine()
+                                : meaning + ": " + result.errorLine();
         return new FenceResult(code == NOT_ITS_HOST ? Verdict.BAD_HOST : Verdict.BAD, reason);
     }
 }

@@ -36,7 +36,7 @@ public final class Watchdog {
     private static final long WDIOC_GETTIMEOUT = 0x80045707L;
     private static final int S_IFMT = 0xF000;
     private static final int S_IFIFO = 0x1000;
-    private static final byte FOOD = '\0';
+    private static final byte KEEPALIVE = '\0';
 
     /** The "magic close" character: written before closing, it disarms the device. */
     private static final byte DISARM = 'V';
@@ -177,7 +177,7 @@ public final class Watchdog {
     }
 
     public Outcome feed() {
-        return write(FOOD);
+        return write(KEEPALIVE);
     }
 
     private Outcome write(byte... values) {

@@ -61,17 +61,17 @@ public final class WatchdogManager {
         switch (Watchdog.open(device)) {
             case Watchdog.Opened.Armed(Watchdog armed) -> {
                 watchdog = Optional.of(armed);
-                context.say(Level.INFO, "Using watchdog device: " + device);
+                context.log(Level.INFO, "Using watchdog device: " + device);
                 // The rest of the start gets more time; the first heartbeat sets the real timeout.
                 armed.limit(Watchdog.secondsAbove(configuration.timing().deadtime()));
                 timeoutDue = true;
             }
             case Watchdog.Opened.Failed(String why) ->
-                    unguarded("Cannot open watchdog device: " + device, why);
+                    disable("Cannot open watchdog device: " + device, why);
         }
     }
 
-    private void unguarded(String line, String why) {
+    private void disable(String line, String why) {
         Log.write(new Notice(Level.ERROR, line, why));
         watchdog = Optional.empty();
         reason = why;
@@ -89,7 +89,7 @@ public final class WatchdogManager {
     }
 
     /** Stops feeding the device, so that it resets this host. */
-    public void starve() {
+    public void stopFeeding() {
         starved = true;
     }
 
@@ -106,8 +106,8 @@ public final class WatchdogManager {
             setTimeout(armed, context.configuration().timing());
         }
         if (armed.feed() instanceof Outcome.Failed(String why)) {
-            unguarded("Watchdog write failure: closing " + device + "!", why);
-            tell(armed.close());
+            disable("Watchdog write failure: closing " + device + "!", why);
+            logFailure(armed.close());
         }
     }
 
@@ -117,7 +117,7 @@ public final class WatchdogManager {
                 reason = "resets this machine %d s after its last heartbeat".formatted(seconds);
                 timeoutSet(seconds);
                 if (Duration.ofSeconds(seconds).compareTo(timing.deadtime()) >= 0) {
-                    context.say(
+                    context.log(
                             Level.WARN,
                             "The watchdog timeout is not below deadtime: a peer may start the"
                                     + " resources before this node is reset; raise deadtime");
@@ -126,7 +126,7 @@ public final class WatchdogManager {
             case Watchdog.Limit.Unchanged(String why) -> {
                 reason = "uses its own timeout: " + why;
                 systemd.outlast(timing.deadtime());
-                context.say(
+                context.log(
                         Level.WARN,
                         "WDIOC_SETTIMEOUT: the watchdog %s keeps its own timeout: %s"
                                 .formatted(device, why));
@@ -137,7 +137,7 @@ public final class WatchdogManager {
     private void timeoutSet(int seconds) {
         timeoutSeconds = seconds;
         systemd.outlast(Duration.ofSeconds(seconds));
-        context.say(Level.INFO, "Set watchdog timer to %d seconds.".formatted(seconds));
+        context.log(Level.INFO, "Set watchdog timer to %d seconds.".formatted(seconds));
     }
 
     // ---- self-fencing ----
@@ -150,7 +150,7 @@ public final class WatchdogManager {
         String configured = context.configuration().daemon().watchdog().orElse(device);
         if (feeder.get().watchdog().isEmpty() && !configured.equals(device)) {
             device = configured;
-            context.say(Level.INFO, "Using watchdog device: " + device);
+            context.log(Level.INFO, "Using watchdog device: " + device);
         }
         return feeder.get();
     }
@@ -200,14 +200,14 @@ public final class WatchdogManager {
     public void disarm() {
         feeder.flatMap(WatchdogFeeder::watchdog)
                 .or(() -> watchdog)
-                .ifPresent(armed -> tell(keptArmed ? armed.close() : armed.disarm()));
+                .ifPresent(armed -> logFailure(keptArmed ? armed.close() : armed.disarm()));
         feeder = Optional.empty();
         watchdog = Optional.empty();
     }
 
-    private void tell(Outcome outcome) {
+    private void logFailure(Outcome outcome) {
         if (outcome instanceof Outcome.Failed(String why)) {
-            context.say(Level.ERROR, why);
+            context.log(Level.ERROR, why);
         }
     }
 

@@ -44,7 +44,7 @@ final class AddressInterfaces {
     }
 
     /** The addresses that name no interface, which must be looked up by route. */
-    static List<AddressResource> placeless(List<Group> groups) {
+    static List<AddressResource> withoutInterface(List<Group> groups) {
         return groups.stream()
                 .flatMap(group -> addresses(group).stream())
                 .filter(address -> address.interfaceName().isEmpty())
@@ -79,13 +79,13 @@ final class AddressInterfaces {
     }
 
     /** One health check per existing interface, for the groups that have an address on it. */
-    List<HealthConfig.Watch> watches(List<Group> groups, HealthConfig orders) {
+    List<HealthConfig.Watch> watches(List<Group> groups, HealthConfig config) {
         Map<String, Set<GroupName>> needed = new LinkedHashMap<>();
-        for (Group group : orders.addressInterfaces() ? groups : List.<Group>of()) {
+        for (Group group : config.addressInterfaces() ? groups : List.<Group>of()) {
             for (AddressResource address : addresses(group)) {
                 place(address)
                         .filter(at -> !at.loopback())
-                        .map(at -> calledSo(at, orders))
+                        .map(at -> configuredName(at, config))
                         .filter(CheckName::isValid)
                         .ifPresent(
                                 name ->
@@ -114,8 +114,8 @@ final class AddressInterfaces {
     }
 
     /** The name that ha.cf uses for the interface, or else its primary name. */
-    private static String calledSo(InterfaceState at, HealthConfig orders) {
-        return orders.watches().stream()
+    private static String configuredName(InterfaceState at, HealthConfig config) {
+        return config.watches().stream()
                 .flatMap(watch -> name(watch.probe()).stream())
                 .filter(at::isCalled)
                 .findFirst()
@@ -130,10 +130,10 @@ final class AddressInterfaces {
      * Relaxes an implicit check so that it does not block a group which activates the interface
      * itself, by bringing it up, opening the tunnel or starting the guests on the bridge.
      */
-    HealthProbe.Answer lenient(String name, HealthProbe.Answer seen) {
+    HealthProbe.Result lenient(String name, HealthProbe.Result seen) {
         boolean waits =
                 InterfaceState.named(name, known.all()).filter(this::awaitsItsGroup).isPresent();
-        return seen.good() || !waits ? seen : new HealthProbe.Answer(true, seen.words());
+        return seen.good() || !waits ? seen : new HealthProbe.Result(true, seen.detail());
     }
 
     private boolean awaitsItsGroup(InterfaceState state) {

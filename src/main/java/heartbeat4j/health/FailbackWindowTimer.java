@@ -14,12 +14,12 @@ import java.util.function.Supplier;
  */
 final class FailbackWindowTimer {
     /** The longest sleep, so that a change of the clock or time zone is noticed. */
-    static final Duration LOOK_MAX = Duration.ofSeconds(10);
+    static final Duration SLEEP_MAX = Duration.ofSeconds(10);
 
     private final Supplier<LocalTime> clock;
     private final Consumer<Boolean> listener;
     private Optional<Window> window = Optional.empty();
-    private Optional<Thread> teller = Optional.empty();
+    private Optional<Thread> thread = Optional.empty();
 
     /**
      * Creates a timer without a window.
@@ -32,15 +32,15 @@ final class FailbackWindowTimer {
     }
 
     /** Replaces the window; without one nothing is reported. */
-    void keep(Optional<Window> changed) {
+    void configure(Optional<Window> changed) {
         if (!changed.equals(window)) {
             end();
             window = changed;
-            teller = changed.map(hours -> Thread.ofPlatform().daemon().start(() -> tell(hours)));
+            thread = changed.map(hours -> Thread.ofPlatform().daemon().start(() -> report(hours)));
         }
     }
 
-    private void tell(Window hours) {
+    private void report(Window hours) {
         try {
             while (true) {
                 LocalTime now = clock.get();
@@ -53,15 +53,15 @@ final class FailbackWindowTimer {
         }
     }
 
-    /** The time until the window opens or closes, at most {@link #LOOK_MAX}. */
+    /** The time until the window opens or closes, at most {@link #SLEEP_MAX}. */
     static Duration pause(Window hours, LocalTime now) {
         LocalTime edge = hours.contains(now) ? hours.to() : hours.from();
         Duration left = Duration.between(now, edge);
         Duration ahead = left.isPositive() ? left : left.plusDays(1);
-        return ahead.compareTo(LOOK_MAX) < 0 ? ahead : LOOK_MAX;
+        return ahead.compareTo(SLEEP_MAX) < 0 ? ahead : SLEEP_MAX;
     }
 
     void end() {
-        teller.ifPresent(Thread::interrupt);
+        thread.ifPresent(Thread::interrupt);
     }
 }

@@ -19,21 +19,21 @@ final class HealthCheckLoop {
     /** Receives the results, on any thread. */
     @FunctionalInterface
     interface Listener {
-        void answered(CheckName name, HealthProbe.Answer answer);
+        void answered(CheckName name, HealthProbe.Result answer);
     }
 
     private static final long NOW = -1;
 
-    private final HealthProbe look;
+    private final HealthProbe probe;
     private final Duration interval;
     private final Listener listener;
     private final AtomicReference<List<CheckName>> names;
-    private final AtomicReference<Optional<HealthProbe.Answer>> last =
+    private final AtomicReference<Optional<HealthProbe.Result>> last =
             new AtomicReference<>(Optional.empty());
     // When the next run is due, in nanoseconds since start; NOW while one is running.
     private final AtomicLong next = new AtomicLong(NOW);
     private final long start = System.nanoTime();
-    private final Semaphore hurry = new Semaphore(0);
+    private final Semaphore trigger = new Semaphore(0);
     private final Thread thread;
 
     /**
@@ -42,27 +42,28 @@ final class HealthCheckLoop {
      * @param interval from the start of one run to the start of the next
      * @param names the health checks that share this probe
      */
-    HealthCheckLoop(HealthProbe look, Duration interval, List<CheckName> names, Listener listener) {
-        this.look = look;
+    HealthCheckLoop(
+            HealthProbe probe, Duration interval, List<CheckName> names, Listener listener) {
+        this.probe = probe;
         this.interval = interval;
         this.listener = listener;
         this.names = new AtomicReference<>(List.copyOf(names));
-        this.thread = Thread.ofPlatform().daemon().name("watch " + names).unstarted(this::watch);
+        this.thread = Thread.ofPlatform().daemon().name("watch " + names).unstarted(this::run);
         thread.start();
     }
 
-    private void watch() {
+    private void run() {
         try {
             while (true) {
                 long begun = System.nanoTime();
                 next.set(NOW);
-                HealthProbe.Answer answer = answer();
+                HealthProbe.Result answer = answer();
                 last.set(Optional.of(answer));
                 names.get().forEach(name -> listener.answered(name, answer));
                 long rest = Math.max(0, interval.toNanos() - (System.nanoTime() - begun));
                 next.set(System.nanoTime() - start + rest);
-                boolean unused = hurry.tryAcquire(rest, TimeUnit.NANOSECONDS);
-                hurry.drainPermits();
+                boolean unused = trigger.tryAcquire(rest, TimeUnit.NANOSECONDS);
+                trigger.drainPermits();
             }
         } catch (InterruptedException _) {
             // Stopped by end().
@@ -71,17 +72,17 @@ final class HealthCheckLoop {
     }
 
     /** An unexpected exception fails this run without ending the loop. */
-    private HealthProbe.Answer answer() throws InterruptedException {
+    private HealthProbe.Result answer() throws InterruptedException {
         try {
-            return look.now();
+            return probe.run();
         } catch (RuntimeException e) {
-            return new HealthProbe.Answer(false, "cannot run the health check: " + e);
+            return new HealthProbe.Result(false, "cannot run the health check: " + e);
         }
     }
 
     /** Triggers the next run now, or as soon as the current one ends. */
-    void hurry() {
-        hurry.release();
+    void trigger() {
+        trigger.release();
     }
 
     /** Replaces the checks that share this probe; new ones get the last result immediately. */
@@ -96,16 +97,16 @@ final class HealthCheckLoop {
     }
 
     /** Uses a new thread, because the listener may block. */
-    private void repeat(List<CheckName> forgetful) {
+    private void repeat(List<CheckName> checks) {
         last.get()
-                .filter(_ -> !forgetful.isEmpty())
+                .filter(_ -> !checks.isEmpty())
                 .ifPresent(
                         answer ->
                                 Thread.ofPlatform()
                                         .daemon()
                                         .start(
                                                 () ->
-                                                        forgetful.forEach(
+                                                        checks.forEach(
                                                                 name ->
                                                                         listener.answered(
                                                                                 name, answer))));

@@ -29,7 +29,7 @@ public final class HealthCheckScheduler {
     private final Function<Probe.Interface, HealthProbe> interfaces;
     private final HealthCheckLoop.Listener listener;
     // Bounded by ha.cf.
-    private final Map<Probe, HealthCheckLoop> watchers = new LinkedHashMap<>();
+    private final Map<Probe, HealthCheckLoop> loops = new LinkedHashMap<>();
     private final AtomicReference<Map<String, String>> environment =
             new AtomicReference<>(Map.of());
 
@@ -53,22 +53,22 @@ public final class HealthCheckScheduler {
      *
      * @param changed environment of the next scripts
      */
-    void keep(List<HealthConfig.Watch> watches, Map<String, String> changed) {
+    void configure(List<HealthConfig.Watch> watches, Map<String, String> changed) {
         environment.set(Map.copyOf(changed));
         Map<Probe, List<CheckName>> wanted = new LinkedHashMap<>();
         for (HealthConfig.Watch watch : watches) {
             wanted.computeIfAbsent(watch.probe(), _ -> new ArrayList<>()).add(watch.check().name());
         }
-        for (Probe probe : List.copyOf(watchers.keySet())) {
+        for (Probe probe : List.copyOf(loops.keySet())) {
             if (!wanted.containsKey(probe)) {
-                watchers.remove(probe).end();
+                loops.remove(probe).end();
             }
         }
         wanted.forEach(
                 (probe, names) -> {
-                    HealthCheckLoop known = watchers.get(probe);
+                    HealthCheckLoop known = loops.get(probe);
                     if (known == null) {
-                        watchers.put(probe, begin(probe, names));
+                        loops.put(probe, begin(probe, names));
                     } else {
                         known.serve(names);
                     }
@@ -85,31 +85,32 @@ public final class HealthCheckScheduler {
             case Probe.Program program ->
                     begin(HealthProbe.program(program), program.interval(), names);
             case Probe.File file -> begin(HealthProbe.file(file), file.interval(), names);
-            case Probe.Interface card -> begin(interfaces.apply(card), REPEAT, names);
+            case Probe.Interface nic -> begin(interfaces.apply(nic), REPEAT, names);
         };
     }
 
-    private HealthCheckLoop begin(HealthProbe look, Duration interval, List<CheckName> names) {
-        return new HealthCheckLoop(look, interval, names, listener);
+    private HealthCheckLoop begin(
+            HealthProbe healthProbe, Duration interval, List<CheckName> names) {
+        return new HealthCheckLoop(healthProbe, interval, names, listener);
     }
 
     /** Checks an interface immediately, because its state has changed. */
     void changed(String name) {
-        HealthCheckLoop watcher = watchers.get(new Probe.Interface(name));
-        if (watcher != null) {
-            watcher.hurry();
+        HealthCheckLoop loop = loops.get(new Probe.Interface(name));
+        if (loop != null) {
+            loop.trigger();
         }
     }
 
     /** Reports the last results again. */
     void repeat() {
-        watchers.values().forEach(HealthCheckLoop::repeat);
+        loops.values().forEach(HealthCheckLoop::repeat);
     }
 
     /** The time until the check's next run; empty while it is running. */
     public OptionalLong nextMillis(CheckName name) {
-        return watchers.values().stream()
-                .filter(watcher -> watcher.serves(name))
+        return loops.values().stream()
+                .filter(loop -> loop.serves(name))
                 .findFirst()
                 .map(HealthCheckLoop::nextMillis)
                 .orElse(OptionalLong.empty());
@@ -117,6 +118,6 @@ public final class HealthCheckScheduler {
 
     /** Stops all checks and kills their scripts. */
     void end() {
-        keep(List.of(), Map.of());
+        configure(List.of(), Map.of());
     }
 }

@@ -51,13 +51,13 @@ public final class HealthManager implements AutoCloseable {
     private final HealthCheckScheduler watches;
     private final InterfaceMonitor interfaces = new InterfaceMonitor();
     private final AddressInterfaces places;
-    private final AtomicBoolean looksForPlaces = new AtomicBoolean();
-    private final FailbackWindowTimer hours;
+    private final AtomicBoolean lookupPending = new AtomicBoolean();
+    private final FailbackWindowTimer failbackTimer;
     private final NotifyRunner notifier;
-    private List<HealthConfig.Watch> unordered = List.of();
+    private List<HealthConfig.Watch> implicit = List.of();
 
     /** The virtual IPs that name no interface; it is found by their subnet. */
-    private List<AddressResource> placeless = List.of();
+    private List<AddressResource> withoutInterface = List.of();
 
     private boolean joined;
     private boolean leaving;
@@ -69,17 +69,17 @@ public final class HealthManager implements AutoCloseable {
         watches =
                 new HealthCheckScheduler(
                         checks,
-                        card -> () -> look(card),
+                        nic -> () -> look(nic),
                         (name, answer) ->
                                 context.loop()
                                         .post(
                                                 engine ->
-                                                        engine.checkAnswered(
+                                                        engine.checkCompleted(
                                                                 context.now(),
                                                                 name,
                                                                 answer.good(),
-                                                                answer.words())));
-        hours =
+                                                                answer.detail())));
+        failbackTimer =
                 new FailbackWindowTimer(
                         LocalHours::now,
                         open ->
@@ -90,14 +90,14 @@ public final class HealthManager implements AutoCloseable {
                                                                 context.now(), open)));
         OperatorCommands commands = new OperatorCommands(state, run.resolve("notify"));
         notifier = new NotifyRunner(commands, Log::write, NotifyRunner.STOP_MAX);
-        checks.endedAtStart().forEach(context::ended);
-        commands.endedAtStart().forEach(context::ended);
+        checks.endedAtStart().forEach(context::logOrphan);
+        commands.endedAtStart().forEach(context::logOrphan);
     }
 
     /** Blocks the check's thread, because the interface state belongs to the event loop. */
-    private HealthProbe.Answer look(Probe.Interface card) throws InterruptedException {
-        CompletableFuture<HealthProbe.Answer> answer = new CompletableFuture<>();
-        context.loop().post(_ -> answer.complete(answer(card)));
+    private HealthProbe.Result look(Probe.Interface nic) throws InterruptedException {
+        CompletableFuture<HealthProbe.Result> answer = new CompletableFuture<>();
+        context.loop().post(_ -> answer.complete(answer(nic)));
         try {
             return answer.get();
         } catch (ExecutionException e) {
@@ -105,13 +105,13 @@ public final class HealthManager implements AutoCloseable {
         }
     }
 
-    private HealthProbe.Answer answer(Probe.Interface card) {
-        HealthProbe.Answer seen = interfaces.answer(context.now(), card.name());
-        return ordered(card) ? seen : places.lenient(card.name(), seen);
+    private HealthProbe.Result answer(Probe.Interface nic) {
+        HealthProbe.Result seen = interfaces.answer(context.now(), nic.name());
+        return configured(nic) ? seen : places.lenient(nic.name(), seen);
     }
 
     /** Whether a directive of ha.cf configures this probe. */
-    private boolean ordered(Probe probe) {
+    private boolean configured(Probe probe) {
         return context.configuration().health().watches().stream()
                 .anyMatch(watch -> watch.probe().equals(probe));
     }
@@ -119,13 +119,13 @@ public final class HealthManager implements AutoCloseable {
     /** At the start, and after each reload. */
     public void changed() {
         Configuration configuration = context.configuration();
-        placeless = AddressInterfaces.placeless(configuration.groups());
+        withoutInterface = AddressInterfaces.withoutInterface(configuration.groups());
         if (!leaving) {
             watchAddresses();
-            keep();
-            hours.keep(configuration.health().failbackWindow());
+            updateChecks();
+            failbackTimer.configure(configuration.health().failbackWindow());
         }
-        notifier.keep(notifies(configuration, environment()));
+        notifier.configure(notifies(configuration, environment()));
     }
 
     private Map<String, String> environment() {
@@ -133,15 +133,15 @@ public final class HealthManager implements AutoCloseable {
     }
 
     /** Updates the running checks; interface checks wait for the kernel's first interface list. */
-    private void keep() {
-        List<HealthConfig.Watch> ordered = context.configuration().health().watches();
-        watches.keep(
+    private void updateChecks() {
+        List<HealthConfig.Watch> configured = context.configuration().health().watches();
+        watches.configure(
                 Stream.concat(
-                                ordered.stream(),
-                                unordered.stream().filter(it -> !ordered(it.probe())))
+                                configured.stream(),
+                                implicit.stream().filter(it -> !configured(it.probe())))
                         .filter(
                                 it ->
-                                        interfaces.looked()
+                                        interfaces.initialized()
                                                 || !(it.probe() instanceof Probe.Interface))
                         .toList(),
                 environment());
@@ -151,30 +151,30 @@ public final class HealthManager implements AutoCloseable {
 
     /** Looks up the interfaces again after haresources or the network has changed. */
     private void watchAddresses() {
-        lookForPlaces();
+        scheduleLookup();
         arrange();
     }
 
-    private void lookForPlaces() {
-        lookForPlaces(Duration.ZERO);
+    private void scheduleLookup() {
+        scheduleLookup(Duration.ZERO);
     }
 
     /** Looks up the interfaces after a delay; calls during the delay are coalesced. */
-    private void lookForPlaces(Duration pause) {
-        List<AddressResource> asked = placeless;
-        if (!asked.isEmpty() && looksForPlaces.compareAndSet(false, true)) {
+    private void scheduleLookup(Duration pause) {
+        List<AddressResource> asked = withoutInterface;
+        if (!asked.isEmpty() && lookupPending.compareAndSet(false, true)) {
             Executor thread =
                     work -> Thread.ofPlatform().daemon().name("places of addresses").start(work);
             CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS, thread)
                     .execute(
                             () -> {
-                                looksForPlaces.set(false);
-                                findPlaces(asked);
+                                lookupPending.set(false);
+                                findInterfaces(asked);
                             });
         }
     }
 
-    private void findPlaces(List<AddressResource> asked) {
+    private void findInterfaces(List<AddressResource> asked) {
         try {
             Map<AddressResource, Integer> found = AddressInterfaceLookup.find(asked);
             context.loop()
@@ -184,7 +184,7 @@ public final class HealthManager implements AutoCloseable {
                                 arrange();
                             });
         } catch (IOException e) {
-            context.say(
+            context.log(
                     Notice.Level.WARN,
                     "cannot look up the interfaces of virtual IPs to monitor them: " + e);
         }
@@ -195,64 +195,64 @@ public final class HealthManager implements AutoCloseable {
     }
 
     private void arrange(Engine engine) {
-        if (leaving || !interfaces.looked() || !context.options().manageResources()) {
+        if (leaving || !interfaces.initialized() || !context.options().manageResources()) {
             return;
         }
         Configuration configuration = context.configuration();
         List<HealthConfig.Watch> next =
                 places.watches(configuration.groups(), configuration.health());
-        if (!next.equals(unordered)) {
-            unordered = next;
+        if (!next.equals(implicit)) {
+            implicit = next;
             // Register the checks first, because the core discards results of unknown checks.
             engine.watchInterfaces(
                     context.now(), next.stream().map(HealthConfig.Watch::check).toList());
-            keep();
+            updateChecks();
         }
     }
 
     /** Handles a network event from the kernel. */
-    public void happened(NetworkEvent event) {
+    public void handle(NetworkEvent event) {
         switch (event) {
             case NetworkEvent.InterfaceAdded(InterfaceState state) -> {
-                is(state);
+                update(state);
                 arrange();
             }
             case NetworkEvent.InterfaceUp(InterfaceState state) -> {
-                is(state);
-                lookForPlaces();
+                update(state);
+                scheduleLookup();
             }
-            case NetworkEvent.InterfaceDown(InterfaceState state) -> is(state);
+            case NetworkEvent.InterfaceDown(InterfaceState state) -> update(state);
             case NetworkEvent.InterfaceRemoved(InterfaceState state) -> gone(state);
             case NetworkEvent.InterfaceRenamed(InterfaceState before, InterfaceState state) -> {
                 if (!before.name().equals(state.name())) {
                     gone(before);
                 }
-                is(state);
+                update(state);
                 arrange();
             }
-            case NetworkEvent.LookAgain(String _, var all, var _) -> look(all);
+            case NetworkEvent.Resync(String _, var all, var _) -> look(all);
             // The new address adds a route, which may determine the interface of a virtual IP.
-            case NetworkEvent.AddressAdded _ -> lookForPlaces(VipManager.ADDED);
+            case NetworkEvent.AddressAdded _ -> scheduleLookup(VipManager.ADD_BATCH_DELAY);
             case NetworkEvent.MacChanged _,
                     NetworkEvent.AddressChanged _,
                     NetworkEvent.AddressRemoved _ -> {}
         }
     }
 
-    private void is(InterfaceState state) {
-        interfaces.is(context.now(), state);
+    private void update(InterfaceState state) {
+        interfaces.update(context.now(), state);
         state.names().forEach(watches::changed);
     }
 
     private void gone(InterfaceState state) {
-        interfaces.gone(state);
+        interfaces.remove(state);
         state.names().forEach(watches::changed);
         arrange();
     }
 
     private void look(List<InterfaceState> all) {
-        boolean first = !interfaces.looked();
-        interfaces.all(context.now(), all);
+        boolean first = !interfaces.initialized();
+        interfaces.replaceAll(context.now(), all);
         if (first) {
             changed();
         } else {
@@ -273,8 +273,8 @@ public final class HealthManager implements AutoCloseable {
         joined = true;
     }
 
-    public void tell(Action.TellRole role) {
-        notifier.tell(role);
+    public void notifyRole(Action.NotifyRole role) {
+        notifier.report(role);
     }
 
     // ---- status ----
@@ -294,7 +294,7 @@ public final class HealthManager implements AutoCloseable {
     public void leave() {
         leaving = true;
         watches.end();
-        hours.end();
+        failbackTimer.end();
     }
 
     /** Kills the checks and waits a limited time for the final notify commands. */
@@ -310,7 +310,7 @@ public final class HealthManager implements AutoCloseable {
      *
      * @param environment of all commands
      */
-    private static NotifyRunner.Orders notifies(
+    private static NotifyRunner.Config notifies(
             Configuration configuration, Map<String, String> environment) {
         Policy policy = configuration.policy();
         String peers = policy.peers().stream().map(NodeName::text).collect(joining(" "));
@@ -322,6 +322,6 @@ public final class HealthManager implements AutoCloseable {
         Map<String, String> all = new LinkedHashMap<>(environment);
         all.put("HA_PEER", peers);
         configuration.logging().debugfile().ifPresent(file -> all.put("HA_DEBUGLOG", file));
-        return new NotifyRunner.Orders(configuration.health().notifies(), all, priorities);
+        return new NotifyRunner.Config(configuration.health().notifies(), all, priorities);
     }
 }

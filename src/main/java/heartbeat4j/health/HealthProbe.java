@@ -22,11 +22,11 @@ interface HealthProbe {
     /**
      * The result of one run.
      *
-     * @param words a description for operators; may be empty
+     * @param detail a description for operators; may be empty
      */
-    record Answer(boolean good, String words) {}
+    record Result(boolean good, String detail) {}
 
-    Answer now() throws InterruptedException;
+    Result run() throws InterruptedException;
 
     /** Runs the operator's command; exit code 0 is healthy. */
     static HealthProbe script(
@@ -37,7 +37,7 @@ interface HealthProbe {
         return () -> {
             ScriptResult result =
                     commands.run(command, List.of(), environment.get(), probe.timeout());
-            return new Answer(result.succeeded(), OperatorCommands.words(result));
+            return new Result(result.succeeded(), OperatorCommands.describe(result));
         };
     }
 
@@ -48,10 +48,10 @@ interface HealthProbe {
             try {
                 int running = count.count(probe.quorum());
                 return running >= probe.quorum()
-                        ? new Answer(true, probe.name() + " is running")
-                        : new Answer(false, missing(probe, running));
+                        ? new Result(true, probe.name() + " is running")
+                        : new Result(false, missing(probe, running));
             } catch (IOException e) {
-                return new Answer(false, "cannot list processes: " + e.getMessage());
+                return new Result(false, "cannot list processes: " + e.getMessage());
             }
         };
     }
@@ -69,14 +69,15 @@ interface HealthProbe {
         return () -> {
             if (Files.exists(file) && !Files.isRegularFile(file)) {
                 // Reading a pipe would wait for a writer.
-                return new Answer(false, file + " is not a regular file");
+                return new Result(false, file + " is not a regular file");
             }
             try (InputStream stream = Files.newInputStream(file)) {
-                return said(file, new String(stream.readNBytes(TEXT_MAX), StandardCharsets.UTF_8));
+                return evaluate(
+                        file, new String(stream.readNBytes(TEXT_MAX), StandardCharsets.UTF_8));
             } catch (NoSuchFileException e) {
-                return new Answer(true, file + " does not exist");
+                return new Result(true, file + " does not exist");
             } catch (IOException e) {
-                return new Answer(false, file + " cannot be read: " + e.getMessage());
+                return new Result(false, file + " cannot be read: " + e.getMessage());
             }
         };
     }
@@ -84,9 +85,9 @@ interface HealthProbe {
     /** The number of bytes read from a tracked file; the rest is ignored. */
     int TEXT_MAX = 100;
 
-    private static Answer said(Path file, String text) {
+    private static Result evaluate(Path file, String text) {
         String line = text.lines().findFirst().orElse("").strip();
         boolean good = text.isBlank() || text.strip().equals("0");
-        return new Answer(good, text.isBlank() ? file + " is empty" : file + " contains " + line);
+        return new Result(good, text.isBlank() ? file + " is empty" : file + " contains " + line);
     }
 }

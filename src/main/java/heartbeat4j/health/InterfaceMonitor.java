@@ -20,7 +20,7 @@ final class InterfaceMonitor {
 
     // By primary name; bounded by the number of interfaces.
     private final Map<String, Link> links = new TreeMap<>();
-    private boolean looked;
+    private boolean initialized;
 
     /**
      * An interface.
@@ -31,14 +31,14 @@ final class InterfaceMonitor {
     private record Link(InterfaceState state, boolean lost, Optional<Moment> back) {}
 
     /** Replaces all known interfaces. */
-    void all(Moment now, List<InterfaceState> states) {
+    void replaceAll(Moment now, List<InterfaceState> states) {
         links.keySet().retainAll(states.stream().map(InterfaceState::name).toList());
-        states.forEach(state -> is(now, state));
-        looked = true;
+        states.forEach(state -> update(now, state));
+        initialized = true;
     }
 
     /** Records the current state of an interface. */
-    void is(Moment now, InterfaceState state) {
+    void update(Moment now, InterfaceState state) {
         Link before = links.get(state.name());
         boolean had = before != null && before.state().carrier();
         boolean lost = (before != null && before.lost()) || (had && !state.carrier());
@@ -47,7 +47,7 @@ final class InterfaceMonitor {
     }
 
     /** Forgets a removed or renamed interface, unless another one has already taken its name. */
-    void gone(InterfaceState state) {
+    void remove(InterfaceState state) {
         Link link = links.get(state.name());
         if (link != null && link.state().index() == state.index()) {
             links.remove(state.name());
@@ -55,28 +55,28 @@ final class InterfaceMonitor {
     }
 
     /** Whether the kernel's first interface list has arrived. */
-    boolean looked() {
-        return looked;
+    boolean initialized() {
+        return initialized;
     }
 
-    HealthProbe.Answer answer(Moment now, String name) {
+    HealthProbe.Result answer(Moment now, String name) {
         Link link =
                 InterfaceState.named(name, links.values().stream().map(Link::state).toList())
                         .map(state -> links.get(state.name()))
                         .orElse(null);
         if (link == null) {
-            return new HealthProbe.Answer(false, "interface " + name + " does not exist");
+            return new HealthProbe.Result(false, "interface " + name + " does not exist");
         }
         if (!link.state().up()) {
-            return new HealthProbe.Answer(false, name + " is set down");
+            return new HealthProbe.Result(false, name + " is set down");
         }
         if (!link.state().carrier()) {
-            return new HealthProbe.Answer(false, name + " has no carrier");
+            return new HealthProbe.Result(false, name + " has no carrier");
         }
         boolean steady = link.back().map(back -> now.reached(back.plus(STEADY))).orElse(true);
         return steady
-                ? new HealthProbe.Answer(true, name + " has carrier")
-                : new HealthProbe.Answer(
+                ? new HealthProbe.Result(true, name + " has carrier")
+                : new HealthProbe.Result(
                         false,
                         "%s regained carrier less than %d s ago"
                                 .formatted(name, STEADY.toSeconds()));

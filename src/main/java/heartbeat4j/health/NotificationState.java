@@ -17,15 +17,15 @@ import java.util.Optional;
  */
 record NotificationState(
         Optional<Role> before,
-        Optional<Action.TellRole> told,
-        Optional<Action.TellRole> waiting,
+        Optional<Action.NotifyRole> told,
+        Optional<Action.NotifyRole> waiting,
         boolean busy,
         boolean catchUp) {
     static final NotificationState NONE =
             new NotificationState(
                     Optional.empty(), Optional.empty(), Optional.empty(), false, false);
 
-    NotificationState changed(Action.TellRole change) {
+    NotificationState changed(Action.NotifyRole change) {
         boolean known = told.map(it -> it.role() == change.role()).orElse(false);
         return new NotificationState(
                 before, told, known ? Optional.empty() : Optional.of(change), true, catchUp);
@@ -39,13 +39,13 @@ record NotificationState(
     NotificationState next() {
         return waiting.isPresent()
                 ? new NotificationState(
-                        told.map(Action.TellRole::role), waiting, Optional.empty(), true, false)
+                        told.map(Action.NotifyRole::role), waiting, Optional.empty(), true, false)
                 : new NotificationState(before, told, Optional.empty(), catchUp, false);
     }
 
     /** The newest role, unless that is STOP, which is not a state to catch up with. */
     Optional<Role> current() {
-        return waiting.or(() -> told).map(Action.TellRole::role).filter(it -> it != Role.STOP);
+        return waiting.or(() -> told).map(Action.NotifyRole::role).filter(it -> it != Role.STOP);
     }
 
     /** Whether the final STOP notification is queued or running. */

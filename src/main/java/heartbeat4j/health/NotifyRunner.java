@@ -38,13 +38,13 @@ final class NotifyRunner implements AutoCloseable {
     private final OperatorCommands commands;
     private final Consumer<Notice> log;
     private final Duration stopMax;
-    private final AtomicReference<Orders> orders =
-            new AtomicReference<>(new Orders(List.of(), Map.of(), Map.of()));
+    private final AtomicReference<Config> config =
+            new AtomicReference<>(new Config(List.of(), Map.of(), Map.of()));
     private final AtomicLong sequence = new AtomicLong();
     // One entry for each group of haresources.
-    private final Map<GroupName, AtomicReference<NotificationState>> turns =
+    private final Map<GroupName, AtomicReference<NotificationState>> states =
             new ConcurrentHashMap<>();
-    private final Map<GroupName, Told> last = new ConcurrentHashMap<>();
+    private final Map<GroupName, LastRun> last = new ConcurrentHashMap<>();
 
     /** An entry is used only by the thread that currently runs its group's commands. */
     private final Map<GroupName, Delivery> deliveries = new ConcurrentHashMap<>();
@@ -68,7 +68,7 @@ final class NotifyRunner implements AutoCloseable {
      * @param environment of all commands
      * @param priorities by group, a number such as keepalived's scripts expect
      */
-    record Orders(
+    record Config(
             List<Notify> notifies,
             Map<String, String> environment,
             Map<GroupName, Integer> priorities) {}
@@ -78,7 +78,7 @@ final class NotifyRunner implements AutoCloseable {
      *
      * @param outcome how it ended; empty while it runs
      */
-    record Told(Role role, String command, String outcome, boolean failed, long endedNanos) {}
+    record LastRun(Role role, String command, String outcome, boolean failed, long endedNanos) {}
 
     NotifyRunner(OperatorCommands commands, Consumer<Notice> log, Duration stopMax) {
         this.commands = commands;
@@ -87,48 +87,48 @@ final class NotifyRunner implements AutoCloseable {
     }
 
     /** Replaces the configuration; added commands get the current role of each group. */
-    void keep(Orders changed) {
-        if (orders.getAndSet(changed).notifies().equals(changed.notifies())) {
+    void configure(Config changed) {
+        if (config.getAndSet(changed).notifies().equals(changed.notifies())) {
             return;
         }
         // Groups that have left haresources have no priority.
         for (GroupName group : changed.priorities().keySet()) {
-            AtomicReference<NotificationState> turn = turns.get(group);
-            if (turn != null && turn.get().current().isPresent()) {
-                NotificationState before = turn.getAndUpdate(NotificationState::reloaded);
+            AtomicReference<NotificationState> state = states.get(group);
+            if (state != null && state.get().current().isPresent()) {
+                NotificationState before = state.getAndUpdate(NotificationState::reloaded);
                 if (!before.busy()) {
-                    begin(turn, before.told().orElseThrow());
+                    begin(state, before.told().orElseThrow());
                 }
             }
         }
     }
 
     /** Returns at once. */
-    void tell(Action.TellRole change) {
-        AtomicReference<NotificationState> turn =
-                turns.computeIfAbsent(
+    void report(Action.NotifyRole change) {
+        AtomicReference<NotificationState> state =
+                states.computeIfAbsent(
                         change.group(), _ -> new AtomicReference<>(NotificationState.NONE));
-        if (!turn.getAndUpdate(now -> now.changed(change)).busy()) {
-            begin(turn, change);
+        if (!state.getAndUpdate(now -> now.changed(change)).busy()) {
+            begin(state, change);
         }
     }
 
-    private void begin(AtomicReference<NotificationState> turn, Action.TellRole change) {
-        if (concerned(orders.get().notifies(), change).isEmpty()) {
+    private void begin(AtomicReference<NotificationState> state, Action.NotifyRole change) {
+        if (concerned(config.get().notifies(), change).isEmpty()) {
             // Nothing is run, and a takeover of hundreds of groups needs no thread for each.
-            work(turn);
+            work(state);
         } else {
-            Thread.ofPlatform().daemon().name("notify " + change.group()).start(() -> work(turn));
+            Thread.ofPlatform().daemon().name("notify " + change.group()).start(() -> work(state));
         }
     }
 
-    private void work(AtomicReference<NotificationState> turn) {
+    private void work(AtomicReference<NotificationState> state) {
         try {
-            for (NotificationState now = turn.updateAndGet(NotificationState::next);
+            for (NotificationState now = state.updateAndGet(NotificationState::next);
                     now.busy();
-                    now = turn.updateAndGet(NotificationState::next)) {
+                    now = state.updateAndGet(NotificationState::next)) {
                 if (now.told().isPresent()) {
-                    tell(now.told().get(), now.before());
+                    report(now.told().get(), now.before());
                 }
             }
         } catch (InterruptedException _) {
@@ -136,8 +136,9 @@ final class NotifyRunner implements AutoCloseable {
         }
     }
 
-    private void tell(Action.TellRole change, Optional<Role> before) throws InterruptedException {
-        Orders now = orders.get();
+    private void report(Action.NotifyRole change, Optional<Role> before)
+            throws InterruptedException {
+        Config now = config.get();
         Delivery earlier = deliveries.get(change.group());
         // Consecutive changes differ in their role, so the same role means a reload.
         boolean catchUp = earlier != null && earlier.role() == change.role();
@@ -162,7 +163,7 @@ final class NotifyRunner implements AutoCloseable {
     }
 
     /** The commands for this role, then those for all roles, each in ha.cf order. */
-    private static List<Notify> concerned(List<Notify> notifies, Action.TellRole change) {
+    private static List<Notify> concerned(List<Notify> notifies, Action.NotifyRole change) {
         List<Notify> specific = new ArrayList<>();
         List<Notify> general = new ArrayList<>();
         for (Notify notify : notifies) {
@@ -179,7 +180,7 @@ final class NotifyRunner implements AutoCloseable {
     }
 
     /** The arguments that keepalived appends to a command for all roles. */
-    private static List<String> arguments(Action.TellRole change, int priority) {
+    private static List<String> arguments(Action.NotifyRole change, int priority) {
         return List.of(
                 "INSTANCE",
                 change.group().text(),
@@ -189,43 +190,43 @@ final class NotifyRunner implements AutoCloseable {
 
     private void run(
             Notify notify,
-            Action.TellRole change,
+            Action.NotifyRole change,
             List<String> further,
             Map<String, String> environment)
             throws InterruptedException {
         String what = "%s (%s is %s)".formatted(notify.command(), change.group(), change.role());
         log.accept(new Notice(Notice.Level.INFO, "Running " + what, change.because()));
-        last.put(change.group(), new Told(change.role(), notify.command(), "", false, 0));
+        last.put(change.group(), new LastRun(change.role(), notify.command(), "", false, 0));
         Command command = new Command(notify.command(), notify.user());
         ScriptResult result = commands.run(command, further, environment, notify.timeout());
-        String words = OperatorCommands.words(result);
+        String detail = OperatorCommands.describe(result);
         if (!result.succeeded()) {
-            log.accept(new Notice(Notice.Level.WARN, what + " failed", words));
+            log.accept(new Notice(Notice.Level.WARN, what + " failed", detail));
         }
         last.put(
                 change.group(),
-                new Told(
+                new LastRun(
                         change.role(),
                         notify.command(),
-                        words.isEmpty() ? "exit code 0" : words,
+                        detail.isEmpty() ? "exit code 0" : detail,
                         !result.succeeded(),
                         System.nanoTime()));
     }
 
     /** The last command run for that group. */
     Optional<NotifyStatus> last(GroupName group) {
-        return Optional.ofNullable(last.get(group)).map(told -> view(group, told));
+        return Optional.ofNullable(last.get(group)).map(lastRun -> view(group, lastRun));
     }
 
-    private static NotifyStatus view(GroupName group, Told told) {
-        boolean runs = told.outcome().isEmpty();
-        long ago = (System.nanoTime() - told.endedNanos()) / 1_000_000;
+    private static NotifyStatus view(GroupName group, LastRun lastRun) {
+        boolean runs = lastRun.outcome().isEmpty();
+        long ago = (System.nanoTime() - lastRun.endedNanos()) / 1_000_000;
         return new NotifyStatus(
                 group.text(),
-                told.role().name(),
-                told.command(),
-                told.outcome(),
-                told.failed(),
+                lastRun.role().name(),
+                lastRun.command(),
+                lastRun.outcome(),
+                lastRun.failed(),
                 runs ? OptionalLong.empty() : OptionalLong.of(ago));
     }
 
@@ -233,10 +234,10 @@ final class NotifyRunner implements AutoCloseable {
     @Override
     public void close() {
         try {
-            if (!awaitLastWord()) {
+            if (!awaitStop()) {
                 log.accept(late("killing them"));
                 commands.killAll();
-                if (!awaitLastWord()) {
+                if (!awaitStop()) {
                     log.accept(late("skipping the remaining ones"));
                 }
             }
@@ -251,9 +252,9 @@ final class NotifyRunner implements AutoCloseable {
         return new Notice(Notice.Level.WARN, line.formatted(stopMax.toSeconds(), then), "");
     }
 
-    private boolean awaitLastWord() throws InterruptedException {
+    private boolean awaitStop() throws InterruptedException {
         long start = System.nanoTime();
-        while (turns.values().stream().anyMatch(turn -> turn.get().stopping())) {
+        while (states.values().stream().anyMatch(state -> state.get().stopping())) {
             if (System.nanoTime() - start >= stopMax.toNanos()) {
                 return false;
             }

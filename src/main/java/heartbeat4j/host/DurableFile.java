@@ -18,8 +18,8 @@ public final class DurableFile {
 
     /** Returns after both the content and the directory entry are on disk. */
     public static void replace(Path file, byte[] content) throws IOException {
-        Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
-        Files.createDirectories(folder);
+        Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
+        Files.createDirectories(directory);
         Path fresh = temporary(file);
         try {
             write(fresh, content);
@@ -32,7 +32,7 @@ public final class DurableFile {
             removeQuietly(fresh);
             throw e;
         }
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }

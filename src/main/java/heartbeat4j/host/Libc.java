@@ -34,7 +34,7 @@ public final class Libc {
     private static final int SCHED_ROUND_ROBIN = 2 | RESET_ON_FORK;
     private static final int SCHED_OTHER = 0;
     private static final int PRIO_PROCESS = 0;
-    private static final int MOST_URGENT = -20;
+    private static final int NICE_MIN = -20;
     private static final int CALLING_THREAD = 0;
     private static final int CLOCK_BOOTTIME = 7;
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -143,12 +143,12 @@ public final class Libc {
      *
      * @param priority the realtime priority of the collector thread
      */
-    public static Outcome hurryOthers(int priority) {
+    public static Outcome prioritizeOtherThreads(int priority) {
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/self/task"))) {
             for (Path thread : threads) {
                 int id = Integer.parseInt("" + thread.getFileName());
-                if (isOrdinary(id)) {
-                    Outcome outcome = isCollector(thread) ? realtime(id, priority) : hurry(id);
+                if (hasDefaultPolicy(id)) {
+                    Outcome outcome = isCollector(thread) ? realtime(id, priority) : prioritize(id);
                     if (outcome instanceof Outcome.Failed && Files.exists(thread)) {
                         return outcome;
                     }
@@ -160,7 +160,7 @@ public final class Libc {
         }
     }
 
-    private static boolean isOrdinary(int thread) {
+    private static boolean hasDefaultPolicy(int thread) {
         try {
             return (int) SCHED_GETSCHEDULER.invokeExact(thread) == SCHED_OTHER;
         } catch (Throwable e) {
@@ -186,14 +186,11 @@ public final class Libc {
         }
     }
 
-    private static Outcome hurry(int thread) {
+    private static Outcome prioritize(int thread) {
         try {
             schedule(thread, SCHED_OTHER | RESET_ON_FORK, 0);
             NativeCalls.checked(
-                    errno ->
-                            (int)
-                                    SETPRIORITY.invokeExact(
-                                            errno, PRIO_PROCESS, thread, MOST_URGENT));
+                    errno -> (int) SETPRIORITY.invokeExact(errno, PRIO_PROCESS, thread, NICE_MIN));
             return new Outcome.Done();
         } catch (NativeCallException e) {
             return refused("raise thread priority", "LimitNICE=-20", e);

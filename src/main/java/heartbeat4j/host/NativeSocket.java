@@ -90,7 +90,7 @@ public final class NativeSocket implements AutoCloseable {
     }
 
     /** Sets the timeout of {@link #receive}. */
-    public void setReceiveLimit(Duration limit) throws NativeCallException {
+    public void setReceiveTimeout(Duration limit) throws NativeCallException {
         try (Arena arena = Arena.ofConfined()) {
             long micros = limit.toNanosPart() / 1000;
             set(SOL_SOCKET, SO_RCVTIMEO, arena.allocateFrom(JAVA_LONG, limit.toSeconds(), micros));

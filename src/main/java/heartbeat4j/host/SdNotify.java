@@ -27,7 +27,7 @@ public final class SdNotify {
     }
 
     /** Sends a notification; succeeds without sending if there is no socket. */
-    public Outcome tell(String state) {
+    public Outcome sendState(String state) {
         byte[] path = socketPath.getBytes(StandardCharsets.UTF_8);
         if (path.length == 0) {
             return new Outcome.Done();

@@ -33,7 +33,7 @@ public final class Signals {
     }
 
     /** TSTP, TTIN and TTOU stay ignored, so that job control cannot stop the daemon. */
-    private static final List<Integer> OF_TERMINALS = List.of(20, 21, 22);
+    private static final List<Integer> JOB_CONTROL = List.of(20, 21, 22);
 
     private static final int NUMBER_MAX = 64;
 
@@ -45,7 +45,7 @@ public final class Signals {
      * would inherit the disposition and could not be stopped by it. Call this before {@link
      * #handle}; a reset signal without a handler still has no effect on this process.
      */
-    public static Outcome heedIgnored() {
+    public static Outcome resetIgnored() {
         try {
             long ignored = ignored();
             // A handler, unlike SIG_IGN, does not survive exec. abs() serves as a no-op.
@@ -53,7 +53,7 @@ public final class Signals {
             MethodHandle signal =
                     NativeCalls.plain("signal", FunctionDescriptor.of(ADDRESS, JAVA_INT, ADDRESS));
             for (int number = 1; number <= NUMBER_MAX; number++) {
-                if ((ignored >>> (number - 1) & 1) != 0 && !OF_TERMINALS.contains(number)) {
+                if ((ignored >>> (number - 1) & 1) != 0 && !JOB_CONTROL.contains(number)) {
                     MemorySegment unused = (MemorySegment) signal.invokeExact(number, nothing);
                 }
             }

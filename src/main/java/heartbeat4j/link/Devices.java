@@ -17,7 +17,7 @@ public interface Devices {
      * Whether an address is a virtual IP. A peer that also has it would drop packets from it, so
      * links use it as a source only if the interface has no other address.
      */
-    boolean floats(InetAddress address);
+    boolean isVirtualIp(InetAddress address);
 
     /**
      * Restricts the socket to sending and receiving on that interface.

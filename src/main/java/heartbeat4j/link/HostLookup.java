@@ -26,7 +26,7 @@ final class HostLookup {
     private final String host;
     private final ProtocolFamily family;
     private volatile Answer answer = new Answer.Pending();
-    private boolean asking;
+    private boolean resolving;
 
     HostLookup(String host, ProtocolFamily family) {
         this.host = host;
@@ -42,9 +42,9 @@ final class HostLookup {
         Optional<InetAddress> literal = literal();
         if (literal.isPresent()) {
             answer = new Answer.Found(literal.get());
-        } else if (!asking) {
-            asking = true;
-            Thread.ofPlatform().daemon().name("lookup " + host).start(this::ask);
+        } else if (!resolving) {
+            resolving = true;
+            Thread.ofPlatform().daemon().name("lookup " + host).start(this::runLookup);
         }
     }
 
@@ -59,14 +59,14 @@ final class HostLookup {
         }
     }
 
-    private void ask() {
+    private void runLookup() {
         Answer result = resolve();
         synchronized (this) {
             // A failed lookup does not discard an address that was resolved earlier.
             if (!(result instanceof Answer.Unknown && answer instanceof Answer.Found)) {
                 answer = result;
             }
-            asking = false;
+            resolving = false;
         }
     }
 

@@ -38,12 +38,12 @@ public final class Link {
     private final Devices devices;
     private final LinkListener listener;
     private final LongSupplier clock;
-    private final Condition condition;
-    private final LinkTally tally = new LinkTally();
+    private final LinkStateTracker condition;
+    private final LinkCounters tally = new LinkCounters();
     private final BackOff backOff = new BackOff();
     private final BlockingQueue<byte[]> queue = new ArrayBlockingQueue<>(QUEUE_PACKETS_MAX);
     private final Semaphore wake = new Semaphore(0);
-    private final Thread keeper;
+    private final Thread monitor;
     private final Thread sender;
     private volatile LinkSockets sockets;
     private volatile boolean closed;
@@ -58,9 +58,11 @@ public final class Link {
         this.devices = devices;
         this.listener = listener;
         this.clock = clock;
-        this.condition = new Condition(() -> listener.opened(this), f -> listener.failed(this, f));
+        this.condition =
+                new LinkStateTracker(() -> listener.opened(this), f -> listener.failed(this, f));
         // A platform thread: the system calls that read interfaces would pin a carrier thread.
-        this.keeper = Thread.ofPlatform().daemon().name("watch " + this).unstarted(this::keep);
+        this.monitor =
+                Thread.ofPlatform().daemon().name("watch " + this).unstarted(this::runMonitor);
         this.sender = Thread.ofPlatform().daemon().name("send " + this).unstarted(this::sendQueued);
     }
 
@@ -87,8 +89,8 @@ public final class Link {
     /** Tries to open the link once and starts its threads; returns the failure, if any. */
     Optional<LinkFailure> start() {
         routing.refreshNames();
-        Optional<LinkFailure> failure = attend();
-        keeper.start();
+        Optional<LinkFailure> failure = checkLink();
+        monitor.start();
         sender.start();
         return failure;
     }
@@ -111,16 +113,16 @@ public final class Link {
 
     /** Ends the threads, once {@link #finish} was called. */
     void close() throws InterruptedException {
-        if (keeper.getState() == Thread.State.NEW) {
+        if (monitor.getState() == Thread.State.NEW) {
             return;
         }
         sender.join(CLOSE_MILLIS_MAX);
         sender.interrupt();
-        keeper.join();
+        monitor.join();
         closeSockets();
     }
 
-    private void keep() {
+    private void runMonitor() {
         try {
             while (!closed) {
                 long pause = sockets == null ? backOff.next().toMillis() : WATCH_MILLIS;
@@ -128,7 +130,7 @@ public final class Link {
                     wake.drainPermits();
                 }
                 if (!closed) {
-                    attend();
+                    checkLink();
                 }
             }
         } catch (InterruptedException _) {
@@ -136,22 +138,22 @@ public final class Link {
         }
     }
 
-    private Optional<LinkFailure> attend() {
+    private Optional<LinkFailure> checkLink() {
         Optional<LinkFailure> failure;
         try {
-            Routing.View view = routing.look();
+            Routing.View view = routing.inspect();
             LinkSockets current = sockets;
             if (current == null || !current.route().equals(view.route()) || !current.areOpen()) {
                 reopen(view);
             }
             backOff.reset();
-            failure = view.complaint();
+            failure = view.partialFailure();
         } catch (IOException | RuntimeException e) {
             // Catch everything: if the monitor thread died, the link would never recover.
             closeSockets();
-            failure = Optional.of(Failures.ofOpening(e, medium));
+            failure = Optional.of(LinkFailures.ofOpening(e, medium));
         }
-        condition.kept(failure);
+        condition.monitored(failure);
         return failure;
     }
 
@@ -179,7 +181,7 @@ public final class Link {
     }
 
     private void receive(LinkSockets from) {
-        listener.carries();
+        listener.onThreadStart();
         ByteBuffer buffer = ByteBuffer.allocateDirect(RECEIVE_BYTES);
         try {
             while (true) {
@@ -213,7 +215,7 @@ public final class Link {
     }
 
     private void sendQueued() {
-        listener.carries();
+        listener.onThreadStart();
         try {
             for (byte[] packet = queue.take(); packet != END; packet = queue.take()) {
                 LinkSockets through = sockets;
@@ -230,7 +232,7 @@ public final class Link {
 
     private void sendToAll(byte[] packet, LinkSockets through) {
         Optional<LinkFailure> failure = Optional.empty();
-        for (LinkDestinations.Way way : through.route().ways()) {
+        for (LinkDestinations.Destination way : through.route().destinations()) {
             try {
                 through.send(packet, way);
                 tally.sent.increment();
@@ -240,7 +242,7 @@ public final class Link {
             } catch (IOException | RuntimeException e) {
                 tally.sendErrors.increment();
                 String address = way.to().getAddress().getHostAddress();
-                failure = Optional.of(Failures.ofSending(e, medium, address));
+                failure = Optional.of(LinkFailures.ofSending(e, medium, address));
             }
         }
         if (failure.isPresent()) {

@@ -9,13 +9,13 @@ import java.util.Optional;
  * The current destinations of a link's packets; a change requires new sockets.
  *
  * @param interfaceIndex changes when the interface is deleted and recreated
- * @param ways empty if the only configured peer is this host
+ * @param destinations empty if the only configured peer is this host
  */
-record LinkDestinations(int interfaceIndex, List<Way> ways) {
+record LinkDestinations(int interfaceIndex, List<Destination> destinations) {
     /**
      * The source and destination for one target.
      *
      * @param from the source address; if empty, the kernel chooses
      */
-    record Way(Optional<InetAddress> from, InetSocketAddress to) {}
+    record Destination(Optional<InetAddress> from, InetSocketAddress to) {}
 }

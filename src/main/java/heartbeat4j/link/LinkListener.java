@@ -8,7 +8,7 @@ public interface LinkListener {
     /**
      * Called at the start of each sender and receiver thread, so that its priority can be raised.
      */
-    default void carries() {}
+    default void onThreadStart() {}
 
     void packet(Datagram packet);
 

@@ -46,7 +46,7 @@ final class LinkSockets implements Closeable {
         LinkSockets sockets = new LinkSockets(medium, device, devices, route);
         try {
             sockets.openForReceiving();
-            for (LinkDestinations.Way way : route.ways()) {
+            for (LinkDestinations.Destination way : route.destinations()) {
                 if (!sockets.out.containsKey(way.from())) {
                     sockets.openForSending(way.from());
                 }
@@ -120,7 +120,7 @@ final class LinkSockets implements Closeable {
         return in.isOpen() && out.values().stream().allMatch(DatagramChannel::isOpen);
     }
 
-    void send(byte[] packet, LinkDestinations.Way way) throws IOException {
+    void send(byte[] packet, LinkDestinations.Destination way) throws IOException {
         out.get(way.from()).send(ByteBuffer.wrap(packet), way.to());
     }
 

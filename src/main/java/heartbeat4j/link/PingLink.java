@@ -31,9 +31,9 @@ public final class PingLink {
     private final EchoSocket.Opener opener;
     private final PingListener listener;
     private final LongSupplier clock;
-    private final Condition condition;
-    private final Echo echo;
-    private final LinkTally tally = new LinkTally();
+    private final LinkStateTracker condition;
+    private final IcmpEcho echo;
+    private final LinkCounters tally = new LinkCounters();
     private final BlockingQueue<byte[]> queue = new ArrayBlockingQueue<>(QUEUE_PACKETS_MAX);
     private final Thread sender;
     private final Object sending = new Object();
@@ -58,8 +58,9 @@ public final class PingLink {
         this.opener = opener;
         this.listener = listener;
         this.clock = clock;
-        this.condition = new Condition(() -> listener.opened(this), f -> listener.failed(this, f));
-        this.echo = new Echo(target.family(), identifier);
+        this.condition =
+                new LinkStateTracker(() -> listener.opened(this), f -> listener.failed(this, f));
+        this.echo = new IcmpEcho(target.family(), identifier);
         this.hosts = target.hosts().stream().map(h -> new HostLookup(h, target.family())).toList();
         this.sender =
                 Thread.ofPlatform().daemon().name("send " + target).unstarted(this::sendQueued);
@@ -83,7 +84,7 @@ public final class PingLink {
     /** Tries to open the socket once and starts the threads; returns the failure, if any. */
     public Optional<LinkFailure> start() {
         lookUp();
-        Optional<LinkFailure> failure = attend();
+        Optional<LinkFailure> failure = ensureOpen();
         sender.start();
         return failure;
     }
@@ -117,7 +118,7 @@ public final class PingLink {
     }
 
     /** Opens the socket if there is none. */
-    private Optional<LinkFailure> attend() {
+    private Optional<LinkFailure> ensureOpen() {
         Optional<LinkFailure> failure = Optional.empty();
         synchronized (sending) {
             if (socket.isEmpty()) {
@@ -133,18 +134,18 @@ public final class PingLink {
                     receiver = Optional.of(thread);
                     thread.start();
                 } catch (IOException | RuntimeException e) {
-                    failure = Optional.of(Failures.ofPinging(e, target));
+                    failure = Optional.of(LinkFailures.ofPingSocket(e, target));
                 }
             }
         }
-        condition.kept(failure.isPresent() ? failure : unknownHost());
+        condition.monitored(failure.isPresent() ? failure : unknownHost());
         return failure;
     }
 
     private Optional<LinkFailure> unknownHost() {
         for (HostLookup host : hosts) {
             if (host.answer() instanceof HostLookup.Answer.Unknown(String reason)) {
-                return Optional.of(Failures.unknownHost(target.toString(), reason));
+                return Optional.of(LinkFailures.unknownHost(target.toString(), reason));
             }
         }
         return Optional.empty();
@@ -154,7 +155,7 @@ public final class PingLink {
         try {
             for (byte[] packet = queue.take(); packet != END; packet = queue.take()) {
                 refreshNames();
-                attend();
+                ensureOpen();
                 sendToAll(echo.request(packet));
             }
         } catch (InterruptedException _) {
@@ -178,7 +179,7 @@ public final class PingLink {
                     send(address, message);
                 } catch (IOException | RuntimeException e) {
                     tally.sendErrors.increment();
-                    failure = Optional.of(Failures.ofPing(e, address.getHostAddress()));
+                    failure = Optional.of(LinkFailures.ofPing(e, address.getHostAddress()));
                 }
             } else {
                 tally.dropped.increment();

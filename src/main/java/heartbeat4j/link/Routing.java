@@ -22,13 +22,13 @@ final class Routing {
     /**
      * The result of one inspection.
      *
-     * @param complaint why the link works only in part
+     * @param partialFailure why the link works only in part
      * @param pending true while names are being resolved
      */
     record View(
             Device device,
             LinkDestinations route,
-            Optional<LinkFailure> complaint,
+            Optional<LinkFailure> partialFailure,
             boolean pending) {}
 
     private record Peer(Medium.Ucast medium, HostLookup lookup) {}
@@ -51,19 +51,21 @@ final class Routing {
         }
     }
 
-    /** Resolves all peer names again; {@link #look} returns the results once they are available. */
+    /**
+     * Resolves all peer names again; {@link #inspect} returns the results once they are available.
+     */
     void refreshNames() {
         peers.forEach(peer -> peer.lookup().refresh());
     }
 
-    View look() throws IOException {
+    View inspect() throws IOException {
         Device device = device();
         View view =
                 switch (medium) {
                     case Medium.Bcast bcast -> complete(device, broadcast(device, bcast.port()));
                     case Medium.Mcast mcast -> {
                         var group = new InetSocketAddress(mcast.group(), mcast.port());
-                        yield complete(device, way(device, group, Set.of()));
+                        yield complete(device, destination(device, group, Set.of()));
                     }
                     case Medium.Ucast _ -> viewOfPeers(device);
                 };
@@ -72,7 +74,7 @@ final class Routing {
                 : new View(
                         device,
                         view.route(),
-                        Optional.of(Failures.interfaceDown(medium.interfaceName())),
+                        Optional.of(LinkFailures.interfaceDown(medium.interfaceName())),
                         view.pending());
     }
 
@@ -82,30 +84,30 @@ final class Routing {
                         .orElseThrow(
                                 () ->
                                         new LinkException(
-                                                Failures.noInterface(medium.interfaceName())));
+                                                LinkFailures.noInterface(medium.interfaceName())));
         int bytes = medium.family() == StandardProtocolFamily.INET6 ? 16 : 4;
         List<Device.Address> ofFamily =
                 device.addresses().stream()
                         .filter(a -> a.address().getAddress().length == bytes)
                         .toList();
         if (ofFamily.isEmpty()) {
-            throw new LinkException(Failures.noAddress(medium));
+            throw new LinkException(LinkFailures.noAddress(medium));
         }
         return new Device(device.index(), device.name(), device.carrier(), ofFamily);
     }
 
-    private LinkDestinations.Way way(
+    private LinkDestinations.Destination destination(
             Device device, InetSocketAddress target, Set<InetAddress> named) {
-        return new LinkDestinations.Way(sources.toward(target, device, named), target);
+        return new LinkDestinations.Destination(sources.toward(target, device, named), target);
     }
 
-    private LinkDestinations.Way broadcast(Device device, int port) throws IOException {
+    private LinkDestinations.Destination broadcast(Device device, int port) throws IOException {
         return sources.own(device).stream()
                 .filter(own -> own.broadcast().isPresent())
                 .findFirst()
                 .map(
                         own ->
-                                new LinkDestinations.Way(
+                                new LinkDestinations.Destination(
                                         Optional.of(own.address()),
                                         new InetSocketAddress(own.broadcast().get(), port)))
                 .orElseThrow(() -> noBroadcast(device));
@@ -121,15 +123,15 @@ final class Routing {
                         + "), or use ucast or mcast in ha.cf");
     }
 
-    private static View complete(Device device, LinkDestinations.Way way) {
-        LinkDestinations route = new LinkDestinations(device.index(), List.of(way));
+    private static View complete(Device device, LinkDestinations.Destination destination) {
+        LinkDestinations route = new LinkDestinations(device.index(), List.of(destination));
         return new View(device, route, Optional.empty(), false);
     }
 
     private View viewOfPeers(Device device) throws SocketException {
         Set<InetAddress> own = new LinkedHashSet<>();
         List<InetSocketAddress> targets = new ArrayList<>();
-        Optional<LinkFailure> complaint = Optional.empty();
+        Optional<LinkFailure> partialFailure = Optional.empty();
         boolean pending = false;
         for (Peer peer : peers) {
             switch (peer.lookup().answer()) {
@@ -142,13 +144,15 @@ final class Routing {
                 }
                 case HostLookup.Answer.Pending() -> pending = true;
                 case HostLookup.Answer.Unknown(String reason) -> {
-                    complaint = Optional.of(unknownHost(peer.medium(), reason));
+                    partialFailure = Optional.of(unknownHost(peer.medium(), reason));
                     peer.lookup().refresh();
                 }
             }
         }
-        List<LinkDestinations.Way> ways = targets.stream().map(to -> way(device, to, own)).toList();
-        return new View(device, new LinkDestinations(device.index(), ways), complaint, pending);
+        List<LinkDestinations.Destination> ways =
+                targets.stream().map(to -> destination(device, to, own)).toList();
+        return new View(
+                device, new LinkDestinations(device.index(), ways), partialFailure, pending);
     }
 
     // All nodes share one ha.cf that names every node, so this node's address is among the peers.
@@ -161,6 +165,6 @@ final class Routing {
     }
 
     private static LinkFailure unknownHost(Medium.Ucast medium, String reason) {
-        return Failures.unknownHost(medium.toString(), reason);
+        return LinkFailures.unknownHost(medium.toString(), reason);
     }
 }

@@ -29,7 +29,7 @@ final class SourceAddressSelector {
     /** The addresses that are not virtual IPs; all addresses if the interface has no others. */
     List<Address> own(Device device) {
         List<Address> own =
-                device.addresses().stream().filter(a -> !devices.floats(a.address())).toList();
+                device.addresses().stream().filter(a -> !devices.isVirtualIp(a.address())).toList();
         return own.isEmpty() ? device.addresses() : own;
     }
 
@@ -45,12 +45,12 @@ final class SourceAddressSelector {
                 own(device).stream()
                         .sorted(Comparator.comparing(a -> !near(a, target.getAddress())))
                         .map(Address::address)
-                        .filter(a -> !devices.floats(a))
+                        .filter(a -> !devices.isVirtualIp(a))
                         .toList();
         return own.stream()
                 .filter(named::contains)
                 .findFirst()
-                .or(() -> usual(target, device).filter(a -> !devices.floats(a)))
+                .or(() -> kernelChoice(target, device).filter(a -> !devices.isVirtualIp(a)))
                 .or(() -> own.stream().findFirst());
     }
 
@@ -60,7 +60,7 @@ final class SourceAddressSelector {
     }
 
     /** The source address that the kernel's routing table selects; no packet is sent. */
-    private Optional<InetAddress> usual(InetSocketAddress target, Device device) {
+    private Optional<InetAddress> kernelChoice(InetSocketAddress target, Device device) {
         try (DatagramChannel probe = DatagramChannel.open(family)) {
             devices.bind(probe, device);
             probe.setOption(StandardSocketOptions.SO_BROADCAST, true);

@@ -22,7 +22,7 @@ final class Tap {
     private final LongSupplier clock;
     private final BackOff backOff = new BackOff();
     private final Thread thread;
-    private Optional<String> told = Optional.empty();
+    private Optional<String> reported = Optional.empty();
     private boolean tried;
     private volatile boolean closed;
 
@@ -66,10 +66,10 @@ final class Tap {
             try (TapSocket socket = open();
                     DatagramChannel _ = join()) {
                 backOff.reset();
-                say(Optional.empty());
+                report(Optional.empty());
                 listen(socket, device().index());
             } catch (IOException e) {
-                say(Optional.of(reason(e)));
+                report(Optional.of(reason(e)));
                 pause();
             }
         }
@@ -90,7 +90,8 @@ final class Tap {
 
     private Device device() throws IOException {
         return devices.find(medium.interfaceName())
-                .orElseThrow(() -> new LinkException(Failures.noInterface(medium.interfaceName())));
+                .orElseThrow(
+                        () -> new LinkException(LinkFailures.noInterface(medium.interfaceName())));
     }
 
     /**
@@ -137,12 +138,12 @@ final class Tap {
                 : String.valueOf(problem.getMessage());
     }
 
-    private void say(Optional<String> failure) {
-        if (tried && failure.equals(told)) {
+    private void report(Optional<String> failure) {
+        if (tried && failure.equals(reported)) {
             return;
         }
         tried = true;
-        told = failure;
+        reported = failure;
         failure.ifPresentOrElse(
                 reason -> listener.failed(toString(), reason), () -> listener.opened(toString()));
     }

@@ -37,25 +37,25 @@ final class AsyncSink {
 
     private final Sink sink;
     private final InstantSource clock;
-    private final BiConsumer<AsyncSink, LogLine> trouble;
+    private final BiConsumer<AsyncSink, LogLine> onFailure;
     private final BlockingQueue<Entry> queue = new ArrayBlockingQueue<>(LINES_MAX);
     private final AtomicLong charsWaiting = new AtomicLong();
     private final AtomicLong dropped = new AtomicLong();
     private final AtomicBoolean dropping = new AtomicBoolean();
-    private final RepeatSuppressor folding = new RepeatSuppressor();
+    private final RepeatSuppressor suppressor = new RepeatSuppressor();
     private final Thread writer;
-    private long droppedTold;
+    private long droppedReported;
     private volatile long lost;
 
     /**
      * Starts the writer thread.
      *
-     * @param trouble receives reports about this destination, to be logged to the others
+     * @param onFailure receives reports about this destination, to be logged to the others
      */
-    AsyncSink(Sink sink, InstantSource clock, BiConsumer<AsyncSink, LogLine> trouble) {
+    AsyncSink(Sink sink, InstantSource clock, BiConsumer<AsyncSink, LogLine> onFailure) {
         this.sink = sink;
         this.clock = clock;
-        this.trouble = trouble;
+        this.onFailure = onFailure;
         writer = Thread.ofPlatform().daemon().name("log").unstarted(this::writeQueued);
         writer.start();
     }
@@ -70,7 +70,7 @@ final class AsyncSink {
         dropped.incrementAndGet();
         if (dropping.compareAndSet(false, true)) {
             String text = sink.name() + " is blocked; dropping and counting its lines";
-            trouble.accept(this, LogLine.of(clock.instant(), Level.WARN, text));
+            onFailure.accept(this, LogLine.of(clock.instant(), Level.WARN, text));
         }
     }
 
@@ -109,21 +109,21 @@ final class AsyncSink {
         try {
             while (!ended) {
                 List<Entry> batch = nextBatch();
-                List<LogLine> lines = new ArrayList<>(folding.expired(clock.instant()));
+                List<LogLine> lines = new ArrayList<>(suppressor.expired(clock.instant()));
                 addDropped(lines);
                 List<CountDownLatch> flushed = new ArrayList<>();
                 for (Entry entry : batch) {
                     switch (entry) {
                         case Entry.Line(LogLine line) -> {
                             charsWaiting.addAndGet(-line.text().length());
-                            lines.addAll(folding.take(line));
+                            lines.addAll(suppressor.take(line));
                         }
                         case Entry.Flush(CountDownLatch done) -> flushed.add(done);
                         case Entry.End() -> ended = true;
                     }
                 }
                 if (ended) {
-                    lines.addAll(folding.finish(clock.instant()));
+                    lines.addAll(suppressor.finish(clock.instant()));
                 }
                 write(lines);
                 flushed.forEach(CountDownLatch::countDown);
@@ -148,17 +148,17 @@ final class AsyncSink {
 
     private void addDropped(List<LogLine> lines) {
         long now = dropped.get();
-        if (now > droppedTold) {
-            String text = (now - droppedTold) + " log lines were dropped: writing was too slow";
+        if (now > droppedReported) {
+            String text = (now - droppedReported) + " log lines were dropped: writing was too slow";
             lines.add(LogLine.of(clock.instant(), Level.WARN, text));
-            droppedTold = now;
+            droppedReported = now;
             dropping.set(false);
         }
     }
 
     private void write(List<LogLine> lines) {
         if (!lines.isEmpty()) {
-            sink.write(lines).ifPresent(line -> trouble.accept(this, line));
+            sink.write(lines).ifPresent(line -> onFailure.accept(this, line));
             lost = sink.lost();
         }
     }

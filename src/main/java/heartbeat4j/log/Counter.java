@@ -7,13 +7,13 @@ public enum Counter {
     PACKETS_UNUSABLE("signed, but unusable"),
     PACKETS_FLOODED("flooded");
 
-    private final String words;
+    private final String label;
 
-    Counter(String words) {
-        this.words = words;
+    Counter(String label) {
+        this.label = label;
     }
 
-    public String words() {
-        return words;
+    public String label() {
+        return label;
     }
 }

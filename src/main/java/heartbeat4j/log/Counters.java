@@ -27,7 +27,7 @@ public final class Counters {
         counts.forEach(
                 (counter, count) -> {
                     if (count.sum() > 0) {
-                        counted.put(counter.words(), count.sum());
+                        counted.put(counter.label(), count.sum());
                     }
                 });
         return counted;

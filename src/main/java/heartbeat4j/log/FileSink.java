@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  */
 final class FileSink implements Sink {
     /** The minimum interval between rotation checks, and between retries after a failure. */
-    private static final long LOOK_MILLIS = 1_000;
+    private static final long CHECK_MILLIS = 1_000;
 
     private final Path path;
     private final LogIdentity identity;
@@ -34,7 +34,7 @@ final class FileSink implements Sink {
     private final InstantSource clock;
     private FileChannel file;
     private Object fileKey;
-    private Instant nextLook = Instant.MIN;
+    private Instant nextCheck = Instant.MIN;
     private long lost;
     private long lostSinceFailure;
     private boolean failing;
@@ -59,20 +59,20 @@ final class FileSink implements Sink {
             return Optional.empty();
         }
         Instant now = clock.instant();
-        boolean look = isLookDue(now);
-        if (file == null && !look) {
+        boolean check = isCheckDue(now);
+        if (file == null && !check) {
             return lose(mine.size());
         }
         try {
-            if (look) {
+            if (check) {
                 follow();
-                nextLook = now.plusMillis(LOOK_MILLIS);
+                nextCheck = now.plusMillis(CHECK_MILLIS);
             }
             append(mine, now);
             failing = false;
             return Optional.empty();
         } catch (IOException e) {
-            nextLook = now.plusMillis(LOOK_MILLIS);
+            nextCheck = now.plusMillis(CHECK_MILLIS);
             close();
             lose(mine.size());
             return failing ? Optional.empty() : Optional.of(firstFailure(e, now));
@@ -80,8 +80,8 @@ final class FileSink implements Sink {
     }
 
     // Also due if the wall clock was set back.
-    private boolean isLookDue(Instant now) {
-        return !now.isBefore(nextLook) || now.plusMillis(LOOK_MILLIS).isBefore(nextLook);
+    private boolean isCheckDue(Instant now) {
+        return !now.isBefore(nextCheck) || now.plusMillis(CHECK_MILLIS).isBefore(nextCheck);
     }
 
     private void follow() throws IOException {

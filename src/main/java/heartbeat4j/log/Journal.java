@@ -26,7 +26,7 @@ public final class Journal implements AutoCloseable {
     private final InstantSource clock;
 
     /** Assigned before the first line is written. */
-    private final List<AsyncSink> outlets;
+    private final List<AsyncSink> destinations;
 
     private volatile int debugLevel;
 
@@ -37,9 +37,9 @@ public final class Journal implements AutoCloseable {
     Journal(JournalSettings settings, InstantSource clock, PrintStream stderr) {
         this.clock = clock;
         this.debugLevel = bounded(settings.debugLevel());
-        this.outlets =
+        this.destinations =
                 sinks(settings, clock, stderr).stream()
-                        .map(sink -> new AsyncSink(sink, clock, this::tellOthers))
+                        .map(sink -> new AsyncSink(sink, clock, this::reportToOthers))
                         .toList();
     }
 
@@ -85,7 +85,7 @@ public final class Journal implements AutoCloseable {
     }
 
     private void enqueue(LogLine line) {
-        outlets.forEach(outlet -> outlet.offer(line));
+        destinations.forEach(destination -> destination.offer(line));
     }
 
     /** From 0 (no debug lines) to 255. */
@@ -105,15 +105,15 @@ public final class Journal implements AutoCloseable {
 
     /** The lines lost to a full queue or disk, summed over all destinations. */
     public long lostLines() {
-        return outlets.stream().mapToLong(AsyncSink::lost).sum();
+        return destinations.stream().mapToLong(AsyncSink::lost).sum();
     }
 
     /** Waits until everything written so far is out, but no longer than the limit. */
     public boolean flush(Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
-        CountDownLatch done = new CountDownLatch(outlets.size());
-        for (AsyncSink outlet : outlets) {
-            if (!outlet.flush(done, until(end))) {
+        CountDownLatch done = new CountDownLatch(destinations.size());
+        for (AsyncSink destination : destinations) {
+            if (!destination.flush(done, until(end))) {
                 return false;
             }
         }
@@ -128,10 +128,10 @@ public final class Journal implements AutoCloseable {
     @Override
     public void close() {
         long end = System.nanoTime() + CLOSE_MAX.toNanos();
-        outlets.forEach(AsyncSink::end);
+        destinations.forEach(AsyncSink::end);
         try {
-            for (AsyncSink outlet : outlets) {
-                outlet.awaitEnd(until(end));
+            for (AsyncSink destination : destinations) {
+                destination.awaitEnd(until(end));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -139,8 +139,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Reports a failing destination to the others; a file's failure is not sent to other files. */
-    private void tellOthers(AsyncSink troubled, LogLine trouble) {
-        outlets.stream()
+    private void reportToOthers(AsyncSink troubled, LogLine trouble) {
+        destinations.stream()
                 .filter(other -> other != troubled && !(troubled.isFile() && other.isFile()))
                 .forEach(other -> other.offer(trouble));
     }

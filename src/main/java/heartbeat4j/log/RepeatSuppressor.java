@@ -26,7 +26,7 @@ final class RepeatSuppressor {
     private static final class Run {
         private final Instant begin;
         private int count;
-        private int folded;
+        private int suppressed;
 
         private Run(Instant begin) {
             this.begin = begin;
@@ -50,7 +50,7 @@ final class RepeatSuppressor {
         if (run.count <= REPEATS_MAX) {
             out.add(line);
         } else {
-            run.folded++;
+            run.suppressed++;
         }
         return out;
     }
@@ -67,7 +67,7 @@ final class RepeatSuppressor {
                 break;
             }
             entries.remove();
-            tell(entry, now, out);
+            summarise(entry, now, out);
         }
         return out;
     }
@@ -75,22 +75,22 @@ final class RepeatSuppressor {
     /** All counts, before the journal closes. */
     List<LogLine> finish(Instant now) {
         List<LogLine> out = new ArrayList<>();
-        runs.entrySet().forEach(entry -> tell(entry, now, out));
+        runs.entrySet().forEach(entry -> summarise(entry, now, out));
         runs.clear();
         return out;
     }
 
     private void forgetOldest(Instant now, List<LogLine> out) {
         Iterator<Map.Entry<Key, Run>> entries = runs.entrySet().iterator();
-        tell(entries.next(), now, out);
+        summarise(entries.next(), now, out);
         entries.remove();
     }
 
-    private static void tell(Map.Entry<Key, Run> entry, Instant now, List<LogLine> out) {
-        int folded = entry.getValue().folded;
-        if (folded > 0) {
+    private static void summarise(Map.Entry<Key, Run> entry, Instant now, List<LogLine> out) {
+        int suppressed = entry.getValue().suppressed;
+        if (suppressed > 0) {
             Key key = entry.getKey();
-            String text = "repeated " + folded + " more times, not logged: " + key.kind();
+            String text = "repeated " + suppressed + " more times, not logged: " + key.kind();
             out.add(LogLine.of(now, key.level(), text));
         }
     }

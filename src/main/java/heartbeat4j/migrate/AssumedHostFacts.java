@@ -61,7 +61,7 @@ record AssumedHostFacts(String nodeName) implements HostFacts {
 
     @Override
     public Optional<String> resourceScriptPath(String name) {
-        return Optional.of(folder() + "/resource.d/" + name);
+        return Optional.of(directory() + "/resource.d/" + name);
     }
 
     @Override

@@ -58,7 +58,7 @@ final class BalancerValidation {
         List<Problem> findings =
                 switch (read) {
                     case DirectorFile.Read.Accepted accepted -> accepted.file().limits();
-                    case DirectorFile.Read.Refused refused -> refused.findings();
+                    case DirectorFile.Read.Refused refused -> refused.problems();
                 };
         return findings.stream().filter(it -> it.severity() == Severity.ERROR).toList();
     }

@@ -22,20 +22,20 @@ final class BalancerWriter {
 
     private final KeepalivedConfig host;
     private final CheckScript script;
-    private final Problems mistakes;
-    private final Remarks notes;
-    private final List<Made> made = new ArrayList<>();
+    private final Problems problems;
+    private final Remarks remarks;
+    private final List<GeneratedService> made = new ArrayList<>();
 
     private BalancerWriter(
-            KeepalivedConfig host, CheckScript script, Problems mistakes, Remarks notes) {
+            KeepalivedConfig host, CheckScript script, Problems problems, Remarks remarks) {
         this.host = host;
         this.script = script;
-        this.mistakes = mistakes;
-        this.notes = notes;
+        this.problems = problems;
+        this.remarks = remarks;
     }
 
     /** A generated virtual service and the server pool that it came from. */
-    record Made(Service service, ServerPool pool) {
+    record GeneratedService(Service service, ServerPool pool) {
         /** Identifies the service by address and protocol. */
         String key() {
             return service.title().getLast().value() + " " + pool.protocol.orElse("");
@@ -47,20 +47,20 @@ final class BalancerWriter {
      *
      * @param script collects the MISC_CHECK commands
      */
-    static List<Made> of(
-            KeepalivedConfig host, CheckScript script, Problems mistakes, Remarks notes) {
-        BalancerWriter writer = new BalancerWriter(host, script, mistakes, notes);
+    static List<GeneratedService> of(
+            KeepalivedConfig host, CheckScript script, Problems problems, Remarks remarks) {
+        BalancerWriter writer = new BalancerWriter(host, script, problems, remarks);
         host.virtualServers.forEach(writer::add);
         return writer.made;
     }
 
     private void add(Statement block) {
-        ServerPool pool = new ServerPoolReader(block, mistakes, notes).read();
-        List<VirtualServer> addresses = VirtualServer.of(block, host, mistakes, notes);
+        ServerPool pool = new ServerPoolReader(block, problems, remarks).read();
+        List<VirtualServer> addresses = VirtualServer.of(block, host, problems, remarks);
         if (pool.protocol.isEmpty() || addresses.isEmpty()) {
             return;
         }
-        SharedChecks checks = new SharedChecks(pool, notes);
+        SharedChecks checks = new SharedChecks(pool, remarks);
         for (VirtualServer address : addresses) {
             // A firewall mark service has the address family of its real servers.
             boolean v6 =
@@ -68,7 +68,7 @@ final class BalancerWriter {
                             ? pool.servers.stream().anyMatch(server -> !server.host.v4())
                             : address.title().startsWith("[");
             if (pool.servers.stream().anyMatch(server -> server.host.v4() == v6)) {
-                notes.leftOut(
+                remarks.leftOut(
                         address.place(),
                         "%s: ldirectord requires real servers of the same address family (IPv4 or"
                                 + " IPv6)",
@@ -81,15 +81,18 @@ final class BalancerWriter {
                             List.of(Entry.of("virtual" + six, address.title())),
                             entries(pool, checks, six, address.mark()));
             if (made.stream()
-                    .anyMatch(other -> other.key().equals(new Made(service, pool).key()))) {
-                notes.leftOut(
+                    .anyMatch(
+                            other ->
+                                    other.key()
+                                            .equals(new GeneratedService(service, pool).key()))) {
+                remarks.leftOut(
                         address.place(),
                         "%s: duplicate virtual_server; the first definition is used",
                         address.title());
-                block.named();
+                block.markReported();
                 continue;
             }
-            made.add(new Made(service, pool));
+            made.add(new GeneratedService(service, pool));
             script.add(address.forScript(), pool);
         }
     }

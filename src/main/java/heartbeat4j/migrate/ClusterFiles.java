@@ -27,8 +27,8 @@ final class ClusterFiles {
 
     private final List<KeepalivedConfig> hosts;
     private final List<String> nodes;
-    private final List<ImportedGroup> units;
-    private final Remarks notes;
+    private final List<ImportedGroup> groups;
+    private final Remarks remarks;
     private final TimingDirectives timings;
     private final LinkDirectiveWriter links;
 
@@ -41,14 +41,14 @@ final class ClusterFiles {
     ClusterFiles(
             List<KeepalivedConfig> hosts,
             List<String> nodes,
-            List<ImportedGroup> units,
-            Remarks notes) {
+            List<ImportedGroup> groups,
+            Remarks remarks) {
         this.hosts = hosts;
         this.nodes = nodes;
-        this.units = units;
-        this.notes = notes;
-        this.timings = TimingDirectives.of(hosts, notes);
-        this.links = LinkDirectiveWriter.of(hosts, notes);
+        this.groups = groups;
+        this.remarks = remarks;
+        this.timings = TimingDirectives.of(hosts, remarks);
+        this.links = LinkDirectiveWriter.of(hosts, remarks);
     }
 
     private String origin() {
@@ -109,20 +109,20 @@ final class ClusterFiles {
     }
 
     private List<String> failback() {
-        instances().forEach(instance -> IneffectiveSettings.nopreempt(notes, instance));
+        instances().forEach(instance -> IneffectiveSettings.nopreempt(remarks, instance));
         List<VrrpInstance> stay =
                 instances().stream().filter(i -> i.nopreempt.isPresent()).toList();
         if (!stay.isEmpty()) {
-            units.stream()
-                    .filter(unit -> hosts.stream().noneMatch(host -> stays(unit, host)))
+            groups.stream()
+                    .filter(group -> hosts.stream().noneMatch(host -> hasNopreempt(group, host)))
                     .forEach(
-                            unit ->
-                                    notes.different(
-                                            unit.first().place,
+                            group ->
+                                    remarks.different(
+                                            group.first().place,
                                             "%s has no nopreempt, but other instances do;"
                                                     + " auto_failback is global, so it no longer"
                                                     + " fails back",
-                                            unit.title()));
+                                            group.title()));
             instances()
                     .forEach(i -> delay(i, "has no effect, because nopreempt disables failback"));
             return List.of("# No automatic failback, as with nopreempt.", "auto_failback off");
@@ -149,11 +149,12 @@ final class ClusterFiles {
     }
 
     private void delay(VrrpInstance instance, String reason) {
-        instance.delayPlace.ifPresent(place -> notes.different(place, "preempt_delay: %s", reason));
+        instance.delayPlace.ifPresent(
+                place -> remarks.different(place, "preempt_delay: %s", reason));
     }
 
-    private static boolean stays(ImportedGroup unit, KeepalivedConfig host) {
-        return unit.members().stream()
+    private static boolean hasNopreempt(ImportedGroup group, KeepalivedConfig host) {
+        return group.members().stream()
                 .map(member -> ImportedGroups.counterpart(member, host))
                 .flatMap(Optional::stream)
                 .anyMatch(instance -> instance.nopreempt.isPresent());
@@ -161,12 +162,16 @@ final class ClusterFiles {
 
     private List<String> health() {
         return merged(
-                hosts.stream().map(host -> HealthDirectiveWriter.of(host, units, notes)).toList());
+                hosts.stream()
+                        .map(host -> HealthDirectiveWriter.of(host, groups, remarks))
+                        .toList());
     }
 
     private List<String> notifies() {
         return merged(
-                hosts.stream().map(host -> NotifyDirectiveWriter.of(host, units, notes)).toList());
+                hosts.stream()
+                        .map(host -> NotifyDirectiveWriter.of(host, groups, remarks))
+                        .toList());
     }
 
     /**
@@ -197,7 +202,7 @@ final class ClusterFiles {
      *
      * @return whether any line was omitted, in which case ha.cf must be generated again
      */
-    boolean leaveOut(List<Problem> errors, String haCf) {
+    boolean omitInvalid(List<Problem> errors, String haCf) {
         List<String> lines = haCf.lines().toList();
         boolean changed = false;
         for (Problem error : errors) {
@@ -205,7 +210,7 @@ final class ClusterFiles {
                 String line = lines.get(error.line() - 1);
                 if (places.containsKey(line) && refused.add(line)) {
                     changed = true;
-                    notes.leftOut(
+                    remarks.leftOut(
                             places.get(line),
                             "\"%s\" would be invalid in ha.cf: %s",
                             ConfigText.visible(line),
@@ -217,7 +222,7 @@ final class ClusterFiles {
     }
 
     private void only(OutputLine line, String node) {
-        notes.leftOut(
+        remarks.leftOut(
                 line.place(),
                 "only %s has this setting; if it is needed, add it to ha.cf on that node: %s",
                 node,
@@ -225,7 +230,7 @@ final class ClusterFiles {
     }
 
     private void without(OutputLine line, String node) {
-        notes.different(
+        remarks.different(
                 line.place(),
                 "%s did not have this setting; if it is not wanted, remove it from ha.cf on that"
                         + " node: %s",
@@ -240,12 +245,12 @@ final class ClusterFiles {
                         + ConfigText.visible(origin())
                         + " (keepalived).");
         text.add("# This file must be identical on all nodes. Add services after the virtual IPs.");
-        for (ImportedGroup unit : units) {
-            List<String> order = unit.rank().nodes();
+        for (ImportedGroup group : groups) {
+            List<String> order = group.rank().nodes();
             String owner = nodes.size() > 2 ? String.join(",", order) : order.getFirst();
             text.add("");
-            text.add("# " + ConfigText.visible(unit.title()));
-            text.add(continued(owner, unit.resources()));
+            text.add("# " + ConfigText.visible(group.title()));
+            text.add(continued(owner, group.resources()));
         }
         return String.join("\n", text) + "\n";
     }
@@ -266,6 +271,6 @@ final class ClusterFiles {
     }
 
     List<String> toDo() {
-        return OperatorTasks.of(hosts, nodes, units, links, timings);
+        return OperatorTasks.of(hosts, nodes, groups, links, timings);
     }
 }

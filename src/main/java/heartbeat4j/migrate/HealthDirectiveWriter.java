@@ -23,72 +23,73 @@ import java.util.stream.Stream;
 final class HealthDirectiveWriter {
     private final KeepalivedConfig host;
     private final List<ImportedGroup> units;
-    private final Remarks notes;
+    private final Remarks remarks;
 
     /** Each distinct health check, with the groups that depend on it. */
     private final Map<Line, List<ImportedGroup>> lines = new LinkedHashMap<>();
 
     private Optional<OutputLine> untracked = Optional.empty();
 
-    private HealthDirectiveWriter(KeepalivedConfig host, List<ImportedGroup> units, Remarks notes) {
+    private HealthDirectiveWriter(
+            KeepalivedConfig host, List<ImportedGroup> units, Remarks remarks) {
         this.host = host;
         this.units = units;
-        this.notes = notes;
+        this.remarks = remarks;
     }
 
     /** One health check directive, without its groups option. */
-    private record Line(TrackedItem watched, int weight) {
+    private record Line(TrackedItem tracked, int weight) {
         /** Check names must be unique; a process, file or interface is named after its target. */
         private String name() {
-            return watched.kind() == TrackedItem.Kind.SCRIPT
-                    ? ShellText.word(watched.name())
-                    : watched.target();
+            return tracked.kind() == TrackedItem.Kind.SCRIPT
+                    ? ShellText.word(tracked.name())
+                    : tracked.target();
         }
 
         private String text(String name, String groups) {
             String points = weight == 0 ? "" : " weight=-" + weight;
-            String settings = watched.settings() + points + groups;
-            return watched.kind() == TrackedItem.Kind.SCRIPT
-                    ? "track_script " + name + settings + " " + watched.target()
-                    : watched.kind().word() + " " + name + settings;
+            String settings = tracked.settings() + points + groups;
+            return tracked.kind() == TrackedItem.Kind.SCRIPT
+                    ? "track_script " + name + settings + " " + tracked.target()
+                    : tracked.kind().keyword() + " " + name + settings;
         }
     }
 
-    static List<OutputLine> of(KeepalivedConfig host, List<ImportedGroup> units, Remarks notes) {
-        HealthDirectiveWriter health = new HealthDirectiveWriter(host, units, notes);
+    static List<OutputLine> of(KeepalivedConfig host, List<ImportedGroup> units, Remarks remarks) {
+        HealthDirectiveWriter health = new HealthDirectiveWriter(host, units, remarks);
         units.forEach(health::add);
         Stream.of(host.scripts, host.processes, host.files)
                 .flatMap(all -> all.values().stream())
-                .forEach(health::nameUnused);
+                .forEach(health::reportUnused);
         List<OutputLine> texts = health.texts();
         health.untracked.ifPresent(texts::add);
         return texts;
     }
 
-    private void nameUnused(TrackedItem watched) {
+    private void reportUnused(TrackedItem tracked) {
         List<TrackReference> tracks =
                 Stream.concat(host.instances.stream(), host.syncGroups.stream())
                         .flatMap(instance -> instance.tracks.stream())
-                        .filter(t -> t.kind() == watched.kind() && t.name().equals(watched.name()))
+                        .filter(t -> t.kind() == tracked.kind() && t.name().equals(tracked.name()))
                         .toList();
         if (tracks.isEmpty()) {
-            leftOut(watched);
-            notes.leftOut(watched.place(), "%s: no vrrp_instance tracks it", watched.name());
+            leftOut(tracked);
+            remarks.leftOut(tracked.place(), "%s: no vrrp_instance tracks it", tracked.name());
         } else if (tracks.stream().allMatch(track -> track.weight().isPresent())) {
-            watched.weightPlace()
+            tracked.weightPlace()
                     .ifPresent(
                             place ->
-                                    notes.leftOut(
+                                    remarks.leftOut(
                                             place,
                                             "weight %d: every reference to %s overrides this"
                                                     + " weight",
-                                            watched.weight(),
-                                            watched.name()));
+                                            tracked.weight(),
+                                            tracked.name()));
         }
     }
 
-    private static void leftOut(TrackedItem watched) {
-        watched.block().ifPresent(Statement::named);
+    private static void leftOut(TrackedItem tracked) {
+        tracked.block().ifPresent(Statement::markReported);
     }
 
     private void add(ImportedGroup unit) {
@@ -112,7 +113,7 @@ final class HealthDirectiveWriter {
 
     private void addTracks(ImportedGroup unit, VrrpInstance instance) {
         for (TrackReference track : instance.tracks) {
-            find(track).ifPresent(watched -> weigh(unit, instance, track, watched));
+            find(track).ifPresent(tracked -> weigh(unit, instance, track, tracked));
         }
     }
 
@@ -138,18 +139,18 @@ final class HealthDirectiveWriter {
                     case INTERFACE -> Map.of(track.name(), link(track.place(), track.name()));
                 };
         Optional<TrackedItem> found = Optional.ofNullable(known.get(track.name()));
-        String title = track.kind().word() + " " + track.name();
+        String title = track.kind().keyword() + " " + track.name();
         if (host.unusable.containsKey(title)) {
-            notes.leftOut(
+            remarks.leftOut(
                     track.place(),
                     "%s: not tracked, because its definition on line %d was not imported",
                     title,
                     host.unusable.get(title).line());
         } else if (found.isEmpty()) {
-            notes.leftOut(
+            remarks.leftOut(
                     track.place(),
                     "%s %s: no block of that name is defined%s",
-                    track.kind().word(),
+                    track.kind().keyword(),
                     track.name(),
                     ConfigText.didYouMean(track.name(), known.keySet()));
         }
@@ -157,31 +158,31 @@ final class HealthDirectiveWriter {
     }
 
     private void weigh(
-            ImportedGroup unit, VrrpInstance instance, TrackReference track, TrackedItem watched) {
-        int weight = track.weight().orElse(watched.weight());
-        String what = track.kind().word() + " " + track.name();
-        if (track.reverse() || watched.reverse()) {
-            leftOut(watched);
-            notes.leftOut(
+            ImportedGroup unit, VrrpInstance instance, TrackReference track, TrackedItem tracked) {
+        int weight = track.weight().orElse(tracked.weight());
+        String what = track.kind().keyword() + " " + track.name();
+        if (track.reverse() || tracked.reverse()) {
+            leftOut(tracked);
+            remarks.leftOut(
                     track.place(),
                     "%s: reverse is not supported; use a script with the opposite exit status",
                     what);
             return;
         }
         if (track.kind() == TrackedItem.Kind.FILE && weight > 0) {
-            leftOut(watched);
-            notes.leftOut(
+            leftOut(tracked);
+            remarks.leftOut(
                     track.place(),
                     "%s: keepalived adds the file's value to the priority, but heartbeat has no"
                             + " priorities; \"track_file %s\" makes a node unhealthy while the"
                             + " value is not 0",
                     what,
-                    watched.target());
+                    tracked.target());
             return;
         }
         boolean own = instance.tracksOwnInterface && track.name().equals(instance.device);
         if (own && track.kind() == TrackedItem.Kind.INTERFACE && weight != 0) {
-            notes.leftOut(
+            remarks.leftOut(
                     track.place(),
                     "%s weight %d: the weight has no effect, because %s cannot run without this"
                             + " interface",
@@ -190,13 +191,13 @@ final class HealthDirectiveWriter {
                     instance.name);
             return;
         }
-        IneffectiveSettings.weight(notes, unit, instance, track, weight);
-        put(unit, new Line(watched, Math.min(Math.abs(weight), 253)));
+        IneffectiveSettings.weight(remarks, unit, instance, track, weight);
+        put(unit, new Line(tracked, Math.min(Math.abs(weight), 253)));
     }
 
     private void put(ImportedGroup unit, Line line) {
         for (Line other : lines.keySet()) {
-            boolean same = other.watched().kind() == line.watched().kind();
+            boolean same = other.tracked().kind() == line.tracked().kind();
             if (same && other.name().equals(line.name()) && other.weight() == line.weight()) {
                 List<ImportedGroup> known = lines.get(other);
                 if (!known.contains(unit)) {
@@ -222,21 +223,21 @@ final class HealthDirectiveWriter {
                     if (!main.equals(line) && main.weight() == 0) {
                         left.removeAll(lines.get(main));
                     }
-                    SourcePosition place = line.watched().place();
-                    if (main.equals(line) || line.watched().kind() == TrackedItem.Kind.SCRIPT) {
-                        String name = main.equals(line) ? line.name() : second(line);
+                    SourcePosition place = line.tracked().place();
+                    if (main.equals(line) || line.tracked().kind() == TrackedItem.Kind.SCRIPT) {
+                        String name = main.equals(line) ? line.name() : weightedName(line);
                         texts.add(new OutputLine(place, line.text(name, groups(needing, units))));
                     } else if (left.isEmpty()) {
-                        notes.leftOut(
+                        remarks.leftOut(
                                 place,
                                 "%s weight %d: the weight has no effect, because the group cannot"
                                         + " run at all while this check fails",
                                 line.name(),
                                 line.weight());
-                    } else if (line.watched().kind() == TrackedItem.Kind.INTERFACE) {
+                    } else if (line.tracked().kind() == TrackedItem.Kind.INTERFACE) {
                         texts.add(new OutputLine(place, carrier(line, groups(left, units))));
                     } else {
-                        notes.leftOut(
+                        remarks.leftOut(
                                 place,
                                 "%s is tracked with two weights, but only one is supported; for"
                                         + " %s, write a track_script that checks it",
@@ -249,14 +250,14 @@ final class HealthDirectiveWriter {
         return texts;
     }
 
-    private static String second(Line line) {
+    private static String weightedName(Line line) {
         return line.name() + "-" + line.weight();
     }
 
     /** An interface can have only one track_interface line, so a script checks its carrier. */
     private static String carrier(Line line, String groups) {
         return "track_script %s interval=1s fall=1 weight=-%d%s grep -q 1 /sys/class/net/%s/carrier"
-                .formatted(second(line), line.weight(), groups, line.name());
+                .formatted(weightedName(line), line.weight(), groups, line.name());
     }
 
     /** Returns the groups option; empty if the line applies to all groups. */

@@ -20,19 +20,19 @@ import java.util.stream.Stream;
 final class ImportedGroups {
     private final List<KeepalivedConfig> hosts;
     private final List<String> nodes;
-    private final Remarks notes;
+    private final Remarks remarks;
     private final List<Draft> drafts = new ArrayList<>();
 
     /** The first definition of each virtual IP that belongs to a group. */
     private final Map<IpAddress, Taken> taken = new HashMap<>();
 
     /** Counts placeholder resources. Each needs a unique name: Delay::0, Delay::00 and so on. */
-    private int standIns;
+    private int placeholders;
 
-    private ImportedGroups(List<KeepalivedConfig> hosts, List<String> nodes, Remarks notes) {
+    private ImportedGroups(List<KeepalivedConfig> hosts, List<String> nodes, Remarks remarks) {
         this.hosts = hosts;
         this.nodes = nodes;
-        this.notes = notes;
+        this.remarks = remarks;
     }
 
     /** A virtual IP and the host whose file defines it. */
@@ -50,16 +50,17 @@ final class ImportedGroups {
      *
      * @param nodes all cluster nodes; those after the hosts have no input file
      */
-    static List<ImportedGroup> of(List<KeepalivedConfig> hosts, List<String> nodes, Remarks notes) {
-        ImportedGroups found = new ImportedGroups(hosts, nodes, notes);
+    static List<ImportedGroup> of(
+            List<KeepalivedConfig> hosts, List<String> nodes, Remarks remarks) {
+        ImportedGroups found = new ImportedGroups(hosts, nodes, remarks);
         hosts.forEach(found::add);
-        return found.drafts.stream().flatMap(draft -> found.unit(draft).stream()).toList();
+        return found.drafts.stream().flatMap(draft -> found.group(draft).stream()).toList();
     }
 
     private void add(KeepalivedConfig host) {
         host.syncGroups.forEach(sync -> add(host, sync));
         host.instances.stream()
-                .filter(instance -> home(instance).isEmpty())
+                .filter(instance -> draftOf(instance).isEmpty())
                 .forEach(
                         instance ->
                                 drafts.add(
@@ -68,24 +69,24 @@ final class ImportedGroups {
                                                 new ArrayList<>(List.of(instance)))));
     }
 
-    private Optional<Draft> home(VrrpInstance instance) {
+    private Optional<Draft> draftOf(VrrpInstance instance) {
         return drafts.stream().filter(draft -> draft.has(instance)).findFirst();
     }
 
     private void add(KeepalivedConfig host, VrrpInstance sync) {
         List<VrrpInstance> members = members(host, sync);
         Optional<Draft> known =
-                members.stream().map(this::home).flatMap(Optional::stream).findFirst();
+                members.stream().map(this::draftOf).flatMap(Optional::stream).findFirst();
         Draft draft = known.orElseGet(() -> new Draft(Optional.of(sync), new ArrayList<>()));
         if (known.isEmpty() && !members.isEmpty()) {
             drafts.add(draft);
         }
         for (VrrpInstance member : members) {
-            Optional<Draft> home = home(member);
-            if (home.isEmpty()) {
+            Optional<Draft> draftOf = draftOf(member);
+            if (draftOf.isEmpty()) {
                 draft.members().add(member);
                 if (known.isPresent()) {
-                    notes.different(
+                    remarks.different(
                             member.place,
                             "only %s has %s in sync group %s; it now moves with that group on all"
                                     + " nodes",
@@ -93,8 +94,8 @@ final class ImportedGroups {
                             member.name,
                             sync.name);
                 }
-            } else if (!home.get().equals(draft)) {
-                notes.different(
+            } else if (!draftOf.get().equals(draft)) {
+                remarks.different(
                         sync.place,
                         "%s groups %s with %s, but they are separate elsewhere in the input; they"
                                 + " stay separate",
@@ -114,7 +115,7 @@ final class ImportedGroups {
                     .ifPresentOrElse(
                             members::add,
                             () ->
-                                    notes.leftOut(
+                                    remarks.leftOut(
                                             word.place(),
                                             "%s: there is no such vrrp_instance%s",
                                             word.text(),
@@ -127,13 +128,13 @@ final class ImportedGroups {
         return host.instances.stream().map(i -> i.name).toList();
     }
 
-    private Optional<ImportedGroup> unit(Draft draft) {
+    private Optional<ImportedGroup> group(Draft draft) {
         List<VrrpInstance> members = draft.members();
         List<String> resources = resources(draft);
         if (resources.isEmpty()) {
             members.forEach(
                     member ->
-                            notes.leftOut(
+                            remarks.leftOut(
                                     member.place,
                                     "%s has no virtual_ipaddress and no notify command, so there"
                                             + " is nothing to fail over",
@@ -144,7 +145,7 @@ final class ImportedGroups {
         for (VrrpInstance member : members) {
             String wanted = rank(member).nodes().getFirst();
             if (!wanted.equals(rank.nodes().getFirst())) {
-                notes.different(
+                remarks.different(
                         member.place,
                         "%s prefers %s, unlike the rest of its sync group; a group has only one"
                                 + " preferred node",
@@ -161,18 +162,18 @@ final class ImportedGroups {
         VrrpInstance first = draft.members().getFirst();
         boolean commands =
                 Stream.concat(draft.sync().stream(), draft.members().stream())
-                        .anyMatch(i -> !i.told.isEmpty());
+                        .anyMatch(i -> !i.notifications.isEmpty());
         if (!addresses.isEmpty() || !commands) {
             return addresses;
         }
-        notes.different(
+        remarks.different(
                 first.place,
                 "%s has no virtual_ipaddress: it gets a placeholder resource (Delay), and its"
                         + " notify commands run as before. For a cloud provider's floating IP,"
                         + " use the floatip resource, which also verifies the assignment",
                 first.name);
-        standIns++;
-        return List.of("Delay::0".repeat(standIns));
+        placeholders++;
+        return List.of("Delay::0".repeat(placeholders));
     }
 
     /** Returns the group's virtual IPs from all hosts, without duplicates. */
@@ -187,7 +188,7 @@ final class ImportedGroups {
                     if (before == null) {
                         resources.add(address.resource());
                         if (!member.addresses.contains(address)) {
-                            notes.different(
+                            remarks.different(
                                     address.place(),
                                     "%s: only %s has this virtual IP in %s; it is now part of the"
                                             + " group on all nodes",
@@ -209,7 +210,7 @@ final class ImportedGroups {
         VirtualAddress first = before.address();
         boolean here = own.host() == before.host();
         if (here || !address.sameForm(first)) {
-            notes.different(
+            remarks.different(
                     address.place(),
                     "%s: also defined on line %d%s, as %s; that definition is used",
                     address.resource(),
@@ -226,9 +227,9 @@ final class ImportedGroups {
     }
 
     /** Returns the vrrp_sync_group that contains the group's instances on this host. */
-    static Optional<VrrpInstance> syncGroup(ImportedGroup unit, KeepalivedConfig host) {
+    static Optional<VrrpInstance> syncGroup(ImportedGroup group, KeepalivedConfig host) {
         List<String> names =
-                unit.members().stream()
+                group.members().stream()
                         .flatMap(member -> counterpart(member, host).stream())
                         .map(member -> member.name)
                         .toList();
@@ -255,7 +256,7 @@ final class ImportedGroups {
             int lead = known.get(0).priority() - known.get(1).priority();
             return new NodeRanking(order, Optional.of(lead));
         }
-        if (hosts.size() == 1 && instance.second()) {
+        if (hosts.size() == 1 && instance.isBackup()) {
             order.addLast(order.removeFirst());
         }
         return new NodeRanking(order, Optional.empty());

@@ -12,7 +12,7 @@ final class IneffectiveSettings {
 
     /** In keepalived, a weight causes a failover only if it reverses the order of priorities. */
     static void weight(
-            Remarks notes,
+            Remarks remarks,
             ImportedGroup unit,
             VrrpInstance instance,
             TrackReference track,
@@ -20,33 +20,33 @@ final class IneffectiveSettings {
         if (weight == 0) {
             return;
         }
-        String what = "%s %s weight %d".formatted(track.kind().word(), track.name(), weight);
+        String what = "%s %s weight %d".formatted(track.kind().keyword(), track.name(), weight);
         Optional<Integer> lead = unit.rank().lead();
         String ignored = "this never caused a failover in keepalived, because ";
         String here = "; now any healthier node takes over";
         if (unit.sync().filter(sync -> !sync.weighted).isPresent()) {
-            notes.different(
+            remarks.different(
                     track.place(),
                     "%s: %sweights are ignored in a sync group%s",
                     what,
                     ignored,
                     here);
         } else if (instance.effectivePriority() == VrrpInstance.PRIORITY_OWNER) {
-            notes.different(
+            remarks.different(
                     track.place(),
                     "%s: %spriority 255 is never lowered (it is the default with state MASTER)%s",
                     what,
                     ignored,
                     here);
         } else if (instance.nopreempt.isPresent() && !instance.master) {
-            notes.different(
+            remarks.different(
                     track.place(),
                     "%s: %snopreempt prevents a takeover from a node with lower priority%s",
                     what,
                     ignored,
                     here);
         } else if (lead.isPresent() && Math.abs(weight) <= lead.get()) {
-            notes.different(
+            remarks.different(
                     track.place(),
                     "%s: %sthe priorities differ by %d%s",
                     what,
@@ -54,7 +54,7 @@ final class IneffectiveSettings {
                     lead.get(),
                     here);
         } else if (lead.isEmpty()) {
-            notes.different(
+            remarks.different(
                     track.place(),
                     "%s: keepalived fails over only if the weight drops the priority below the"
                             + " peer's; now any healthier node takes over",
@@ -62,12 +62,12 @@ final class IneffectiveSettings {
         }
     }
 
-    static void nopreempt(Remarks notes, VrrpInstance instance) {
+    static void nopreempt(Remarks remarks, VrrpInstance instance) {
         instance.nopreempt
                 .filter(_ -> instance.master)
                 .ifPresent(
                         place ->
-                                notes.different(
+                                remarks.different(
                                         place,
                                         "nopreempt: keepalived ignores it with state MASTER, so"
                                                 + " the virtual IP failed back; now it does not."

@@ -11,7 +11,7 @@ import java.util.function.BiPredicate;
 /** Matches the VRRP instances of several hosts that are the same instance, and numbers them. */
 final class InstanceMatcher {
     /** Matching rules, most reliable first. Two instances of one host never match. */
-    private static final List<BiPredicate<VrrpInstance, VrrpInstance>> SIGNS =
+    private static final List<BiPredicate<VrrpInstance, VrrpInstance>> RULES =
             List.of(
                     (one, other) -> sameName(one, other) && sameRouter(one, other),
                     (one, other) -> sameRouter(one, other) && sharesAddress(one, other),
@@ -21,17 +21,17 @@ final class InstanceMatcher {
 
     private InstanceMatcher() {}
 
-    static void number(List<KeepalivedConfig> hosts, Remarks notes) {
+    static void number(List<KeepalivedConfig> hosts, Remarks remarks) {
         List<VrrpInstance> known = new ArrayList<>();
         for (KeepalivedConfig host : hosts) {
             List<VrrpInstance> free = new ArrayList<>(known);
-            for (BiPredicate<VrrpInstance, VrrpInstance> sign : SIGNS) {
+            for (BiPredicate<VrrpInstance, VrrpInstance> rule : RULES) {
                 for (VrrpInstance instance : host.instances) {
                     if (instance.identity == 0) {
                         free.stream()
-                                .filter(other -> sign.test(instance, other))
+                                .filter(other -> rule.test(instance, other))
                                 .findFirst()
-                                .ifPresent(other -> join(instance, other, free, notes));
+                                .ifPresent(other -> join(instance, other, free, remarks));
                     }
                 }
             }
@@ -45,11 +45,11 @@ final class InstanceMatcher {
     }
 
     private static void join(
-            VrrpInstance instance, VrrpInstance other, List<VrrpInstance> free, Remarks notes) {
+            VrrpInstance instance, VrrpInstance other, List<VrrpInstance> free, Remarks remarks) {
         instance.identity = other.identity;
         free.remove(other);
         if (instance.router != other.router && instance.router != 0 && other.router != 0) {
-            notes.different(
+            remarks.different(
                     instance.place,
                     "%s has virtual_router_id %d here but %d on line %d of %s, so both hosts held"
                             + " the virtual IP at once; now only one does",

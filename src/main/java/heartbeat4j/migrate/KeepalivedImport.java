@@ -41,8 +41,8 @@ public final class KeepalivedImport {
     private final Map<String, String> ids;
     private final IncludeResolver sources;
     private final String key;
-    private final Problems mistakes;
-    private final Remarks notes = new Remarks();
+    private final Problems problems;
+    private final Remarks remarks = new Remarks();
     private final ImportCoverage coverage;
 
     private KeepalivedImport(
@@ -52,7 +52,7 @@ public final class KeepalivedImport {
             IncludeResolver sources,
             String key,
             ImportCoverage coverage) {
-        this.mistakes = newProblems(file);
+        this.problems = newProblems(file);
         this.coverage = coverage;
         this.peers = peers;
         this.ids = ids;
@@ -120,10 +120,10 @@ public final class KeepalivedImport {
     private ImportResult imported(List<Input> inputs) {
         List<KeepalivedConfig> hosts = new ArrayList<>();
         inputs.forEach(input -> read(input, hosts));
-        if (mistakes.failed()) {
-            return new ImportResult.Refused(mistakes.sorted());
+        if (problems.failed()) {
+            return new ImportResult.Refused(problems.sorted());
         }
-        InstanceMatcher.number(hosts, notes);
+        InstanceMatcher.number(hosts, remarks);
         Map<String, String> files = new LinkedHashMap<>();
         List<String> toDo = new ArrayList<>();
         if (!coverage.missing().isEmpty()) {
@@ -132,16 +132,16 @@ public final class KeepalivedImport {
                             + " settings are not in the generated files");
         }
         List<String> nodes = nodes(hosts);
-        nameUnknownHosts(nodes);
-        List<ImportedGroup> units = ImportedGroups.of(hosts, nodes, notes);
-        if (!units.isEmpty()) {
-            ClusterFiles cluster = new ClusterFiles(hosts, nodes, units, notes);
+        reportUnknownHosts(nodes);
+        List<ImportedGroup> groups = ImportedGroups.of(hosts, nodes, remarks);
+        if (!groups.isEmpty()) {
+            ClusterFiles cluster = new ClusterFiles(hosts, nodes, groups, remarks);
             files.put(ConfigFiles.HA_CF, cluster.haCf());
             files.put(ConfigFiles.AUTHKEYS, authkeys());
             files.put(ConfigFiles.HARESOURCES, cluster.haresources());
             toDo.addAll(cluster.toDo());
             List<Problem> errors = errors(files, nodes.getFirst());
-            if (cluster.leaveOut(errors, files.get(ConfigFiles.HA_CF))) {
+            if (cluster.omitInvalid(errors, files.get(ConfigFiles.HA_CF))) {
                 files.put(ConfigFiles.HA_CF, cluster.haCf());
                 errors = errors(files, nodes.getFirst());
             }
@@ -151,22 +151,22 @@ public final class KeepalivedImport {
             }
         }
         balance(hosts, files, toDo);
-        if (files.isEmpty() && !mistakes.failed()) {
-            nothing(hosts.getFirst());
+        if (files.isEmpty() && !problems.failed()) {
+            reportEmptyInput(hosts.getFirst());
         }
-        coverage.close(hosts.stream().flatMap(host -> host.statements.stream()).toList(), notes);
-        return !mistakes.failed()
-                ? new ImportResult.Ready(files, notes.sorted(), toDo)
-                : new ImportResult.Refused(mistakes.sorted());
+        coverage.close(hosts.stream().flatMap(host -> host.statements.stream()).toList(), remarks);
+        return !problems.failed()
+                ? new ImportResult.Ready(files, remarks.sorted(), toDo)
+                : new ImportResult.Refused(problems.sorted());
     }
 
     private void balance(
             List<KeepalivedConfig> hosts, Map<String, String> files, List<String> toDo) {
-        hosts.forEach(this::nameUnusedGroups);
+        hosts.forEach(this::reportUnusedGroups);
         if (hosts.stream().allMatch(host -> host.virtualServers.isEmpty())) {
             return;
         }
-        Map<String, String> balancer = BalancerFiles.of(hosts, mistakes, notes);
+        Map<String, String> balancer = BalancerFiles.of(hosts, problems, remarks);
         if (balancer.isEmpty()) {
             return;
         }
@@ -181,24 +181,24 @@ public final class KeepalivedImport {
                                 + " virtual IP in haresources");
     }
 
-    private void nameUnusedGroups(KeepalivedConfig host) {
+    private void reportUnusedGroups(KeepalivedConfig host) {
         host.serverGroups.forEach(
                 (name, block) -> {
                     boolean used =
                             host.virtualServers.stream()
                                     .anyMatch(s -> s.title().endsWith(" group " + name));
                     if (!used) {
-                        notes.leftOut(block, "%s: no virtual_server uses it", name);
+                        remarks.leftOut(block, "%s: no virtual_server uses it", name);
                     }
                 });
     }
 
-    private void nothing(KeepalivedConfig first) {
+    private void reportEmptyInput(KeepalivedConfig first) {
         SourcePosition place =
                 coverage.missing().stream()
                         .findFirst()
                         .orElse(new SourcePosition(first.file, 1, 1));
-        mistakes.at(place)
+        problems.at(place)
                 .error(
                         coverage.missing().isEmpty()
                                 ? "expected a vrrp_instance or a virtual_server, found none to"
@@ -208,13 +208,13 @@ public final class KeepalivedImport {
     }
 
     /** Reports {@code @ID} lines that match no node and would otherwise be dropped silently. */
-    private void nameUnknownHosts(List<String> nodes) {
+    private void reportUnknownHosts(List<String> nodes) {
         List<String> known = nodes.stream().map(this::id).toList();
         coverage.conditions()
                 .forEach(
                         (id, place) -> {
                             if (!known.contains(id)) {
-                                notes.leftOut(
+                                remarks.leftOut(
                                         place,
                                         "@%s: no node matches this condition; add the node with"
                                                 + " --peer %s, or with --peer NAME=%s if"
@@ -241,12 +241,12 @@ public final class KeepalivedImport {
 
     private Preprocessor readInto(Input input, List<KeepalivedConfig> hosts) {
         Preprocessor reader =
-                new Preprocessor(id(input.node()), sources, coverage, mistakes, notes);
+                new Preprocessor(id(input.node()), sources, coverage, problems, remarks);
         List<SourceLine> lines = reader.read(input.file(), input.text());
-        List<Statement> statements = BlockReader.read(lines, mistakes);
+        List<Statement> statements = BlockReader.read(lines, problems);
         hosts.add(
                 KeepalivedConfigReader.read(
-                        input.node(), input.file(), statements, mistakes, notes));
+                        input.node(), input.file(), statements, problems, remarks));
         return reader;
     }
 
@@ -256,7 +256,7 @@ public final class KeepalivedImport {
         int most =
                 1
                         + hosts.getFirst().instances.stream()
-                                .mapToInt(VrrpInstance::others)
+                                .mapToInt(VrrpInstance::peerCount)
                                 .max()
                                 .orElse(0);
         while (nodes.size() < Math.max(2, most)) {

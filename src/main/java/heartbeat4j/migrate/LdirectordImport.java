@@ -19,24 +19,24 @@ public final class LdirectordImport {
     /** The file's usual name. */
     public static final String LDIRECTORD_CF = "ldirectord.cf";
 
-    private static final Pattern OWN_LINE = Pattern.compile("virtual6?\\s*=");
+    private static final Pattern VIRTUAL_LINE = Pattern.compile("virtual6?\\s*=");
 
     private LdirectordImport() {}
 
     /** Whether the file is an ldirectord.cf rather than a keepalived.conf. */
-    public static boolean concerns(String file, String text) {
+    public static boolean recognises(String file, String text) {
         return file.endsWith(LDIRECTORD_CF)
                 || TextNormalizer.lines(file, text).stream()
-                        .anyMatch(line -> OWN_LINE.matcher(line.text()).lookingAt());
+                        .anyMatch(line -> VIRTUAL_LINE.matcher(line.text()).lookingAt());
     }
 
     /** Parses the file and returns its canonical form. */
     public static ImportResult run(String file, String text) {
-        Problems mistakes = KeepalivedImport.newProblems(file);
-        Remarks notes = new Remarks();
-        FileLayout layout = read(file, text, mistakes, notes);
-        if (mistakes.failed()) {
-            return new ImportResult.Refused(mistakes.sorted());
+        Problems problems = KeepalivedImport.newProblems(file);
+        Remarks remarks = new Remarks();
+        FileLayout layout = read(file, text, problems, remarks);
+        if (problems.failed()) {
+            return new ImportResult.Refused(problems.sorted());
         }
         FileLayout extended = DataPlaneDirective.addTo(layout);
         String written = extended.text();
@@ -46,26 +46,26 @@ public final class LdirectordImport {
                     "use director::ldirectord.cf in haresources: the file now has \"dataplane ="
                             + " auto\", which ldirectord itself rejects");
         }
-        return new ImportResult.Ready(Map.of(LDIRECTORD_CF, written), notes.sorted(), toDo);
+        return new ImportResult.Ready(Map.of(LDIRECTORD_CF, written), remarks.sorted(), toDo);
     }
 
-    static FileLayout read(String file, String text, Problems mistakes, Remarks notes) {
+    static FileLayout read(String file, String text, Problems problems, Remarks remarks) {
         List<String> lines =
                 TextNormalizer.lines(file, text).stream().map(SourceLine::text).toList();
-        FileLayout.Judged judged =
+        FileLayout.Parsed parsed =
                 FileLayout.read(
                         String.join("\n", lines) + "\n", new TargetHost(TargetHost.Lacks.NOTHING));
-        for (Problem finding : judged.findings()) {
+        for (Problem finding : parsed.problems()) {
             String line = lines.get(finding.line() - 1);
             int column = line.length() - line.stripLeading().length() + 1;
             SourcePosition place = new SourcePosition(file, finding.line(), column);
-            String said = ConfigText.visible(finding.text());
+            String message = ConfigText.visible(finding.text());
             switch (finding.severity()) {
-                case ERROR -> mistakes.at(place).error("%s", said);
-                case WARNING -> notes.leftOut(place, "%s", said);
-                case NOTE -> notes.different(place, "%s", said);
+                case ERROR -> problems.at(place).error("%s", message);
+                case WARNING -> remarks.leftOut(place, "%s", message);
+                case NOTE -> remarks.different(place, "%s", message);
             }
         }
-        return judged.layout();
+        return parsed.layout();
     }
 }

@@ -30,16 +30,16 @@ final class LinkDirectiveWriter {
         this.hosts = hosts;
     }
 
-    static LinkDirectiveWriter of(List<KeepalivedConfig> hosts, Remarks notes) {
+    static LinkDirectiveWriter of(List<KeepalivedConfig> hosts, Remarks remarks) {
         LinkDirectiveWriter links = new LinkDirectiveWriter(hosts);
         Map<Integer, VrrpInstance> known = new HashMap<>();
         for (KeepalivedConfig host : hosts) {
             for (VrrpInstance instance : host.instances) {
                 VrrpInstance before = known.putIfAbsent(instance.identity, instance);
                 if (before == null) {
-                    links.add(instance, notes);
+                    links.add(instance, remarks);
                 } else if (!before.device.equals(instance.device)) {
-                    notes.different(
+                    remarks.different(
                             instance.place,
                             "%s uses interface %s here but %s on another host; correct the name"
                                     + " in ha.cf on %s, and omit the interface in haresources"
@@ -54,9 +54,9 @@ final class LinkDirectiveWriter {
         return links;
     }
 
-    private void add(VrrpInstance instance, Remarks notes) {
+    private void add(VrrpInstance instance, Remarks remarks) {
         if (!devices.contains(instance.device) && devices.size() == INTERFACES_MAX) {
-            notes.different(
+            remarks.different(
                     instance.place,
                     "%s: ha.cf has no heartbeat link on this interface, because it already has"
                             + " links on %d others",

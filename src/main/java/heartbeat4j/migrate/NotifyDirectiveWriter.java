@@ -24,17 +24,18 @@ final class NotifyDirectiveWriter {
 
     private final KeepalivedConfig host;
     private final List<ImportedGroup> units;
-    private final Remarks notes;
+    private final Remarks remarks;
     private final List<OutputLine> lines = new ArrayList<>();
 
-    private NotifyDirectiveWriter(KeepalivedConfig host, List<ImportedGroup> units, Remarks notes) {
+    private NotifyDirectiveWriter(
+            KeepalivedConfig host, List<ImportedGroup> units, Remarks remarks) {
         this.host = host;
         this.units = units;
-        this.notes = notes;
+        this.remarks = remarks;
     }
 
-    static List<OutputLine> of(KeepalivedConfig host, List<ImportedGroup> units, Remarks notes) {
-        NotifyDirectiveWriter notify = new NotifyDirectiveWriter(host, units, notes);
+    static List<OutputLine> of(KeepalivedConfig host, List<ImportedGroup> units, Remarks remarks) {
+        NotifyDirectiveWriter notify = new NotifyDirectiveWriter(host, units, remarks);
         units.forEach(notify::add);
         return notify.lines;
     }
@@ -50,19 +51,19 @@ final class NotifyDirectiveWriter {
 
     private void add(ImportedGroup unit, VrrpInstance instance, boolean group) {
         // keepalived runs the generic notify command last.
-        instance.told.stream()
-                .sorted(Comparator.comparing(NotifyCommand::forAll))
-                .forEach(told -> tell(unit, instance, group, told));
+        instance.notifications.stream()
+                .sorted(Comparator.comparing(NotifyCommand::isGeneric))
+                .forEach(told -> addCommand(unit, instance, group, told));
         routes(unit, "route", instance.routes);
         routes(unit, "rule", instance.rules);
     }
 
     /** keepalived appends four arguments to a generic notify command. */
-    private void tell(
+    private void addCommand(
             ImportedGroup unit, VrrpInstance instance, boolean group, NotifyCommand told) {
         String user = told.user().map(u -> " user=" + u).orElse("");
-        if (!told.forAll()) {
-            add(told.place(), unit, told.word(), user + " " + told.command());
+        if (!told.isGeneric()) {
+            add(told.place(), unit, told.keyword(), user + " " + told.command());
             return;
         }
         String kind = group ? "GROUP" : "INSTANCE";
@@ -74,7 +75,7 @@ final class NotifyDirectiveWriter {
             String command = told.command() + " " + words;
             add(told.place(), unit, "notify_" + role, user + " " + command);
         }
-        notes.different(
+        remarks.different(
                 told.place(),
                 "notify: the command gets the same four arguments as in keepalived, but the last"
                         + " one, the priority, is always %d",
@@ -95,7 +96,7 @@ final class NotifyDirectiveWriter {
                             .map(word -> word.equals("gw") ? "via" : word)
                             .collect(Collectors.joining(" "));
             if (words.contains(" or ")) {
-                notes.leftOut(
+                remarks.leftOut(
                         line.place(),
                         "%s %s: \"ip route\" does not support \"or\"; use nexthop via ADDRESS for"
                                 + " each gateway",
@@ -108,7 +109,7 @@ final class NotifyDirectiveWriter {
             for (String role : ROLES.subList(1, ROLES.size())) {
                 add(line.place(), unit, "notify_" + role, " ip " + kind + " del " + words);
             }
-            notes.different(
+            remarks.different(
                     line.place(),
                     "%s %s: now added and removed by notify commands, shortly after the virtual"
                             + " IP",
@@ -130,7 +131,7 @@ final class NotifyDirectiveWriter {
         }
         SourcePosition place = host.globals.mailPlace.get();
         if (!wanted || !host.globals.mailServer) {
-            notes.leftOut(
+            remarks.leftOut(
                     place,
                     "notification_email: no mail is sent about %s, as in keepalived without %s",
                     unit.title(),
@@ -143,7 +144,7 @@ final class NotifyDirectiveWriter {
         for (String role : ROLES.subList(1, ROLES.size())) {
             add(place, unit, "notify_" + role, " " + MAIL + " " + to + " " + title + " stop");
         }
-        notes.different(
+        remarks.different(
                 place,
                 "notification_email: notify commands now run MailTo, which sends mail when a node"
                         + " acquires or releases a group");

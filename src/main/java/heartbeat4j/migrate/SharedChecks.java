@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  */
 final class SharedChecks {
     /** The directives that together define what a health check requests. */
-    private static final List<String> QUESTION = List.of("checktype", "service", "virtualhost");
+    private static final List<String> REQUEST_DIRECTIVES =
+            List.of("checktype", "service", "virtualhost");
 
     /** keepalived's defaults; ldirectord's default timeout is six times as long. */
     private static final Map<String, String> DEFAULTS =
@@ -44,7 +45,7 @@ final class SharedChecks {
     private static final Optional<String> NEGOTIATE = Optional.of("negotiate");
 
     private final ServerPool pool;
-    private final Remarks notes;
+    private final Remarks remarks;
 
     /** The service-level settings, by ldirectord.cf directive. */
     final Map<String, String> section = new LinkedHashMap<>();
@@ -52,14 +53,14 @@ final class SharedChecks {
     /** The service-level request, if the checks send one. */
     Optional<String> request = Optional.empty();
 
-    SharedChecks(ServerPool pool, Remarks notes) {
+    SharedChecks(ServerPool pool, Remarks remarks) {
         this.pool = pool;
-        this.notes = notes;
+        this.remarks = remarks;
         if (pool.servers.isEmpty()) {
             return;
         }
-        question();
-        nameUdp();
+        selectCheck();
+        reportUdpChecks();
         shared("checkport", _ -> Optional.empty());
         shared("checktimeout", this::highest);
         shared("checkinterval", this::lowest);
@@ -69,38 +70,40 @@ final class SharedChecks {
         IMPLIED.forEach(section::remove);
     }
 
-    private static Optional<String> value(Server server, String word) {
-        return Optional.ofNullable(server.settings.get(word))
+    private static Optional<String> value(Server server, String directive) {
+        return Optional.ofNullable(server.settings.get(directive))
                 .map(Setting::value)
-                .or(() -> Optional.ofNullable(DEFAULTS.get(word)));
+                .or(() -> Optional.ofNullable(DEFAULTS.get(directive)));
     }
 
     private static Optional<String> checktype(Server server) {
         return value(server, "checktype");
     }
 
-    private boolean alike(Function<Server, Optional<String>> value) {
+    private boolean allEqual(Function<Server, Optional<String>> value) {
         return pool.servers.stream().map(value).distinct().count() == 1;
     }
 
-    private void question() {
+    private void selectCheck() {
         pool.servers.stream()
                 .filter(server -> !checktype(server).equals(NEGOTIATE))
                 .flatMap(server -> Optional.ofNullable(server.settings.get("virtualhost")).stream())
                 .forEach(
                         name ->
-                                notes.leftOut(
+                                remarks.leftOut(
                                         name.place(),
                                         "%s: has no effect, because the health check"
                                                 + " requests no URL",
-                                        name.said()));
+                                        name.original()));
         Server first = pool.servers.getFirst();
-        boolean asked = alike(SharedChecks::checktype);
+        boolean asked = allEqual(SharedChecks::checktype);
         boolean named =
                 !checktype(first).equals(NEGOTIATE)
-                        || (alike(s -> value(s, "service")) && alike(s -> value(s, "virtualhost")));
+                        || (allEqual(s -> value(s, "service"))
+                                && allEqual(s -> value(s, "virtualhost")));
         if (asked && named) {
-            QUESTION.forEach(word -> value(first, word).ifPresent(v -> section.put(word, v)));
+            REQUEST_DIRECTIVES.forEach(
+                    directive -> value(first, directive).ifPresent(v -> section.put(directive, v)));
             if (section.get("checktype").equals("negotiate")) {
                 request =
                         pool.servers.stream()
@@ -115,7 +118,7 @@ final class SharedChecks {
         section.put("checktype", ping ? "ping" : "connect");
     }
 
-    private void nameUdp() {
+    private void reportUdpChecks() {
         if (!pool.protocol.equals(Optional.of("udp"))
                 || !"connect".equals(section.get("checktype"))) {
             return;
@@ -123,47 +126,48 @@ final class SharedChecks {
         for (Server server : pool.servers) {
             Setting own = server.settings.get("checktype");
             if (own != null && own.value().equals("connect")) {
-                notes.different(
+                remarks.different(
                         own.place(),
                         "%s of %s: the real servers of a UDP service are checked by ping and must"
                                 + " answer it",
-                        own.said(),
+                        own.original(),
                         server.address());
             }
         }
     }
 
     /** Sets the value that all servers share, or else the one that {@code otherwise} gives. */
-    private void shared(String word, Function<String, Optional<String>> otherwise) {
-        Optional<String> value = value(pool.servers.getFirst(), word);
-        (alike(server -> value(server, word)) ? value : otherwise.apply(word))
-                .ifPresent(v -> section.put(word, v));
+    private void shared(String directive, Function<String, Optional<String>> otherwise) {
+        Optional<String> value = value(pool.servers.getFirst(), directive);
+        (allEqual(server -> value(server, directive)) ? value : otherwise.apply(directive))
+                .ifPresent(v -> section.put(directive, v));
     }
 
-    private Optional<String> lowest(String word) {
-        return values(word).min(NUMBERS);
+    private Optional<String> lowest(String directive) {
+        return values(directive).min(NUMBERS);
     }
 
-    private Optional<String> highest(String word) {
-        return values(word).max(NUMBERS);
+    private Optional<String> highest(String directive) {
+        return values(directive).max(NUMBERS);
     }
 
-    private Stream<String> values(String word) {
-        return pool.servers.stream().flatMap(server -> value(server, word).stream());
+    private Stream<String> values(String directive) {
+        return pool.servers.stream().flatMap(server -> value(server, directive).stream());
     }
 
     /** Returns the per-server options for a server's line; ldirectord ignores them. */
     String own(Server server) {
         StringBuilder text = new StringBuilder();
         boolean asks = checktype(server).equals(NEGOTIATE) && !section.containsKey("service");
-        for (String word : DirectorDirective.names(DirectorDirective.Place.SERVER)) {
-            Optional<String> value = value(server, word);
-            boolean question = word.equals("service") || word.equals("virtualhost");
-            if ((asks || !question)
+        for (String directive : DirectorDirective.names(DirectorDirective.Scope.SERVER)) {
+            Optional<String> value = value(server, directive);
+            boolean selectCheck = directive.equals("service") || directive.equals("virtualhost");
+            if ((asks || !selectCheck)
                     && !value.equals(
-                            Optional.ofNullable(section.getOrDefault(word, IMPLIED.get(word))))
+                            Optional.ofNullable(
+                                    section.getOrDefault(directive, IMPLIED.get(directive))))
                     && value.filter(v -> v.matches("[^\\s\"#]+")).isPresent()) {
-                text.append(' ').append(word).append(':').append(value.get());
+                text.append(' ').append(directive).append(':').append(value.get());
             }
         }
         return text.toString();

@@ -22,7 +22,7 @@ record TimingDirectives(long advertMillis, long keepaliveMillis, long deadMillis
 
     private static final long ROUNDED_MILLIS = 100;
 
-    static TimingDirectives of(List<KeepalivedConfig> hosts, Remarks notes) {
+    static TimingDirectives of(List<KeepalivedConfig> hosts, Remarks remarks) {
         List<VrrpInstance> all = hosts.stream().flatMap(host -> host.instances.stream()).toList();
         TimingDirectives fastest =
                 all.stream()
@@ -32,7 +32,7 @@ record TimingDirectives(long advertMillis, long keepaliveMillis, long deadMillis
         for (VrrpInstance instance : all) {
             if (instance.advertPlace.isPresent()
                     && of(instance).advertMillis() != fastest.advertMillis()) {
-                notes.different(
+                remarks.different(
                         instance.advertPlace.get(),
                         "advert_int %s: keepalive is global, so the fastest instance's interval"
                                 + " is used, %s",

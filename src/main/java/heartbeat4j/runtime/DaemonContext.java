@@ -85,25 +85,25 @@ public final class DaemonContext {
     }
 
     /** Gives the calling thread realtime priority; the event loop has already logged a refusal. */
-    public void beUrgent() {
+    public void enableRealtime() {
         priority.ifPresent(Libc::realtime);
     }
 
     /**
      * Raises the priority of the other threads, which the realtime threads may have to wait for.
      */
-    public void othersBeUrgent() {
-        priority.ifPresent(Libc::hurryOthers);
+    public void raiseOtherThreads() {
+        priority.ifPresent(Libc::prioritizeOtherThreads);
     }
 
-    public void ended(ScriptRunner.Ended left) {
+    public void logOrphan(ScriptRunner.Ended left) {
         String found =
                 "script %s (pid %d) was left running by a killed heartbeat daemon"
                         .formatted(left.script(), left.pid());
         if (left.gone()) {
-            say(Notice.Level.WARN, found + "; it has been terminated");
+            log(Notice.Level.WARN, found + "; it has been terminated");
         } else {
-            say(Notice.Level.CRIT, found + " and cannot be killed (state D in ps: blocked on I/O)");
+            log(Notice.Level.CRIT, found + " and cannot be killed (state D in ps: blocked on I/O)");
         }
     }
 
@@ -117,7 +117,7 @@ public final class DaemonContext {
     }
 
     /** Whether the address is a virtual IP; thread-safe. */
-    public boolean floats(InetAddress address) {
+    public boolean isVirtualIp(InetAddress address) {
         return floating.contains(address);
     }
 
@@ -134,7 +134,7 @@ public final class DaemonContext {
         return journal;
     }
 
-    public void say(Notice.Level level, String line) {
+    public void log(Notice.Level level, String line) {
         Log.write(new Notice(level, line, ""));
     }
 

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  */
 public final class SystemdNotifier {
     /** Notifications per watchdog interval, so that two may be late without a timeout. */
-    private static final int WORDS_IN_LIMIT = 3;
+    private static final int PINGS_PER_INTERVAL = 3;
 
     /** Longer than a host that is busy starting resources delays a healthy daemon. */
     private static final Duration LIMIT_MIN = Duration.ofSeconds(2);
@@ -26,12 +26,12 @@ public final class SystemdNotifier {
 
     /** Sends one sd_notify message. */
     @FunctionalInterface
-    interface Ear {
-        Outcome tell(String word);
+    interface Sender {
+        Outcome send(String message);
     }
 
     private final boolean present;
-    private final Ear systemd;
+    private final Sender systemd;
 
     /** The unit's WatchdogSec; empty if systemd does not monitor this process. */
     private final Optional<Duration> longest;
@@ -40,9 +40,9 @@ public final class SystemdNotifier {
     private Duration deadtime = LIMIT_MIN;
     private Duration deviceTimeout = Duration.ZERO;
     private Moment next = new Moment(Long.MIN_VALUE);
-    private boolean deaf;
+    private boolean failing;
 
-    private SystemdNotifier(boolean present, Ear systemd, Optional<Duration> longest) {
+    private SystemdNotifier(boolean present, Sender systemd, Optional<Duration> longest) {
         this.present = present;
         this.systemd = systemd;
         this.longest = longest;
@@ -53,7 +53,7 @@ public final class SystemdNotifier {
     public static SystemdNotifier ofThisProcess() {
         String socket = System.getenv().getOrDefault("NOTIFY_SOCKET", "");
         long pid = ProcessHandle.current().pid();
-        return of(System.getenv(), pid, new SdNotify(socket)::tell);
+        return of(System.getenv(), pid, new SdNotify(socket)::sendState);
     }
 
     /**
@@ -61,7 +61,7 @@ public final class SystemdNotifier {
      *
      * @param pid of this process; a watchdog interval meant for another pid is ignored
      */
-    static SystemdNotifier of(Map<String, String> environment, long pid, Ear systemd) {
+    static SystemdNotifier of(Map<String, String> environment, long pid, Sender systemd) {
         String meant = environment.getOrDefault("WATCHDOG_PID", "");
         boolean ours = meant.isEmpty() || meant.equals(Long.toString(pid));
         return new SystemdNotifier(
@@ -78,12 +78,12 @@ public final class SystemdNotifier {
     }
 
     public Outcome ready() {
-        return systemd.tell("READY=1");
+        return systemd.send("READY=1");
     }
 
     /** From now on systemd waits for the exit and expects no watchdog notifications. */
     public void stopping() {
-        systemd.tell("STOPPING=1");
+        systemd.send("STOPPING=1");
     }
 
     /**
@@ -94,13 +94,13 @@ public final class SystemdNotifier {
      */
     public void extendStop(Duration scripts) {
         if (scripts.isPositive()) {
-            systemd.tell("EXTEND_TIMEOUT_USEC=" + scripts.plus(STOP_MARGIN).toMillis() * 1000);
+            systemd.send("EXTEND_TIMEOUT_USEC=" + scripts.plus(STOP_MARGIN).toMillis() * 1000);
         }
     }
 
     /** Shown by {@code systemctl status}. */
     public void refused(String why) {
-        systemd.tell("STATUS=" + why.replace('\n', ' '));
+        systemd.send("STATUS=" + why.replace('\n', ' '));
     }
 
     /**
@@ -132,11 +132,11 @@ public final class SystemdNotifier {
         Duration wanted = deadtime.compareTo(LIMIT_MIN) < 0 ? LIMIT_MIN : deadtime;
         Duration allowed = wanted.compareTo(longest.get()) < 0 ? wanted : longest.get();
         // The last notification may be a third of the limit old, which leaves two timeouts.
-        allowed = Durations.longer(allowed, deviceTimeout.multipliedBy(WORDS_IN_LIMIT));
+        allowed = Durations.longer(allowed, deviceTimeout.multipliedBy(PINGS_PER_INTERVAL));
         if (!allowed.equals(limit)) {
             limit = allowed;
             next = new Moment(Long.MIN_VALUE);
-            systemd.tell("WATCHDOG_USEC=" + limit.toNanos() / 1000);
+            systemd.send("WATCHDOG_USEC=" + limit.toNanos() / 1000);
         }
     }
 
@@ -146,19 +146,19 @@ public final class SystemdNotifier {
      *
      * @param complain receives the error of the first in a series of failed notifications
      */
-    public void turned(Moment now, Consumer<String> complain) {
+    public void pingWatchdog(Moment now, Consumer<String> complain) {
         if (longest.isEmpty() || !now.reached(next)) {
             return;
         }
-        if (systemd.tell("WATCHDOG=1") instanceof Outcome.Failed(String why)) {
+        if (systemd.send("WATCHDOG=1") instanceof Outcome.Failed(String why)) {
             // The next iteration retries.
-            if (!deaf) {
+            if (!failing) {
                 complain.accept(why);
             }
-            deaf = true;
+            failing = true;
         } else {
-            deaf = false;
-            next = now.plus(limit.dividedBy(WORDS_IN_LIMIT));
+            failing = false;
+            next = now.plus(limit.dividedBy(PINGS_PER_INTERVAL));
         }
     }
 }

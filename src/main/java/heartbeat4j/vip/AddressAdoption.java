@@ -19,36 +19,35 @@ import java.util.OptionalInt;
  *
  * @param found the addresses that are present
  * @param leased at least one of them has a finite lifetime
- * @param complaints the kernel's errors
+ * @param errors the kernel's errors
  */
-record AddressAdoption(List<AddressResource> found, boolean leased, List<String> complaints) {
+record AddressAdoption(List<AddressResource> found, boolean leased, List<String> errors) {
 
     /** Adopts those of the addresses that are present. */
     static AddressAdoption of(List<AddressResource> left, OptionalInt lease) {
         List<AddressResource> found = new ArrayList<>();
-        List<String> complaints = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
         boolean leased = false;
         if (left.isEmpty()) {
-            return new AddressAdoption(found, false, complaints);
+            return new AddressAdoption(found, false, errors);
         }
         try (Netlink netlink = Netlink.open()) {
             NetworkSnapshot here = NetworkSnapshot.read(netlink);
             for (AddressResource address : left) {
-                for (InterfaceAddress place : here.places(address)) {
+                for (InterfaceAddress place : here.occurrences(address)) {
                     leased |= !place.lifetime().forever();
                     switch (shorten(netlink, place, lease)) {
                         case AddressChange.Made _, AddressChange.AlreadyThere _ ->
                                 found.add(address);
                         case AddressChange.NotThere _ -> {}
-                        case AddressChange.Refused(String reason) -> complaints.add(reason);
+                        case AddressChange.Refused(String reason) -> errors.add(reason);
                     }
                 }
             }
         } catch (IOException e) {
-            complaints.add(
-                    "cannot check for virtual IPs of the previous daemon: " + e.getMessage());
+            errors.add("cannot check for virtual IPs of the previous daemon: " + e.getMessage());
         }
-        return new AddressAdoption(found.stream().distinct().toList(), leased, complaints);
+        return new AddressAdoption(found.stream().distinct().toList(), leased, errors);
     }
 
     private static AddressChange shorten(

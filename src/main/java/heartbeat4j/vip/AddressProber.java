@@ -111,9 +111,9 @@ final class AddressProber implements AutoCloseable {
         try {
             return switch (DuplicateDetection.await(address)) {
                 case DuplicateDetection.Verdict.Used _ -> Optional.empty();
-                case DuplicateDetection.Verdict.Open(String on) -> {
+                case DuplicateDetection.Verdict.Pending(String on) -> {
                     String what = "address %s is not in use yet: it is still tentative on %s";
-                    context.say(Notice.Level.WARN, what.formatted(address, on));
+                    context.log(Notice.Level.WARN, what.formatted(address, on));
                     yield Optional.empty();
                 }
                 case DuplicateDetection.Verdict.Duplicate(var place, String on) -> {
@@ -123,14 +123,14 @@ final class AddressProber implements AutoCloseable {
                     if (!force) {
                         yield Optional.of(found + "; not acquiring it");
                     }
-                    context.say(
+                    context.log(
                             Notice.Level.WARN,
                             found + "; acquiring it anyway (ha.cf: address_conflict take)");
                     yield DuplicateDetection.overrule(place);
                 }
             };
         } catch (IOException | RuntimeException e) {
-            context.say(
+            context.log(
                     Notice.Level.WARN, "cannot check %s for duplicates: %s".formatted(address, e));
             return Optional.empty();
         } catch (InterruptedException _) {

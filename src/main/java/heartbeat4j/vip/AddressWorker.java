@@ -17,28 +17,28 @@ public final class AddressWorker implements AutoCloseable {
      *
      * @param then receives the results, in task order, on the worker's thread
      */
-    public record Order(
+    public record Request(
             List<AddressActions.Task> tasks, Consumer<List<AddressActions.Answer>> then) {}
 
     /** Bounded by the number of addresses, since each has at most one pending operation. */
-    private final BlockingQueue<Order> orders = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
 
     private final LeaseRenewer.Kernel kernel;
-    private final Runnable begins;
+    private final Runnable onStart;
     private Optional<Netlink> socket = Optional.empty();
     private Optional<Thread> thread = Optional.empty();
 
     /**
-     * @param begins runs first on the worker's thread
+     * @param onStart runs first on the worker's thread
      */
-    public AddressWorker(LeaseRenewer.Kernel kernel, Runnable begins) {
+    public AddressWorker(LeaseRenewer.Kernel kernel, Runnable onStart) {
         this.kernel = kernel;
-        this.begins = begins;
+        this.onStart = onStart;
     }
 
     /** Queues a batch without blocking. */
-    public void order(Order order) {
-        orders.add(order);
+    public void request(Request request) {
+        requests.add(request);
         if (thread.isEmpty()) {
             Thread started = Thread.ofPlatform().name("addresses").daemon().unstarted(this::run);
             thread = Optional.of(started);
@@ -47,11 +47,11 @@ public final class AddressWorker implements AutoCloseable {
     }
 
     private void run() {
-        begins.run();
+        onStart.run();
         try {
             while (true) {
-                Order order = orders.take();
-                order.then().accept(answers(order.tasks()));
+                Request request = requests.take();
+                request.then().accept(answers(request.tasks()));
             }
         } catch (InterruptedException _) {
             socket.ifPresent(Netlink::close);
@@ -64,7 +64,7 @@ public final class AddressWorker implements AutoCloseable {
             if (socket.isEmpty()) {
                 socket = Optional.of(kernel.open());
             }
-            return AddressActions.carryOut(socket.get(), all);
+            return AddressActions.execute(socket.get(), all);
         } catch (IOException | RuntimeException | AssertionError e) {
             socket.ifPresent(Netlink::close);
             socket = Optional.empty();

@@ -46,25 +46,25 @@ import java.util.stream.Collectors;
  */
 final class AnnouncementScheduler implements AutoCloseable {
     /** How long to wait for a neighbour's reply. */
-    private static final Duration ANSWER = Duration.ofMillis(200);
+    private static final Duration NEIGHBOUR_TIMEOUT = Duration.ofMillis(200);
 
     /** How long to wait for a conflicting host's reply. */
-    private static final Duration RIVAL = Duration.ofMillis(150);
+    private static final Duration CONFLICT_TIMEOUT = Duration.ofMillis(150);
 
     /** The retry delay of a postponed announcement. */
-    private static final Duration OFF = Duration.ofMillis(200);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     /** Announcements due within this time join the current round and share its netlink query. */
-    private static final Duration ALONG = Duration.ofMillis(20);
+    private static final Duration BATCH_WINDOW = Duration.ofMillis(20);
 
     /** Neighbours checked per address, starting with the gateway. */
     private static final int NEIGHBOURS_MAX = 8;
 
     /** Addresses whose neighbours are checked in parallel; the others queue. */
-    private static final int QUESTIONS_MAX = 4;
+    private static final int CHECK_THREADS_MAX = 4;
 
-    private final Surroundings surroundings;
-    private final ThreadPoolExecutor questions;
+    private final Inputs inputs;
+    private final ThreadPoolExecutor checkPool;
     private final ScheduledThreadPoolExecutor thread;
     private final Map<String, AnnouncementState> all = new LinkedHashMap<>();
     private final Map<String, Moment> due = new LinkedHashMap<>();
@@ -80,7 +80,7 @@ final class AnnouncementScheduler implements AutoCloseable {
      * @param known hosts to check if they are on the address's subnet
      * @param floats identifies virtual IPs
      */
-    record Surroundings(
+    record Inputs(
             Supplier<Moment> clock,
             BooleanSupplier mayAnnounce,
             Supplier<Optional<Duration>> refresh,
@@ -90,20 +90,20 @@ final class AnnouncementScheduler implements AutoCloseable {
 
     /** The log. */
     interface Logs {
-        void say(Notice.Level level, String line);
+        void write(Notice.Level level, String line);
     }
 
-    AnnouncementScheduler(Surroundings surroundings) {
-        this.surroundings = surroundings;
-        this.questions =
+    AnnouncementScheduler(Inputs inputs) {
+        this.inputs = inputs;
+        this.checkPool =
                 new ThreadPoolExecutor(
-                        QUESTIONS_MAX,
-                        QUESTIONS_MAX,
+                        CHECK_THREADS_MAX,
+                        CHECK_THREADS_MAX,
                         1,
                         TimeUnit.SECONDS,
                         new LinkedBlockingQueue<>(),
                         Thread.ofPlatform().daemon().name("neighbour question").factory());
-        questions.allowCoreThreadTimeOut(true);
+        checkPool.allowCoreThreadTimeOut(true);
         this.thread =
                 new ScheduledThreadPoolExecutor(
                         1, Thread.ofPlatform().daemon().name("announcements").factory());
@@ -146,14 +146,14 @@ final class AnnouncementScheduler implements AutoCloseable {
     }
 
     /** Restarts the initial rounds, after a network change that may have reset ARP caches. */
-    void beginAnew(Predicate<AddressResource> which) {
+    void restart(Predicate<AddressResource> which) {
         later(
                 () ->
                         List.copyOf(all.values()).stream()
                                 .filter(address -> which.test(address.resource()))
                                 .forEach(
                                         address -> {
-                                            address.beginAnew();
+                                            address.restart();
                                             dueNow(address.resource());
                                         }));
     }
@@ -194,16 +194,15 @@ final class AnnouncementScheduler implements AutoCloseable {
         try {
             work.run();
         } catch (RuntimeException e) {
-            surroundings
-                    .log()
-                    .say(Notice.Level.ERROR, "internal error while announcing virtual IPs: " + e);
+            inputs.log()
+                    .write(Notice.Level.ERROR, "internal error while announcing virtual IPs: " + e);
         }
     }
 
     // ---- on the scheduler's thread ----
 
     private void dueNow(AddressResource address) {
-        Moment now = surroundings.clock().get();
+        Moment now = inputs.clock().get();
         due.put(key(address), now);
         plan(now);
     }
@@ -215,7 +214,7 @@ final class AnnouncementScheduler implements AutoCloseable {
         }
         nextRound = when;
         planned.ifPresent(it -> it.cancel(false));
-        Moment now = surroundings.clock().get();
+        Moment now = inputs.clock().get();
         long pause = now.reached(when) ? 0 : when.since(now).toNanos();
         planned =
                 Optional.of(
@@ -224,13 +223,13 @@ final class AnnouncementScheduler implements AutoCloseable {
 
     private void round() {
         nextRound = Moment.NEVER;
-        Moment now = surroundings.clock().get();
+        Moment now = inputs.clock().get();
         List<AnnouncementState> ready =
                 due.entrySet().stream()
-                        .filter(it -> now.plus(ALONG).reached(it.getValue()))
+                        .filter(it -> now.plus(BATCH_WINDOW).reached(it.getValue()))
                         .map(it -> all.get(it.getKey()))
                         .toList();
-        boolean allowed = surroundings.mayAnnounce().getAsBoolean();
+        boolean allowed = inputs.mayAnnounce().getAsBoolean();
         if (allowed && !ready.isEmpty()) {
             announce(ready);
         }
@@ -238,7 +237,7 @@ final class AnnouncementScheduler implements AutoCloseable {
             String key = key(address.resource());
             show(key, address);
             due.remove(key);
-            (allowed ? address.pause(surroundings.refresh().get()) : Optional.of(OFF))
+            (allowed ? address.pause(inputs.refresh().get()) : Optional.of(RETRY_DELAY))
                     .ifPresent(pause -> due.put(key, now.plus(pause)));
         }
         due.values().stream().min(Comparator.naturalOrder()).ifPresent(this::plan);
@@ -256,7 +255,7 @@ final class AnnouncementScheduler implements AutoCloseable {
             Netlink netlink, NetworkSnapshot before, Collection<AnnouncementState> some)
             throws IOException {
         NetworkSnapshot network = before;
-        if (AddressOrder.mixed(network.addresses(), surroundings.floats())) {
+        if (AddressOrder.needsReordering(network.addresses(), inputs.floats())) {
             for (AnnouncementState address : some) {
                 network = putBehindOwn(netlink, network, address);
             }
@@ -268,7 +267,7 @@ final class AnnouncementScheduler implements AutoCloseable {
             Netlink netlink, NetworkSnapshot network, AnnouncementState address)
             throws IOException {
         Optional<AddressChange> change =
-                AddressOrder.mend(netlink, network, address.resource(), surroundings.floats());
+                AddressOrder.reorder(netlink, network, address.resource(), inputs.floats());
         if (change.isEmpty()) {
             return network;
         }
@@ -279,9 +278,8 @@ final class AnnouncementScheduler implements AutoCloseable {
     }
 
     private void stillAhead(String why) {
-        surroundings
-                .log()
-                .say(
+        inputs.log()
+                .write(
                         Notice.Level.WARN,
                         "outgoing connections may use a virtual IP as their source: " + why);
     }
@@ -294,10 +292,10 @@ final class AnnouncementScheduler implements AutoCloseable {
             HostAddresses here = new HostAddresses(network.interfaces(), network.addresses());
             List<Runnable> checks = new ArrayList<>();
             for (AnnouncementState address : ready) {
-                announce(announcer, address, network, here.places(address.resource()), checks);
+                announce(announcer, address, network, here.occurrences(address.resource()), checks);
             }
             // Announce all addresses before checking the first neighbour.
-            checks.forEach(questions::execute);
+            checks.forEach(checkPool::execute);
         } catch (IOException | RuntimeException e) {
             ready.forEach(address -> address.failed(why(e)));
         }
@@ -340,7 +338,7 @@ final class AnnouncementScheduler implements AutoCloseable {
             String why = "the kernel detected a duplicate on " + on.get();
             if (address.duplicate(why)) {
                 String line = "address " + address.resource() + " is not in use here: " + why;
-                surroundings.log().say(Notice.Level.WARN, line);
+                inputs.log().write(Notice.Level.WARN, line);
             }
         } else if (place.tentative()) {
             address.failed("duplicate address detection is still running on " + on.get());
@@ -348,71 +346,80 @@ final class AnnouncementScheduler implements AutoCloseable {
                 instanceof Outcome.Failed(String why)) {
             address.failed(why);
         } else {
-            boolean rivals = address.looksForRival();
-            if (address.announced(surroundings.clock().get(), on.get().name())) {
-                told(place.address(), on.get());
+            boolean probeConflict = address.probesForConflict();
+            if (address.announced(inputs.clock().get(), on.get().name())) {
+                logAnnouncement(place.address(), on.get());
             }
             Optional<Moment> asked = address.beginCheck();
             if (asked.isPresent()) {
-                Runnable question =
-                        () -> ask(address, asked.get(), network, place, on.get(), rivals);
-                return Optional.of(() -> guarded(() -> answered(address, asked.get(), question)));
+                Runnable check =
+                        () ->
+                                checkNeighbours(
+                                        address,
+                                        asked.get(),
+                                        network,
+                                        place,
+                                        on.get(),
+                                        probeConflict);
+                return Optional.of(() -> guarded(() -> answered(address, asked.get(), check)));
             }
         }
         return Optional.empty();
     }
 
     /** Logs the first announcement only, as Heartbeat's scripts do. */
-    private void told(InetAddress address, InterfaceState on) {
+    private void logAnnouncement(InetAddress address, InterfaceState on) {
         String by = address instanceof Inet4Address ? "gratuitous ARP" : "neighbour advertisement";
         String line = "Sending %s: %s is on %s".formatted(by, AddressText.of(address), on);
-        surroundings.log().say(Notice.Level.INFO, line);
+        inputs.log().write(Notice.Level.INFO, line);
     }
 
     // ---- on a neighbour check thread ----
 
     /** Completes the check even if it throws, so that the next one can start. */
-    private void answered(AnnouncementState address, Moment asked, Runnable question) {
+    private void answered(AnnouncementState address, Moment asked, Runnable check) {
         try {
-            question.run();
+            check.run();
         } catch (RuntimeException e) {
-            Moment now = surroundings.clock().get();
+            Moment now = inputs.clock().get();
             later(() -> address.checked(asked, now, Map.of()));
             throw e;
         }
     }
 
-    private void ask(
+    private void checkNeighbours(
             AnnouncementState address,
             Moment asked,
             NetworkSnapshot network,
             InterfaceAddress place,
             InterfaceState on,
-            boolean rivals) {
+            boolean probeConflict) {
         Map<InetAddress, NeighbourCheck.Answer> answers = new LinkedHashMap<>();
         Collection<InetAddress> known =
-                network.servesItself(place) ? List.of() : surroundings.known().get();
+                network.isOnLoopback(place) ? List.of() : inputs.known().get();
         withRoutes(network, place).neighbours(place, known).stream()
                 .limit(NEIGHBOURS_MAX)
                 .forEach(
                         neighbour ->
                                 answers.put(
                                         neighbour,
-                                        NeighbourCheck.ask(
+                                        NeighbourCheck.verify(
                                                 on,
                                                 place.address(),
                                                 network.other(place, neighbour),
                                                 neighbour,
-                                                ANSWER)));
-        Moment now = surroundings.clock().get();
-        Optional<AddressProbe.Answer> rival =
-                rivals
-                        ? Optional.of(ConflictSearch.again(network, on, place.address(), RIVAL))
+                                                NEIGHBOUR_TIMEOUT)));
+        Moment now = inputs.clock().get();
+        Optional<AddressProbe.Answer> conflict =
+                probeConflict
+                        ? Optional.of(
+                                ConflictSearch.probeHeld(
+                                        network, on, place.address(), CONFLICT_TIMEOUT))
                         : Optional.empty();
         later(
                 () -> {
                     address.checked(asked, now, answers);
-                    rival.ifPresent(answer -> rival(address, answer, on));
+                    conflict.ifPresent(answer -> conflict(address, answer, on));
                     if (all.get(key(address.resource())) == address) {
                         show(key(address.resource()), address);
                     }
@@ -428,7 +435,8 @@ final class AnnouncementScheduler implements AutoCloseable {
         }
     }
 
-    private void rival(AnnouncementState address, AddressProbe.Answer answer, InterfaceState on) {
+    private void conflict(
+            AnnouncementState address, AddressProbe.Answer answer, InterfaceState on) {
         String mac =
                 switch (answer) {
                     case AddressProbe.Answer.Taken(var by) -> by.toString();
@@ -437,10 +445,9 @@ final class AnnouncementScheduler implements AutoCloseable {
                             AddressProbe.Answer.Failed _ ->
                             "";
                 };
-        if (address.rival(mac)) {
-            surroundings
-                    .log()
-                    .say(
+        if (address.conflict(mac)) {
+            inputs.log()
+                    .write(
                             Notice.Level.WARN,
                             "address conflict for %s: %s also answers for it on %s"
                                     .formatted(address.resource(), mac, on));
@@ -450,6 +457,6 @@ final class AnnouncementScheduler implements AutoCloseable {
     @Override
     public void close() {
         thread.shutdownNow();
-        questions.shutdownNow();
+        checkPool.shutdownNow();
     }
 }

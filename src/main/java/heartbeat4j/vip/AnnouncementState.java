@@ -31,7 +31,7 @@ final class AnnouncementState {
                     Duration.ofSeconds(4));
 
     /** The status before the first announcement. */
-    static final View SOON = new View("", "starting", "the address is being added", false);
+    static final View STARTING = new View("", "starting", "the address is being added", false);
 
     /**
      * The status of the address in {@code ha status}.
@@ -41,7 +41,7 @@ final class AnnouncementState {
      */
     record View(String on, String state, String reason, boolean attention) {
         /** The status when lease renewal fails, which overrides any other. */
-        View unkept(String why) {
+        View notRenewed(String why) {
             return new View(on, "not kept", "cannot renew the lease: " + why, true);
         }
 
@@ -59,8 +59,8 @@ final class AnnouncementState {
     private int round;
     private Moment first = Moment.NEVER;
     private Optional<Duration> confirmedAfter = Optional.empty();
-    private String trouble = "";
-    private String rival = "";
+    private String error = "";
+    private String conflict = "";
     private boolean duplicate;
     private boolean checking;
 
@@ -73,7 +73,7 @@ final class AnnouncementState {
     }
 
     /** Restarts the initial rounds, as after a takeover. */
-    void beginAnew() {
+    void restart() {
         round = 0;
         first = Moment.NEVER;
         confirmedAfter = Optional.empty();
@@ -86,7 +86,7 @@ final class AnnouncementState {
     }
 
     /** Conflict probes start with the last initial round, so the old owner has time to stop. */
-    boolean looksForRival() {
+    boolean probesForConflict() {
         return round >= FIRST_ROUNDS.size() - 1;
     }
 
@@ -98,7 +98,7 @@ final class AnnouncementState {
         on = interfaceName;
         count++;
         round++;
-        trouble = "";
+        error = "";
         duplicate = false;
         return count == 1;
     }
@@ -106,7 +106,7 @@ final class AnnouncementState {
     /** Records a round in which the address could not be announced. */
     void failed(String why) {
         round++;
-        trouble = why;
+        error = why;
         duplicate = false;
     }
 
@@ -131,15 +131,16 @@ final class AnnouncementState {
      * @param asked the result of {@link #beginCheck}; a check from before a restart of the rounds
      *     is discarded
      */
-    void checked(Moment asked, Moment now, Map<InetAddress, NeighbourCheck.Answer> told) {
+    void checked(Moment asked, Moment now, Map<InetAddress, NeighbourCheck.Answer> results) {
         checking = false;
         if (!asked.equals(first)) {
             return;
         }
         answers.clear();
-        answers.putAll(told);
+        answers.putAll(results);
         boolean confirmed =
-                told.values().stream().anyMatch(NeighbourCheck.Answer.Confirmed.class::isInstance);
+                results.values().stream()
+                        .anyMatch(NeighbourCheck.Answer.Confirmed.class::isInstance);
         if (!confirmed) {
             confirmedAfter = Optional.empty();
         } else if (confirmedAfter.isEmpty()) {
@@ -148,18 +149,18 @@ final class AnnouncementState {
     }
 
     /** Records the conflicting MAC address, empty for none; returns whether it is a new one. */
-    boolean rival(String mac) {
-        boolean news = !mac.isEmpty() && !mac.equals(rival);
-        rival = mac;
+    boolean conflict(String mac) {
+        boolean news = !mac.isEmpty() && !mac.equals(conflict);
+        conflict = mac;
         return news;
     }
 
     View view() {
-        if (!trouble.isEmpty()) {
-            return of(duplicate ? "conflict" : "not announced", trouble, true);
+        if (!error.isEmpty()) {
+            return of(duplicate ? "conflict" : "not announced", error, true);
         }
-        if (!rival.isEmpty()) {
-            return of("conflict", "%s also answers for it".formatted(rival), true);
+        if (!conflict.isEmpty()) {
+            return of("conflict", "%s also answers for it".formatted(conflict), true);
         }
         String times = "announced %dx".formatted(count);
         Optional<String> elsewhere = names(NeighbourCheck.Answer.Misdirected.class);
@@ -208,7 +209,7 @@ final class AnnouncementState {
         return names.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", names));
     }
 
-    private View of(String state, String words, boolean attention) {
-        return new View(on, state, words, attention);
+    private View of(String state, String reason, boolean attention) {
+        return new View(on, state, reason, attention);
     }
 }

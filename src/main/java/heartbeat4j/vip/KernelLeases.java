@@ -50,7 +50,7 @@ public final class KernelLeases {
 
     private final DaemonContext context;
     private final VipManager addresses;
-    private final LeaseRenewer keeper;
+    private final LeaseRenewer renewer;
     private final Set<InetAddress> expected = new HashSet<>();
     private Moment heartbeat = Moment.LONG_AGO;
     private volatile Optional<AddressActions.Lease> current = Optional.empty();
@@ -58,7 +58,7 @@ public final class KernelLeases {
     public KernelLeases(DaemonContext context, VipManager addresses) {
         this.context = context;
         this.addresses = addresses;
-        this.keeper = new LeaseRenewer(this::renewed, Netlink::open, context::beUrgent);
+        this.renewer = new LeaseRenewer(this::renewed, Netlink::open, context::enableRealtime);
     }
 
     /** Finds the addresses that the previous daemon left, before the first heartbeat. */
@@ -71,7 +71,7 @@ public final class KernelLeases {
                                 .filter(this::supportsLease)
                                 .toList(),
                         files.lease().seconds(files.timing()));
-        adoption.complaints().forEach(complaint -> context.say(ERROR, complaint));
+        adoption.errors().forEach(complaint -> context.log(ERROR, complaint));
         List<AddressEvent> events = new ArrayList<>();
         for (Group group : left) {
             List<Vip> found =
@@ -84,7 +84,7 @@ public final class KernelLeases {
     private boolean supportsLease(AddressResource address) {
         return context.scripts().locate(address.resource().script())
                         instanceof ScriptLocator.Located.Found(Path script)
-                && AddressResource.heeds(script);
+                && AddressResource.supportsVariables(script);
     }
 
     public void heartbeatSent(Moment now, OptionalInt lease) {
@@ -121,11 +121,11 @@ public final class KernelLeases {
         List<AddressResource> all = new ArrayList<>(addresses.of(command.held()));
         Set<AddressResource> held = new HashSet<>(all);
         all.addAll(addresses.of(command.adding()));
-        keeper.order(new LeaseRenewer.Order.Refresh(heartbeat, lifetime, all, held));
+        renewer.request(new LeaseRenewer.Request.Refresh(heartbeat, lifetime, all, held));
     }
 
     /** Called on the renewer's thread, which must not block on the event loop. */
-    private void renewed(LeaseRenewer.Kept kept) {
+    private void renewed(LeaseRenewer.Result kept) {
         Map<String, String> refused = new TreeMap<>();
         kept.refused().forEach((address, why) -> refused.put(VipManager.vip(address).id(), why));
         AddressEvent event =
@@ -134,7 +134,7 @@ public final class KernelLeases {
         context.loop()
                 .later(
                         engine -> {
-                            kept.complaints().forEach(complaint -> context.say(ERROR, complaint));
+                            kept.errors().forEach(complaint -> context.log(ERROR, complaint));
                             engine.addressEvent(context.now(), event);
                         });
     }
@@ -145,14 +145,15 @@ public final class KernelLeases {
 
     /** Extends the leases for a planned restart; blocks until the kernel has done so. */
     public void extend(AddressAction.Extend command) {
-        CompletableFuture<LeaseRenewer.Kept> done = new CompletableFuture<>();
-        keeper.order(
-                new LeaseRenewer.Order.Leave(command.until(), addresses.of(command.vips()), done));
+        CompletableFuture<LeaseRenewer.Result> done = new CompletableFuture<>();
+        renewer.request(
+                new LeaseRenewer.Request.Extend(
+                        command.until(), addresses.of(command.vips()), done));
         try {
-            LeaseRenewer.Kept kept = done.get(EXTEND_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-            kept.complaints().forEach(complaint -> context.say(WARN, complaint));
+            LeaseRenewer.Result kept = done.get(EXTEND_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            kept.errors().forEach(complaint -> context.log(WARN, complaint));
         } catch (ExecutionException | TimeoutException e) {
-            context.say(
+            context.log(
                     WARN,
                     "cannot extend the leases; virtual IPs may expire during the restart: " + e);
         } catch (InterruptedException _) {
@@ -161,7 +162,7 @@ public final class KernelLeases {
     }
 
     public void drop(AddressAction.Drop command) {
-        keeper.order(new LeaseRenewer.Order.Drop(addresses.of(command.vips())));
+        renewer.request(new LeaseRenewer.Request.Drop(addresses.of(command.vips())));
     }
 
     /** The kernel has removed an address from that interface. */
@@ -173,7 +174,7 @@ public final class KernelLeases {
     /** The kernel has exactly these addresses; notifications may have been lost. */
     public void reconcile(
             Engine engine, List<InterfaceAddress> all, List<InterfaceState> interfaces) {
-        reportRemoved(engine, "its interface", it -> it.places(interfaces, all).isEmpty());
+        reportRemoved(engine, "its interface", it -> it.occurrences(interfaces, all).isEmpty());
     }
 
     private void reportRemoved(Engine engine, String from, Predicate<AddressResource> gone) {
@@ -205,7 +206,7 @@ public final class KernelLeases {
             foreign |= matches(it, address, interfaces) && supportsLease(it);
         }
         if (foreign) {
-            context.say(
+            context.log(
                     WARN,
                     ("Address %s was added to %s, but not by this cluster; if unintended, run:"
                                     + " ip addr del %s dev %s")
@@ -216,10 +217,10 @@ public final class KernelLeases {
     private static boolean matches(
             AddressResource resource, InterfaceAddress address, List<InterfaceState> interfaces) {
         return resource.address().equals(address.address())
-                && !resource.places(interfaces, List.of(address)).isEmpty();
+                && !resource.occurrences(interfaces, List.of(address)).isEmpty();
     }
 
     public void close() {
-        keeper.close();
+        renewer.close();
     }
 }

@@ -20,22 +20,22 @@ public final class KnownInterfaces {
     private final Map<Integer, InterfaceState> states = new TreeMap<>();
     private final Set<Integer> wereUp = new TreeSet<>();
 
-    public void is(InterfaceState state) {
+    public void update(InterfaceState state) {
         states.put(state.index(), state);
         if (state.up()) {
             wereUp.add(state.index());
         }
     }
 
-    public void gone(InterfaceState state) {
+    public void remove(InterfaceState state) {
         states.remove(state.index());
         wereUp.remove(state.index());
     }
 
     /** Replaces all known interfaces. */
-    public void are(List<InterfaceState> all) {
+    public void replaceAll(List<InterfaceState> all) {
         states.clear();
-        all.forEach(this::is);
+        all.forEach(this::update);
         wereUp.retainAll(states.keySet());
     }
 

@@ -33,10 +33,10 @@ import java.util.function.Supplier;
  */
 public final class LeaseRenewer {
     /** Further requests are dropped; the next heartbeat submits a new one. */
-    private static final int ORDERS_MAX = 4;
+    private static final int REQUESTS_MAX = 4;
 
     /** A request to the renewer's thread. */
-    sealed interface Order {
+    sealed interface Request {
         List<AddressResource> addresses();
 
         /**
@@ -49,18 +49,18 @@ public final class LeaseRenewer {
                 Lifetime lifetime,
                 List<AddressResource> addresses,
                 Set<AddressResource> there)
-                implements Order {}
+                implements Request {}
 
         /**
          * Sets a final expiry time, for a daemon that is about to exit.
          *
          * @param done completed when the kernel has applied it
          */
-        record Leave(Moment until, List<AddressResource> addresses, CompletableFuture<Kept> done)
-                implements Order {}
+        record Extend(Moment until, List<AddressResource> addresses, CompletableFuture<Result> done)
+                implements Request {}
 
         /** Removes the addresses. */
-        record Drop(List<AddressResource> addresses) implements Order {}
+        record Drop(List<AddressResource> addresses) implements Request {}
     }
 
     /**
@@ -69,26 +69,26 @@ public final class LeaseRenewer {
      * @param kept the renewed addresses
      * @param missing addresses that had been added and have disappeared
      * @param refused addresses that will expire, each with the kernel's error
-     * @param complaints errors to log
+     * @param errors errors to log
      */
-    record Kept(
+    record Result(
             Moment at,
             Set<AddressResource> kept,
             Set<AddressResource> missing,
             Map<AddressResource, String> refused,
-            List<String> complaints) {}
+            List<String> errors) {}
 
-    private final BlockingQueue<Order> orders = new ArrayBlockingQueue<>(ORDERS_MAX);
+    private final BlockingQueue<Request> requests = new ArrayBlockingQueue<>(REQUESTS_MAX);
     private final Map<AddressResource, List<InterfaceAddress>> places = new LinkedHashMap<>();
     private final Set<Integer> promoted = new HashSet<>();
-    private final Consumer<Kept> listener;
+    private final Consumer<Result> listener;
     private final Kernel kernel;
-    private final Runnable begins;
+    private final Runnable onStart;
     private Optional<Netlink> socket = Optional.empty();
     private Optional<Thread> thread = Optional.empty();
 
     /** No located address expires before this moment; empty if unknown. */
-    private Optional<Moment> assured = Optional.empty();
+    private Optional<Moment> validUntil = Optional.empty();
 
     /** Opens a netlink socket. */
     public interface Kernel {
@@ -99,27 +99,27 @@ public final class LeaseRenewer {
      * Creates the renewer; its thread starts with the first request.
      *
      * @param listener receives the results on the renewer's thread
-     * @param begins runs first on that thread
+     * @param onStart runs first on that thread
      */
-    LeaseRenewer(Consumer<Kept> listener, Kernel kernel, Runnable begins) {
+    LeaseRenewer(Consumer<Result> listener, Kernel kernel, Runnable onStart) {
         this.listener = listener;
         this.kernel = kernel;
-        this.begins = begins;
+        this.onStart = onStart;
     }
 
     /** Queues a request without blocking. */
-    void order(Order order) {
+    void request(Request request) {
         if (thread.isEmpty()) {
             Thread started =
                     Thread.ofPlatform().name("address lease").daemon().unstarted(this::run);
             thread = Optional.of(started);
             started.start();
         }
-        if (!(order instanceof Order.Refresh)) {
+        if (!(request instanceof Request.Refresh)) {
             // Queued renewals are older and would override this request.
-            orders.clear();
+            requests.clear();
         }
-        orders.offer(order);
+        requests.offer(request);
     }
 
     void close() {
@@ -127,10 +127,10 @@ public final class LeaseRenewer {
     }
 
     private void run() {
-        begins.run();
+        onStart.run();
         try {
             while (true) {
-                carryOut(orders.take());
+                execute(requests.take());
             }
         } catch (InterruptedException _) {
             // The daemon is exiting; any remaining address expires with its lease.
@@ -139,55 +139,55 @@ public final class LeaseRenewer {
     }
 
     /** A failure affects only this request; the next one opens a new socket. */
-    private void carryOut(Order order) {
+    private void execute(Request request) {
         try {
             if (socket.isEmpty()) {
                 socket = Optional.of(kernel.open());
             }
-            carryOut(socket.get(), order);
+            execute(socket.get(), request);
         } catch (IOException | RuntimeException | AssertionError e) {
             socket.ifPresent(Netlink::close);
             socket = Optional.empty();
             places.clear();
-            failed(order, e.getMessage() == null ? e.toString() : e.getMessage());
+            failed(request, e.getMessage() == null ? e.toString() : e.getMessage());
         }
     }
 
-    private void carryOut(Netlink netlink, Order order) {
-        switch (order) {
-            case Order.Refresh refresh -> listener.accept(refresh(netlink, refresh));
-            case Order.Leave leave -> leave.done().complete(leave(netlink, leave));
-            case Order.Drop(List<AddressResource> addresses) -> drop(netlink, addresses);
+    private void execute(Netlink netlink, Request request) {
+        switch (request) {
+            case Request.Refresh refresh -> listener.accept(refresh(netlink, refresh));
+            case Request.Extend leave -> leave.done().complete(leave(netlink, leave));
+            case Request.Drop(List<AddressResource> addresses) -> drop(netlink, addresses);
         }
     }
 
-    private void failed(Order order, String why) {
+    private void failed(Request request, String why) {
         Map<AddressResource, String> refused = new LinkedHashMap<>();
-        order.addresses().forEach(address -> refused.put(address, why));
-        List<String> complaints = List.of("cannot renew the leases of virtual IPs: " + why);
-        Kept kept = new Kept(BootClock.now(), Set.of(), Set.of(), refused, complaints);
-        switch (order) {
-            case Order.Leave leave -> leave.done().complete(kept);
-            case Order.Refresh _, Order.Drop _ -> listener.accept(kept);
+        request.addresses().forEach(address -> refused.put(address, why));
+        List<String> errors = List.of("cannot renew the leases of virtual IPs: " + why);
+        Result kept = new Result(BootClock.now(), Set.of(), Set.of(), refused, errors);
+        switch (request) {
+            case Request.Extend leave -> leave.done().complete(kept);
+            case Request.Refresh _, Request.Drop _ -> listener.accept(kept);
         }
     }
 
-    private Kept refresh(Netlink netlink, Order.Refresh order) {
+    private Result refresh(Netlink netlink, Request.Refresh request) {
         Moment begin = BootClock.now();
-        if (lifetime(order, begin).isEmpty() || lastsLonger(order, begin)) {
-            return new Kept(begin, Set.of(), Set.of(), Map.of(), overdue(order, begin));
+        if (lifetime(request, begin).isEmpty() || lastsLonger(request, begin)) {
+            return new Result(begin, Set.of(), Set.of(), Map.of(), overdue(request, begin));
         }
-        boolean ends = !order.lifetime().forever();
-        Kept kept =
+        boolean ends = !request.lifetime().forever();
+        Result kept =
                 refresh(
                         netlink,
-                        order.addresses(),
-                        order.there(),
+                        request.addresses(),
+                        request.there(),
                         ends,
-                        () -> lifetime(order, BootClock.now()));
-        assured =
-                lifetime(order, BootClock.now())
-                        .filter(_ -> ends && kept.complaints().isEmpty())
+                        () -> lifetime(request, BootClock.now()));
+        validUntil =
+                lifetime(request, BootClock.now())
+                        .filter(_ -> ends && kept.errors().isEmpty())
                         .map(given -> begin.plus(Duration.ofSeconds(given.validSeconds())));
         if (!ends) {
             // Locate the addresses again if they get a finite lifetime later.
@@ -197,54 +197,55 @@ public final class LeaseRenewer {
     }
 
     /** Reports a late renewal only if an address may have expired; the next heartbeat retries. */
-    private List<String> overdue(Order.Refresh order, Moment now) {
-        if (assured.filter(now::reached).isEmpty()) {
+    private List<String> overdue(Request.Refresh request, Moment now) {
+        if (validUntil.filter(now::reached).isEmpty()) {
             return List.of();
         }
-        assured = Optional.empty();
+        validUntil = Optional.empty();
         return List.of(
                 "virtual IP lease of %d s was not renewed in time: %.1f s after the heartbeat"
                         .formatted(
-                                order.lifetime().validSeconds(),
-                                now.since(order.heartbeat()).toMillis() / 1000.0));
+                                request.lifetime().validSeconds(),
+                                now.since(request.heartbeat()).toMillis() / 1000.0));
     }
 
     /** Whether the addresses already outlast what this late renewal would give them. */
-    private boolean lastsLonger(Order.Refresh order, Moment now) {
+    private boolean lastsLonger(Request.Refresh request, Moment now) {
         Moment next =
-                lifetime(order, now)
+                lifetime(request, now)
                         .map(given -> now.plus(Duration.ofSeconds(given.validSeconds())))
                         .orElse(now);
-        return late(order, now)
-                && places.keySet().containsAll(order.addresses())
-                && assured.filter(until -> until.reached(next)).isPresent();
+        return late(request, now)
+                && places.keySet().containsAll(request.addresses())
+                && validUntil.filter(until -> until.reached(next)).isPresent();
     }
 
     /** The full lease, or its remainder if the renewal runs late after its heartbeat. */
-    private static Optional<Lifetime> lifetime(Order.Refresh order, Moment now) {
-        Lifetime whole = order.lifetime();
-        if (whole.forever() || !late(order, now)) {
+    private static Optional<Lifetime> lifetime(Request.Refresh request, Moment now) {
+        Lifetime whole = request.lifetime();
+        if (whole.forever() || !late(request, now)) {
             return Optional.of(whole);
         }
-        Duration allowed = Duration.ofSeconds(whole.validSeconds()).plus(AddressLease.HAND_OVER);
-        return Lifetime.until(allowed.minus(now.since(order.heartbeat())));
+        Duration allowed =
+                Duration.ofSeconds(whole.validSeconds()).plus(AddressLease.RENEWAL_DELAY_MAX);
+        return Lifetime.until(allowed.minus(now.since(request.heartbeat())));
     }
 
-    private static boolean late(Order.Refresh order, Moment now) {
-        return now.since(order.heartbeat()).compareTo(AddressLease.HAND_OVER) > 0;
+    private static boolean late(Request.Refresh request, Moment now) {
+        return now.since(request.heartbeat()).compareTo(AddressLease.RENEWAL_DELAY_MAX) > 0;
     }
 
-    private Kept leave(Netlink netlink, Order.Leave order) {
-        Kept kept =
+    private Result leave(Netlink netlink, Request.Extend request) {
+        Result kept =
                 refresh(
                         netlink,
-                        order.addresses(),
+                        request.addresses(),
                         Set.of(),
                         true,
-                        () -> Lifetime.until(left(order.until())));
-        if (kept.complaints().isEmpty() && !kept.kept().containsAll(places.keySet())) {
+                        () -> Lifetime.until(left(request.until())));
+        if (kept.errors().isEmpty() && !kept.kept().containsAll(places.keySet())) {
             String late = "no time was left to extend the leases for the next daemon";
-            return new Kept(kept.at(), kept.kept(), kept.missing(), Map.of(), List.of(late));
+            return new Result(kept.at(), kept.kept(), kept.missing(), Map.of(), List.of(late));
         }
         return kept;
     }
@@ -259,18 +260,18 @@ public final class LeaseRenewer {
      * @param ends the lifetime is finite
      * @param lifetime evaluated for each address, because this thread may stall in between
      */
-    private Kept refresh(
+    private Result refresh(
             Netlink netlink,
             List<AddressResource> addresses,
             Set<AddressResource> there,
             boolean ends,
             Supplier<Optional<Lifetime>> lifetime) {
-        List<String> complaints = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
         places.keySet().retainAll(new HashSet<>(addresses));
-        Optional<String> blind = look(netlink, addresses, ends);
-        blind.ifPresent(complaints::add);
+        Optional<String> lookupError = locate(netlink, addresses, ends);
+        lookupError.ifPresent(errors::add);
         Set<AddressResource> kept = new HashSet<>();
-        Set<AddressResource> missing = new HashSet<>(blind.isEmpty() ? there : Set.of());
+        Set<AddressResource> missing = new HashSet<>(lookupError.isEmpty() ? there : Set.of());
         missing.removeAll(places.keySet());
         Map<AddressResource, String> refused = new LinkedHashMap<>();
         for (AddressResource address : addresses) {
@@ -279,7 +280,7 @@ public final class LeaseRenewer {
                 if (next.isEmpty()) {
                     // The rest keep their lifetime; the next request renews them or reports the
                     // delay.
-                    return new Kept(BootClock.now(), kept, missing, refused, complaints);
+                    return new Result(BootClock.now(), kept, missing, refused, errors);
                 }
                 switch (netlink.refresh(place.withLifetime(next.get()))) {
                     case AddressChange.Made _, AddressChange.AlreadyThere _ -> kept.add(address);
@@ -290,46 +291,48 @@ public final class LeaseRenewer {
         }
         missing.removeAll(kept);
         places.keySet().removeAll(missing);
-        complaints.addAll(refused.values());
-        return new Kept(BootClock.now(), kept, missing, refused, complaints);
+        errors.addAll(refused.values());
+        return new Result(BootClock.now(), kept, missing, refused, errors);
     }
 
     /** Locates the addresses whose interface is not known yet; returns the error, if any. */
-    private Optional<String> look(Netlink netlink, List<AddressResource> addresses, boolean ends) {
+    private Optional<String> locate(
+            Netlink netlink, List<AddressResource> addresses, boolean ends) {
         if (places.keySet().containsAll(addresses)) {
             return Optional.empty();
         }
-        if (netlink.interfaces() instanceof NetlinkAnswer.Told<List<InterfaceState>>(var interfaces)
+        if (netlink.interfaces()
+                        instanceof NetlinkAnswer.Success<List<InterfaceState>>(var interfaces)
                 && netlink.addresses()
-                        instanceof NetlinkAnswer.Told<List<InterfaceAddress>>(var all)) {
+                        instanceof NetlinkAnswer.Success<List<InterfaceAddress>>(var all)) {
             HostAddresses here = new HostAddresses(interfaces, all);
             for (AddressResource address : addresses) {
-                List<InterfaceAddress> found = here.places(address);
+                List<InterfaceAddress> found = here.occurrences(address);
                 if (!found.isEmpty() && !places.containsKey(address)) {
                     places.put(address, ends ? apart(netlink, found) : found);
                 }
             }
-            places.values().forEach(found -> keepOthers(netlink, found));
+            places.values().forEach(found -> promoteSecondaries(netlink, found));
             return Optional.empty();
         }
         return Optional.of("cannot list the addresses through netlink");
     }
 
     private static List<InterfaceAddress> apart(Netlink netlink, List<InterfaceAddress> found) {
-        return found.stream().map(netlink::apartFromNetwork).toList();
+        return found.stream().map(netlink::detachPrefixRoute).toList();
     }
 
     /** Enables promote_secondaries, or an expiring address would remove others of its subnet. */
-    private void keepOthers(Netlink netlink, List<InterfaceAddress> found) {
+    private void promoteSecondaries(Netlink netlink, List<InterfaceAddress> found) {
         for (InterfaceAddress place : found) {
             if (place.ipv4() && promoted.add(place.index())) {
-                netlink.keepOtherAddresses(place.index());
+                netlink.promoteSecondaries(place.index());
             }
         }
     }
 
     private void drop(Netlink netlink, List<AddressResource> addresses) {
-        look(netlink, addresses, false);
+        locate(netlink, addresses, false);
         for (AddressResource address : addresses) {
             places.getOrDefault(address, List.of()).forEach(netlink::delete);
         }

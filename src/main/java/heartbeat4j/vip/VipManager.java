@@ -51,21 +51,21 @@ public final class VipManager implements AutoCloseable {
             new AnnouncementState.View("", "here", "announced by its script", false);
 
     /** The interval for checking whether the address scripts are still unmodified. */
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration SCRIPT_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     /** A takeover adds hundreds of addresses within this time; their events are handled once. */
-    public static final Duration ADDED = Duration.ofMillis(200);
+    public static final Duration ADD_BATCH_DELAY = Duration.ofMillis(200);
 
     private final DaemonContext context;
     private final AddressProber prober;
     private final AnnouncementScheduler announcements;
     private final boolean announces;
-    private final AtomicBoolean looksForMacs = new AtomicBoolean();
+    private final AtomicBoolean macRefreshPending = new AtomicBoolean();
     private final Map<String, Optional<AddressResource>> read = new ConcurrentHashMap<>();
     private final Set<InetAddress> added = new HashSet<>();
-    private Moment nextLook = Moment.LONG_AGO;
+    private Moment nextScriptCheck = Moment.LONG_AGO;
     private BuiltInAddresses builtIn = BuiltInAddresses.NONE;
-    private volatile Moment lastBeat = Moment.NEVER;
+    private volatile Moment lastHeartbeat = Moment.NEVER;
     private volatile List<Message.Text> macs = List.of();
     private volatile List<String> livePeers = List.of();
     private volatile List<AddressResource> configured = List.of();
@@ -77,13 +77,13 @@ public final class VipManager implements AutoCloseable {
         this.prober = new AddressProber(context);
         this.announcements =
                 new AnnouncementScheduler(
-                        new AnnouncementScheduler.Surroundings(
+                        new AnnouncementScheduler.Inputs(
                                 context::now,
                                 this::believedAlive,
                                 () -> configuration.addressRules().announceRefresh(),
                                 this::known,
-                                context::floats,
-                                context::say));
+                                context::isVirtualIp,
+                                context::log));
         this.announces = Announcer.allowed() instanceof Outcome.Done;
     }
 
@@ -100,46 +100,46 @@ public final class VipManager implements AutoCloseable {
                 context.options().manageResources()
                         ? configuration.groups().stream().flatMap(g -> of(g).stream()).toList()
                         : List.of();
-        nextLook = Moment.LONG_AGO;
-        lookForMacs();
+        nextScriptCheck = Moment.LONG_AGO;
+        refreshMacs();
     }
 
-    private void lookForMacs() {
-        lookForMacs(Duration.ZERO);
+    private void refreshMacs() {
+        refreshMacs(Duration.ZERO);
     }
 
     /** Rereads the MAC addresses after a delay; calls during the delay are coalesced. */
-    private void lookForMacs(Duration pause) {
-        if (!configured.isEmpty() && looksForMacs.compareAndSet(false, true)) {
+    private void refreshMacs(Duration pause) {
+        if (!configured.isEmpty() && macRefreshPending.compareAndSet(false, true)) {
             CompletableFuture.delayedExecutor(
                             pause.toNanos(), TimeUnit.NANOSECONDS, prober.threads())
                     .execute(
                             () -> {
-                                looksForMacs.set(false);
+                                macRefreshPending.set(false);
                                 macs = PeerEndpoints.advertise(ConflictSearch.macs(configured));
                             });
         }
     }
 
     /** Handles an event from {@code NetworkEventDispatcher}. */
-    public void happened(NetworkEvent event) {
+    public void handle(NetworkEvent event) {
         switch (event) {
-            case NetworkEvent.LookAgain _,
+            case NetworkEvent.Resync _,
                     NetworkEvent.MacChanged _,
                     NetworkEvent.InterfaceUp _,
                     NetworkEvent.InterfaceRenamed _ -> {
-                lookForMacs();
-                announcements.beginAnew(_ -> true);
+                refreshMacs();
+                announcements.restart(_ -> true);
             }
             case NetworkEvent.AddressAdded(var one) -> {
                 if (added.isEmpty()) {
-                    context.loop().later(_ -> lookAtAdded());
+                    context.loop().later(_ -> handleAdded());
                 }
                 added.add(one.address());
             }
             case NetworkEvent.AddressChanged(var before, var after) -> {
                 if (before.usable() != after.usable()) {
-                    announcements.beginAnew(a -> a.address().equals(after.address()));
+                    announcements.restart(a -> a.address().equals(after.address()));
                 }
             }
             case NetworkEvent.AddressRemoved _,
@@ -150,12 +150,12 @@ public final class VipManager implements AutoCloseable {
     }
 
     /** Handles added addresses in one batch, since a takeover adds hundreds. */
-    private void lookAtAdded() {
+    private void handleAdded() {
         Set<InetAddress> all = Set.copyOf(added);
         added.clear();
-        lookForMacs(ADDED);
-        announcements.beginAnew(a -> all.contains(a.address()));
-        if (all.stream().anyMatch(it -> it instanceof Inet4Address && !context.floats(it))) {
+        refreshMacs(ADD_BATCH_DELAY);
+        announcements.restart(a -> all.contains(a.address()));
+        if (all.stream().anyMatch(it -> it instanceof Inet4Address && !context.isVirtualIp(it))) {
             announcements.putBehindOwn();
         }
     }
@@ -263,13 +263,13 @@ public final class VipManager implements AutoCloseable {
     // ---- heartbeats and peers ----
 
     /** Called after each heartbeat of this node. */
-    public void beat() {
-        lastBeat = context.now();
-        if (lastBeat.reached(nextLook)) {
+    public void heartbeatSent() {
+        lastHeartbeat = context.now();
+        if (lastHeartbeat.reached(nextScriptCheck)) {
             // Built-in addresses of one group start together; with one each, polling is pointless.
             boolean several = configuration.groups().stream().anyMatch(it -> of(it).size() > 1);
-            nextLook = several ? lastBeat.plus(LOOK) : Moment.NEVER;
-            tellBuiltIn();
+            nextScriptCheck = several ? lastHeartbeat.plus(SCRIPT_CHECK_INTERVAL) : Moment.NEVER;
+            reportBuiltIn();
         }
     }
 
@@ -285,7 +285,7 @@ public final class VipManager implements AutoCloseable {
     }
 
     /** Reports the unmodified scripts to the core; all others run in haresources order. */
-    private void tellBuiltIn() {
+    private void reportBuiltIn() {
         BuiltInAddresses now = new BuiltInAddresses(shipped(false), shipped(true));
         if (!now.equals(builtIn)) {
             builtIn = now;
@@ -309,7 +309,7 @@ public final class VipManager implements AutoCloseable {
      * a stall, an address that is still configured here may belong to another node.
      */
     private boolean believedAlive() {
-        Moment last = lastBeat;
+        Moment last = lastHeartbeat;
         Duration half = configuration.timing().deadtime().dividedBy(2);
         return !last.equals(Moment.NEVER) && !context.now().reached(last.plus(half));
     }
@@ -336,7 +336,7 @@ public final class VipManager implements AutoCloseable {
     }
 
     /** The heartbeat fields that advertise this node's MAC addresses. */
-    public List<Message.Text> introduction() {
+    public List<Message.Text> heartbeatFields() {
         return macs;
     }
 
@@ -348,19 +348,19 @@ public final class VipManager implements AutoCloseable {
         for (Group group : configuration.groups()) {
             for (AddressResource address : of(group)) {
                 Optional<AddressStatus> status = engine.addressStatus(vip(address));
-                Optional<AnnouncementState.View> told =
+                Optional<AnnouncementState.View> announced =
                         status.flatMap(AddressStatus::skipped)
                                 .map(VipManager::skipped)
                                 .or(() -> announcements.view(address));
                 Optional<StatusDocument.Lease> lease =
                         status.filter(AddressStatus::managed).map(this::lease);
-                if (told.isPresent() || lease.isPresent()) {
-                    AnnouncementState.View words =
-                            told.orElse(announces ? AnnouncementState.SOON : BY_SCRIPT);
+                if (announced.isPresent() || lease.isPresent()) {
+                    AnnouncementState.View view =
+                            announced.orElse(announces ? AnnouncementState.STARTING : BY_SCRIPT);
                     Optional<String> refused = status.flatMap(AddressStatus::renewalError);
                     rows.add(
-                            refused.map(words::unkept)
-                                    .orElse(words)
+                            refused.map(view::notRenewed)
+                                    .orElse(view)
                                     .row(address, group.name(), lease));
                 }
             }

@@ -72,12 +72,12 @@ final class BodyWriter {
                     Body.ClientAnswer _,
                     Body.Custom _,
                     Body.Unreadable _ ->
-                    writer.text("t", type).to().own(body);
+                    writer.text("t", type).to().writeBody(body);
         }
     }
 
     /** Writes the type-specific fields that follow {@code t} and {@code dest}. */
-    private void own(Body body) {
+    private void writeBody(Body body) {
         switch (body) {
             case Body.Status status -> status(status);
             case Body.Ack(long sequence) -> hex("ackseq", sequence);
@@ -119,11 +119,11 @@ final class BodyWriter {
         }
         status.claim().ifPresent(this::claim);
         status.addresses().lease().ifPresent(seconds -> text("h4j_lease", "" + seconds));
-        if (status.addresses().asks()) {
+        if (status.addresses().probes()) {
             text("h4j_asks", "1");
         }
-        HealthFields.write(status.fitness(), fields);
-        status.voice().ifPresent(voice -> OwnershipFields.write(voice, fields));
+        HealthFields.write(status.health(), fields);
+        status.ownership().ifPresent(voice -> OwnershipFields.write(voice, fields));
         FenceFields.write(status.fence(), fields);
         ConfigDigestFields.write(status.files(), fields);
         status.reception().ifPresent(reception -> ReceptionFields.write(reception, fields));
@@ -146,7 +146,7 @@ final class BodyWriter {
         text("h4j_hold", claim.holdings().word());
         flag("h4j_stable", claim.stable());
         hex("h4j_heard", claim.heard().number());
-        hex("h4j_beat", claim.heardBeat());
+        hex("h4j_beat", claim.acknowledged());
     }
 
     private void reply(Body.ReplyNodes reply) {

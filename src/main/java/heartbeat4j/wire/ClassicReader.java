@@ -17,7 +17,7 @@ final class ClassicReader extends FieldReader {
         if (depth > Limits.DEPTH_MAX) {
             return fail("structs nested deeper than " + Limits.DEPTH_MAX);
         }
-        byte lineEnd = Levels.lineEnd(depth);
+        byte lineEnd = ClassicDelimiters.lineEnd(depth);
         if (!isMark('>', from, to, lineEnd)) {
             return fail("a classic message must begin with >>>");
         }
@@ -28,7 +28,7 @@ final class ClassicReader extends FieldReader {
             if (end == to) {
                 return fail("the closing <<< is missing");
             }
-            if (end > at && spend()) {
+            if (end > at && countField()) {
                 fields.add(field(at, end, depth));
             }
             at = end + 1;
@@ -81,10 +81,10 @@ final class ClassicReader extends FieldReader {
 
     private Field.Text plain(String name, int from, int to, int depth) {
         String text = text(name, from, to).text();
-        if (depth > 0 && text.chars().anyMatch(Levels::isReserved)) {
+        if (depth > 0 && text.chars().anyMatch(ClassicDelimiters::isReserved)) {
             fail("field " + name + ": text contains a reserved delimiter byte");
         }
-        return new Field.Text(text.replace((char) Levels.TEXT_NEWLINE, '\n'));
+        return new Field.Text(text.replace((char) ClassicDelimiters.TEXT_NEWLINE, '\n'));
     }
 
     private Octets base64(String name, int from, int to) {

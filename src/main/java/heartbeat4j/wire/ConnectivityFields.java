@@ -59,7 +59,7 @@ final class ConnectivityFields {
         append(text, Long.toHexString(report.beat()));
         append(text, report.haresources());
         append(text, Integer.toHexString(report.claims().size()));
-        for (OwnershipReport.Word claim : report.claims()) {
+        for (OwnershipReport.Entry claim : report.claims()) {
             append(text, claim.group().text());
             append(text, OwnershipFields.word(claim.stance()));
         }
@@ -132,19 +132,19 @@ final class ConnectivityFields {
                         && isHex(tokens.get(4))
                         && hex(tokens.get(4))
                                 <= Math.min(
-                                        OwnershipReport.WORDS_MAX,
+                                        OwnershipReport.ENTRIES_MAX,
                                         (tokens.size() - REPORT_HEADER) / 2);
         if (!valid) {
             return Optional.empty();
         }
-        List<OwnershipReport.Word> claims = new ArrayList<>();
+        List<OwnershipReport.Entry> claims = new ArrayList<>();
         for (int i = REPORT_HEADER; claims.size() < hex(tokens.get(4)); i += 2) {
             Optional<OwnershipReport.Stance> stance = OwnershipFields.stance(tokens.get(i + 1));
             if (stance.isEmpty()) {
                 return Optional.empty();
             }
             claims.add(
-                    new OwnershipReport.Word(
+                    new OwnershipReport.Entry(
                             new GroupName(tokens.get(i)),
                             stance.get(),
                             Optional.empty(),

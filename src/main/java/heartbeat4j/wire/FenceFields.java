@@ -34,7 +34,9 @@ final class FenceFields {
             return;
         }
         StringBuilder text = new StringBuilder();
-        text.append(words.able() ? '1' : '0').append(' ').append(words.me() ? '1' : '0');
+        text.append(words.hasDevice() ? '1' : '0')
+                .append(' ')
+                .append(words.requestsFencing() ? '1' : '0');
         for (Silent silent : words.silent()) {
             text.append(' ').append(silent.node().text());
             text.append(' ').append(Long.toHexString(silent.generation().number()));

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * error, after which the returned values are meaningless.
  */
 final class FieldMap {
-    private static final NodeName NOBODY = new NodeName("?");
+    private static final NodeName INVALID_NODE = new NodeName("?");
 
     private final List<Field> fields;
     private final Map<String, Field.Value> first;
@@ -41,7 +41,7 @@ final class FieldMap {
     }
 
     /** A view that shares the fields and their consumed state, but records its own errors. */
-    FieldMap aside() {
+    FieldMap withOwnErrors() {
         return new FieldMap(fields, first, taken);
     }
 
@@ -78,7 +78,7 @@ final class FieldMap {
         }
     }
 
-    private void wrong(String name, String value, String expected) {
+    private void failValue(String name, String value, String expected) {
         String shown = value.length() > 60 ? value.substring(0, 60) + "..." : value;
         fail(name + "=" + shown.replaceAll("\\p{Cntrl}", "?") + " is not " + expected);
     }
@@ -141,7 +141,7 @@ final class FieldMap {
         String text = required(name);
         long value = hex(name, text).orElse(0);
         if (value == 0) {
-            wrong(name, text, "a hexadecimal number above 0");
+            failValue(name, text, "a hexadecimal number above 0");
         }
         return value;
     }
@@ -153,7 +153,7 @@ final class FieldMap {
     private OptionalLong number(String name, String text, int radix, String expected) {
         OptionalLong number = Numbers.parse(text, radix);
         if (number.isEmpty()) {
-            wrong(name, text, expected + " of up to 63 bits");
+            failValue(name, text, expected + " of up to 63 bits");
         }
         return number;
     }
@@ -166,14 +166,14 @@ final class FieldMap {
 
     NodeName node(String name) {
         required(name);
-        return optionalNode(name).orElse(NOBODY);
+        return optionalNode(name).orElse(INVALID_NODE);
     }
 
     /** Not converted to lower case: Heartbeat compares node names in packets exactly. */
     Optional<NodeName> optionalNode(String name) {
         Optional<String> text = text(name);
         if (text.isPresent() && !NodeName.isValid(text.get())) {
-            wrong(name, text.get(), "a node name");
+            failValue(name, text.get(), "a node name");
             return Optional.empty();
         }
         return text.map(NodeName::new);
@@ -200,7 +200,7 @@ final class FieldMap {
         String word = required(name);
         Optional<Holdings> holdings = Holdings.parse(word);
         if (holdings.isEmpty()) {
-            wrong(name, word, "none, local, foreign or all");
+            failValue(name, word, "none, local, foreign or all");
         }
         return holdings.orElse(Holdings.NONE);
     }
@@ -208,7 +208,7 @@ final class FieldMap {
     Optional<Boolean> flag(String name) {
         Optional<String> text = text(name);
         if (text.isPresent() && !text.get().equals("0") && !text.get().equals("1")) {
-            wrong(name, text.get(), "0 or 1");
+            failValue(name, text.get(), "0 or 1");
         }
         return text.map("1"::equals);
     }
@@ -217,7 +217,7 @@ final class FieldMap {
     String oneOf(String name, List<String> words) {
         String text = required(name);
         if (!words.contains(text)) {
-            wrong(name, text, "one of " + String.join(", ", words));
+            failValue(name, text, "one of " + String.join(", ", words));
         }
         return text;
     }

@@ -39,7 +39,7 @@ abstract sealed class FieldReader permits NetstringReader, ClassicReader {
     }
 
     /** Counts a field; records an error and returns false if the packet has too many. */
-    final boolean spend() {
+    final boolean countField() {
         if (--budget < 0) {
             fail("more than " + Limits.FIELDS_MAX + " fields");
         }
@@ -57,7 +57,7 @@ abstract sealed class FieldReader permits NetstringReader, ClassicReader {
     final Field.Value list(String name, int from, int to) {
         List<String> texts = new ArrayList<>();
         Netstrings items = new Netstrings(bytes, from, to);
-        while (!failed() && !items.exhausted() && spend()) {
+        while (!failed() && !items.exhausted() && countField()) {
             if (!items.next() || items.start() == items.end()) {
                 fail("field " + name + ": malformed list");
             } else {

@@ -3,7 +3,7 @@ package heartbeat4j.wire;
 import java.util.Base64;
 import java.util.List;
 
-/** Serialises fields that {@link Sendable} has validated; equal fields give equal bytes. */
+/** Serialises fields that {@link FieldValidator} has validated; equal fields give equal bytes. */
 final class FieldWriter {
     private static final int FIELD_BYTES_USUAL = 40;
 
@@ -58,7 +58,7 @@ final class FieldWriter {
 
     /** Adds the start and end markers to the output of {@link #classicLines}. */
     static byte[] classicEnclosed(byte[] lines, int depth) {
-        byte lineEnd = Levels.lineEnd(depth);
+        byte lineEnd = ClassicDelimiters.lineEnd(depth);
         return new ByteBuilder(lines.length + 2 * Encoding.MARK_BYTES)
                 .addAscii(">>>")
                 .add(lineEnd)
@@ -77,7 +77,7 @@ final class FieldWriter {
             bytes.add(LosslessUtf8.encode(field.name()))
                     .add('=')
                     .add(classicValue(field.value(), depth))
-                    .add(Levels.lineEnd(depth));
+                    .add(ClassicDelimiters.lineEnd(depth));
         }
         return bytes.bytes();
     }
@@ -85,7 +85,7 @@ final class FieldWriter {
     private static byte[] classicValue(Field.Value value, int depth) {
         return switch (value) {
             case Field.Text(String text) ->
-                    LosslessUtf8.encode(text.replace('\n', (char) Levels.TEXT_NEWLINE));
+                    LosslessUtf8.encode(text.replace('\n', (char) ClassicDelimiters.TEXT_NEWLINE));
             case Field.Binary(Octets octets) -> Base64.getEncoder().encode(octets.bytes());
             case Field.Struct(List<Field> fields) ->
                     classicEnclosed(classicLines(fields, depth + 1), depth + 1);

@@ -30,21 +30,21 @@ final class HealthFields {
 
     private HealthFields() {}
 
-    static void write(HealthReport fitness, List<Field> fields) {
-        if (fitness.health() > 0) {
-            fields.add(Field.text("h4j_health", "" + fitness.health()));
+    static void write(HealthReport report, List<Field> fields) {
+        if (report.health() > 0) {
+            fields.add(Field.text("h4j_health", "" + report.health()));
         }
-        if (fitness.unfit() != Holdings.NONE) {
-            fields.add(Field.text("h4j_unfit", fitness.unfit().word()));
+        if (report.failedStarts() != Holdings.NONE) {
+            fields.add(Field.text("h4j_unfit", report.failedStarts().word()));
         }
-        fitness.patience()
+        report.tiebreakWait()
                 .ifPresent(
                         it -> fields.add(Field.text("h4j_stops", Long.toHexString(it.toMillis()))));
-        if (fitness.undecided()) {
+        if (report.undecided()) {
             fields.add(Field.text("h4j_undecided", "1"));
         }
-        if (!fitness.points().equals(HealthPenalty.NONE)) {
-            fields.add(Field.text("h4j_points", text(fitness.points())));
+        if (!report.penalty().equals(HealthPenalty.NONE)) {
+            fields.add(Field.text("h4j_points", text(report.penalty())));
         }
     }
 
@@ -52,13 +52,13 @@ final class HealthFields {
         StringBuilder text = new StringBuilder(word(points.others()));
         points.named()
                 .forEach(
-                        (group, worse) ->
-                                text.append(' ').append(group).append(' ').append(word(worse)));
+                        (group, penalty) ->
+                                text.append(' ').append(group).append(' ').append(word(penalty)));
         return text.toString();
     }
 
     private static String word(int points) {
-        return points == HealthPenalty.UNFIT ? UNFIT : "" + points;
+        return points == HealthPenalty.UNHEALTHY ? UNFIT : "" + points;
     }
 
     static HealthReport read(FieldMap map) {
@@ -69,14 +69,14 @@ final class HealthFields {
         boolean known = 0 <= health && health <= HealthReport.HEALTH_MAX;
         if (!known || millis < 1 || millis > MILLIS_MAX) {
             map.fail("h4j_health or h4j_stops is out of range");
-            return HealthReport.WELL;
+            return HealthReport.HEALTHY;
         }
-        Optional<Duration> patience =
+        Optional<Duration> stopsAfter =
                 stops ? Optional.of(Duration.ofMillis(millis)) : Optional.empty();
         return new HealthReport(
                 (int) health,
                 unfit,
-                patience,
+                stopsAfter,
                 points(map),
                 map.flag("h4j_undecided").orElse(false));
     }
@@ -89,9 +89,9 @@ final class HealthFields {
         OptionalInt others = number(words[0]);
         TreeMap<GroupName, Integer> named = new TreeMap<>();
         for (int i = 1; i + 1 < words.length; i += 2) {
-            OptionalInt worse = number(words[i + 1]);
-            if (!words[i].isEmpty() && worse.isPresent()) {
-                named.put(new GroupName(words[i]), worse.getAsInt());
+            OptionalInt penalty = number(words[i + 1]);
+            if (!words[i].isEmpty() && penalty.isPresent()) {
+                named.put(new GroupName(words[i]), penalty.getAsInt());
             }
         }
         boolean whole =
@@ -105,9 +105,10 @@ final class HealthFields {
 
     private static OptionalInt number(String word) {
         if (word.equals(UNFIT)) {
-            return OptionalInt.of(HealthPenalty.UNFIT);
+            return OptionalInt.of(HealthPenalty.UNHEALTHY);
         }
-        boolean valid = word.matches("[0-9]{1,7}") && Integer.parseInt(word) < HealthPenalty.UNFIT;
+        boolean valid =
+                word.matches("[0-9]{1,7}") && Integer.parseInt(word) < HealthPenalty.UNHEALTHY;
         return valid ? OptionalInt.of(Integer.parseInt(word)) : OptionalInt.empty();
     }
 }

@@ -72,7 +72,7 @@ public final class MessageCodec {
     }
 
     private static Body body(String type, FieldMap map) {
-        FieldMap own = map.aside();
+        FieldMap own = map.withOwnErrors();
         Body body = BodyReader.read(type, own);
         return own.problem().<Body>map(why -> new Body.Unreadable(type, why)).orElse(body);
     }

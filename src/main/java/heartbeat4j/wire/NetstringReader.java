@@ -25,7 +25,7 @@ final class NetstringReader extends FieldReader {
             if (!items.next()) {
                 return fail("malformed netstring at byte " + items.at());
             }
-            if (spend()) {
+            if (countField()) {
                 fields.add(field(items.start(), items.end(), depth));
             }
         }

@@ -34,29 +34,34 @@ final class OwnershipFields {
 
     private OwnershipFields() {}
 
-    static void write(OwnershipReport voice, List<Field> fields) {
-        add(fields, "h4j_ready", voice.ready() ? "1" : "0");
-        add(fields, "h4j_quorate", voice.quorate() ? "1" : "0");
-        add(fields, "h4j_patience", Long.toHexString(voice.patience().toMillis()));
+    static void write(OwnershipReport report, List<Field> fields) {
+        add(fields, "h4j_ready", report.ready() ? "1" : "0");
+        add(fields, "h4j_quorate", report.quorate() ? "1" : "0");
+        add(fields, "h4j_patience", Long.toHexString(report.voteTimeout().toMillis()));
         StringBuilder echoes = new StringBuilder();
-        for (OwnershipReport.Echo echo : voice.heard()) {
+        for (OwnershipReport.Echo echo : report.echoes()) {
             append(echoes, echo.node().text());
             append(echoes, Long.toHexString(echo.generation().number()));
             append(echoes, Long.toHexString(echo.beat()));
         }
         add(fields, "h4j_echo", echoes.toString());
         StringBuilder groups = new StringBuilder();
-        for (OwnershipReport.Word word : voice.words()) {
-            row(groups, word.group().text(), word.stance(), word.vote(), word.handing());
+        for (OwnershipReport.Entry word : report.entries()) {
+            row(groups, word.group().text(), word.stance(), word.vote(), word.handover());
         }
         for (OwnershipReport.Run run :
-                voice.runs().map(OwnershipReport.Runs::all).orElse(List.of())) {
-            row(groups, Integer.toHexString(run.groups()), run.stance(), run.vote(), run.handing());
+                report.runs().map(OwnershipReport.Runs::all).orElse(List.of())) {
+            row(
+                    groups,
+                    Integer.toHexString(run.groups()),
+                    run.stance(),
+                    run.vote(),
+                    run.handover());
         }
-        voice.runs().ifPresent(runs -> add(fields, "h4j_list", runs.list()));
+        report.runs().ifPresent(runs -> add(fields, "h4j_list", runs.list()));
         // A different field name keeps earlier releases from reading runs as groups.
-        add(fields, voice.runs().isPresent() ? "h4j_short" : "h4j_groups", groups.toString());
-        voice.connectivity().ifPresent(it -> ConnectivityFields.write(it, fields));
+        add(fields, report.runs().isPresent() ? "h4j_short" : "h4j_groups", groups.toString());
+        report.connectivity().ifPresent(it -> ConnectivityFields.write(it, fields));
     }
 
     private static void row(
@@ -64,7 +69,7 @@ final class OwnershipFields {
             String which,
             Stance stance,
             Optional<NodeName> vote,
-            Optional<OwnershipReport.Handing> handing) {
+            Optional<OwnershipReport.Handover> handing) {
         append(text, which);
         append(text, word(stance));
         append(text, vote.map(NodeName::text).orElse(NONE));
@@ -80,29 +85,29 @@ final class OwnershipFields {
         text.append(word).append(' ');
     }
 
-    private static String moved(OwnershipReport.Handing handing) {
-        return handing.moved() ? "m" + Long.toHexString(handing.left().toMillis()) : NONE;
+    private static String moved(OwnershipReport.Handover handing) {
+        return handing.manual() ? "m" + Long.toHexString(handing.left().toMillis()) : NONE;
     }
 
     /** Empty when the message has no such fields. */
     static Optional<OwnershipReport> read(FieldMap map) {
-        boolean inShort = map.has("h4j_short");
-        if (!inShort && !map.has("h4j_groups")) {
+        boolean compact = map.has("h4j_short");
+        if (!compact && !map.has("h4j_groups")) {
             return Optional.empty();
         }
         map.required("h4j_ready");
         map.required("h4j_quorate");
         boolean ready = map.flag("h4j_ready").orElse(false);
         boolean quorate = map.flag("h4j_quorate").orElse(false);
-        long patience = map.requiredHex("h4j_patience");
+        long voteTimeout = map.requiredHex("h4j_patience");
         List<Optional<OwnershipReport.Echo>> echoes =
                 rows(map.required("h4j_echo"), ECHO_WORDS, OwnershipFields::echo);
-        List<Optional<OwnershipReport.Word>> words =
-                inShort
+        List<Optional<OwnershipReport.Entry>> words =
+                compact
                         ? List.of()
                         : rows(map.required("h4j_groups"), GROUP_WORDS, OwnershipFields::word);
-        boolean bounded = echoes.size() <= NODES_MAX && words.size() <= OwnershipReport.WORDS_MAX;
-        if (patience <= 0 || !bounded || !whole(echoes) || !whole(words)) {
+        boolean bounded = echoes.size() <= NODES_MAX && words.size() <= OwnershipReport.ENTRIES_MAX;
+        if (voteTimeout <= 0 || !bounded || !whole(echoes) || !whole(words)) {
             map.fail("h4j_patience, h4j_echo or h4j_groups is malformed");
             return Optional.empty();
         }
@@ -110,17 +115,17 @@ final class OwnershipFields {
                 new OwnershipReport(
                         ready,
                         quorate,
-                        Duration.ofMillis(patience),
+                        Duration.ofMillis(voteTimeout),
                         echoes.stream().flatMap(Optional::stream).toList(),
                         words.stream().flatMap(Optional::stream).toList(),
-                        inShort ? runs(map) : Optional.empty(),
+                        compact ? runs(map) : Optional.empty(),
                         ConnectivityFields.read(map)));
     }
 
     private static Optional<OwnershipReport.Runs> runs(FieldMap map) {
         List<Optional<OwnershipReport.Run>> runs =
                 rows(map.required("h4j_short"), GROUP_WORDS, OwnershipFields::run);
-        if (runs.size() > OwnershipReport.WORDS_MAX || !whole(runs)) {
+        if (runs.size() > OwnershipReport.ENTRIES_MAX || !whole(runs)) {
             map.fail("h4j_short is malformed");
             return Optional.empty();
         }
@@ -133,11 +138,11 @@ final class OwnershipFields {
     private static Optional<OwnershipReport.Run> run(List<String> words) {
         long count = isHex(words.getFirst()) ? hex(words.getFirst()) : 0;
         return word(words)
-                .filter(_ -> 0 < count && count <= OwnershipReport.WORDS_MAX)
+                .filter(_ -> 0 < count && count <= OwnershipReport.ENTRIES_MAX)
                 .map(
                         it ->
                                 new OwnershipReport.Run(
-                                        (int) count, it.stance(), it.vote(), it.handing()));
+                                        (int) count, it.stance(), it.vote(), it.handover()));
     }
 
     private static boolean whole(List<? extends Optional<?>> rows) {
@@ -168,7 +173,7 @@ final class OwnershipFields {
                 : Optional.empty();
     }
 
-    private static Optional<OwnershipReport.Word> word(List<String> words) {
+    private static Optional<OwnershipReport.Entry> word(List<String> words) {
         String vote = words.get(2);
         String to = words.get(3);
         String moved = words.get(4);
@@ -182,13 +187,13 @@ final class OwnershipFields {
         return stance(words.get(1))
                 .map(
                         stance ->
-                                new OwnershipReport.Word(
+                                new OwnershipReport.Entry(
                                         new GroupName(words.get(0)),
                                         stance,
                                         node(vote),
                                         node(to).map(
                                                         n ->
-                                                                new OwnershipReport.Handing(
+                                                                new OwnershipReport.Handover(
                                                                         n, stays, left))));
     }
 

@@ -101,15 +101,15 @@ public final class PacketCodec {
      * @param sign gives key number and token for the inner signature
      */
     public static Encoded encode(
-            List<Field> fields, Sending sending, Function<byte[], String> sign) {
+            List<Field> fields, EncodingOptions sending, Function<byte[], String> sign) {
         // No receiver verifies the inner signature, so it is omitted where the classic format
         // cannot represent the fields.
         boolean signedInside =
                 sending.innerSignature()
                         && fields.stream().allMatch(PacketCodec::plain)
-                        && Sendable.problem(fields, true).isEmpty();
+                        && FieldValidator.problem(fields, true).isEmpty();
         Optional<String> problem =
-                signedInside ? Optional.empty() : Sendable.problem(fields, false);
+                signedInside ? Optional.empty() : FieldValidator.problem(fields, false);
         if (problem.isPresent()) {
             return new Encoded.Refused(problem.get());
         }
@@ -167,7 +167,7 @@ public final class PacketCodec {
 
     /** A signed packet in the classic form, for serial lines; complete, without an envelope. */
     public static Encoded encodeClassic(List<Field> fields, Function<byte[], String> sign) {
-        Optional<String> problem = Sendable.problem(fields, true);
+        Optional<String> problem = FieldValidator.problem(fields, true);
         if (problem.isPresent()) {
             return new Encoded.Refused(problem.get());
         }
@@ -177,7 +177,7 @@ public final class PacketCodec {
 
     /** Encodes the fields unchanged: nothing is added, compressed or signed. */
     public static Encoded write(List<Field> fields, Encoding encoding) {
-        Optional<String> problem = Sendable.problem(fields, encoding == Encoding.CLASSIC);
+        Optional<String> problem = FieldValidator.problem(fields, encoding == Encoding.CLASSIC);
         if (problem.isPresent()) {
             return new Encoded.Refused(problem.get());
         }
@@ -192,7 +192,7 @@ public final class PacketCodec {
     /** The text that the inner signature covers: all fields but {@code auth}, in classic form. */
     public static Encoded innerSignedText(List<Field> fields) {
         List<Field> covered = fields.stream().filter(f -> !f.name().equals(AUTH)).toList();
-        return Sendable.problem(covered, true)
+        return FieldValidator.problem(covered, true)
                 .<Encoded>map(Encoded.Refused::new)
                 .orElseGet(() -> new Encoded.Body(FieldWriter.classicLines(covered)));
     }

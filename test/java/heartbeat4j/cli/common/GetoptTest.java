@@ -19,7 +19,7 @@ class GetoptTest {
 
         assertTrue(parsed.has('m') && parsed.has('v'));
         assertEquals(List.of("node", "eth0"), parsed.operands());
-        assertEquals(Optional.empty(), parsed.complaint());
+        assertEquals(Optional.empty(), parsed.firstError());
     }
 
     @Test
@@ -49,10 +49,10 @@ class GetoptTest {
 
     @Test
     void complaintsAreGetopts() {
-        assertEquals(Optional.of("tool: invalid option -- 'x'"), parse("-x").complaint());
-        assertEquals(Optional.of("tool: invalid option -- ':'"), parse("-:").complaint());
-        assertEquals(Optional.of("tool: invalid option -- '-'"), parse("--verbose").complaint());
+        assertEquals(Optional.of("tool: invalid option -- 'x'"), parse("-x").firstError());
+        assertEquals(Optional.of("tool: invalid option -- ':'"), parse("-:").firstError());
+        assertEquals(Optional.of("tool: invalid option -- '-'"), parse("--verbose").firstError());
         assertEquals(
-                Optional.of("tool: option requires an argument -- 'p'"), parse("-p").complaint());
+                Optional.of("tool: option requires an argument -- 'p'"), parse("-p").firstError());
     }
 }

@@ -66,7 +66,6 @@ class ObserverViewTest {
         StatusDocument document = StatusFixture.observed(List.of("one", "two"));
 
         assertEquals(
-                new StatusJson.Read.Understood(document),
-                StatusJson.read(StatusJson.write(document)));
+                new StatusJson.Read.Valid(document), StatusJson.read(StatusJson.write(document)));
     }
 }

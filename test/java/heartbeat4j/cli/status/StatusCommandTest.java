@@ -118,7 +118,7 @@ class StatusCommandTest {
                 StatusJson.write(text)
                         .replaceFirst("\"state\":\"running\"", "\"state\":\"blocked\"")
                         .replaceFirst("\"state\":\"up\"", "\"state\":\"dead\"");
-        var read = (StatusJson.Read.Understood) StatusJson.read(json);
+        var read = (StatusJson.Read.Valid) StatusJson.read(json);
 
         assertEquals(
                 List.of(
@@ -139,7 +139,7 @@ class StatusCommandTest {
     }
 
     private static List<String> problemsOf(String json) {
-        var read = (StatusJson.Read.Understood) StatusJson.read(json);
+        var read = (StatusJson.Read.Valid) StatusJson.read(json);
         return new StatusView(read.document(), false).problems();
     }
 
@@ -151,7 +151,7 @@ class StatusCommandTest {
                                 "\"overlaps\":",
                                 "\"balancer\":{\"services\":3,\"withoutServer\":"
                                         + "[\"198.51.100.100:80 tcp\"]},\"overlaps\":");
-        var read = assertInstanceOf(StatusJson.Read.Understood.class, StatusJson.read(json));
+        var read = assertInstanceOf(StatusJson.Read.Valid.class, StatusJson.read(json));
 
         // A document without "problems" and "notes" is read, and written with both empty.
         assertEquals(

@@ -39,7 +39,7 @@ class FenceAgentParserTest {
                 Judged.accepted(
                         withSecondLine("timeout=90s Secondary " + AGENT + " password=s3=cret"));
 
-        var agents = (FenceMethod.Agents) configuration.fencing().means().orElseThrow();
+        var agents = (FenceMethod.Agents) configuration.fencing().method().orElseThrow();
         assertEquals(
                 Map.of(
                         new NodeName("primary"),

@@ -40,8 +40,8 @@ class FenceDirectiveParserTest {
 
         assertEquals(
                 new FenceMethod.Stonith("ipmilan", Optional.empty(), "198.51.100.9 admin s3cret"),
-                orders.means().orElseThrow());
-        assertEquals("Optional[Stonith[ipmilan]]", orders.means().toString());
+                orders.method().orElseThrow());
+        assertEquals("Optional[Stonith[ipmilan]]", orders.method().toString());
     }
 
     @Test
@@ -49,14 +49,14 @@ class FenceDirectiveParserTest {
         ConfigResult checked =
                 haCfWith("stonith_host * external/ipmi b 198.51.100.9 admin s3cret\n");
 
-        assertEquals("stonith external/ipmi", accepted(checked).fencing().means().get().name());
+        assertEquals("stonith external/ipmi", accepted(checked).fencing().method().get().name());
         assertEquals(List.of(), warnings(checked));
     }
 
     @Test
     void aPersonMayTakeLongerToResetANodeThanADevice() {
-        Duration person = orders("stonith_host * meatware secondary\n").means().get().limit();
-        Duration device = orders("stonith_host * null secondary\n").means().get().limit();
+        Duration person = orders("stonith_host * meatware secondary\n").method().get().limit();
+        Duration device = orders("stonith_host * null secondary\n").method().get().limit();
 
         assertTrue(person.compareTo(Duration.ofMinutes(30)) > 0);
         assertTrue(device.compareTo(Duration.ofMinutes(5)) < 0);
@@ -68,13 +68,13 @@ class FenceDirectiveParserTest {
 
         assertEquals(
                 Optional.of(new FenceMethod.Command(path, Duration.ofSeconds(60))),
-                orders(COMMAND).means());
+                orders(COMMAND).method());
         assertEquals(
                 Duration.ofSeconds(90),
-                orders("fence_command timeout=90s " + path + "\n").means().get().limit());
+                orders("fence_command timeout=90s " + path + "\n").method().get().limit());
         assertEquals(
                 Duration.ofMillis(1500),
-                orders("fence_command timeout=1.5 " + path + "\n").means().get().limit());
+                orders("fence_command timeout=1.5 " + path + "\n").method().get().limit());
     }
 
     @Test

@@ -308,7 +308,7 @@ class ClientSocketTest {
     @Test
     void clientThatOnlyAsksHearsNoNews() throws IOException {
         try (TestClient client = TestClient.connect(socket)) {
-            client.say(client.signOn().with(ClientSignOn.ONLY_ASKS, "1"));
+            client.say(client.signOn().with(ClientSignOn.QUERY_ONLY, "1"));
             client.hear();
             daemon.tell(true, "t", "news");
             client.say(client.request("getrsc"));

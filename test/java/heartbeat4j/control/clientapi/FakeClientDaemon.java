@@ -95,7 +95,7 @@ public final class FakeClientDaemon implements ClientListener, ClientApiContext,
     }
 
     public synchronized void tell(boolean news, String... namesAndValues) {
-        desk.tell(() -> ClientMessage.of(namesAndValues).fields(), news);
+        desk.publish(() -> ClientMessage.of(namesAndValues).fields(), news);
     }
 
     public synchronized void caughtUp() {
@@ -124,19 +124,19 @@ public final class FakeClientDaemon implements ClientListener, ClientApiContext,
     }
 
     @Override
-    public synchronized void said(ClientChannel line, ClientMessage message, Runnable heard) {
+    public synchronized void received(ClientChannel line, ClientMessage message, Runnable heard) {
         if (!hung) {
-            desk.said(line, message, heard);
+            desk.received(line, message, heard);
         }
     }
 
     @Override
-    public synchronized void gone(ClientChannel line, String why) {
-        desk.gone(line, why);
+    public synchronized void disconnected(ClientChannel line, String why) {
+        desk.disconnected(line, why);
     }
 
     @Override
-    public synchronized void complain(String text) {
+    public synchronized void warn(String text) {
         log.add(text);
     }
 
@@ -211,15 +211,15 @@ public final class FakeClientDaemon implements ClientListener, ClientApiContext,
     @Override
     public void send(List<Message.Text> texts) {
         sent.add(List.copyOf(texts));
-        desk.tell(() -> texts.stream().map(t -> Field.text(t.name(), t.value())).toList(), true);
+        desk.publish(() -> texts.stream().map(t -> Field.text(t.name(), t.value())).toList(), true);
     }
 
     /** The other node's answer, as it would come over the wire. */
     @Override
-    public void wanted(NodeName node, String client, String asker) {
+    public void queryClientStatus(NodeName node, String client, String asker) {
         wanted.add(client);
         if (clientsOnOtherNode) {
-            desk.tell(
+            desk.publish(
                     () ->
                             ClientMessage.of("t", "respond-cstatus", "to_id", asker, "cs", "online")
                                     .fields(),

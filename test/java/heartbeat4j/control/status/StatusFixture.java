@@ -75,8 +75,8 @@ public final class StatusFixture {
                                         "node secondary: is dead",
                                         "it was silent")),
                         differences);
-        StatusDocument.Surroundings daemon =
-                new StatusDocument.Surroundings(
+        StatusDocument.DaemonState daemon =
+                new StatusDocument.DaemonState(
                         "4.0.0 (heartbeat4j)",
                         4711,
                         new TreeMap<>(),
@@ -218,8 +218,8 @@ public final class StatusFixture {
                 List.of(new Status.ResourceView(name, "status: OK")));
     }
 
-    private static StatusDocument.Surroundings surroundings() {
-        return new StatusDocument.Surroundings(
+    private static StatusDocument.DaemonState surroundings() {
+        return new StatusDocument.DaemonState(
                 "4.0.0 (heartbeat4j)",
                 4711,
                 new TreeMap<>(Map.of("deadtime", "6", "keepalive", "1000ms", "udpport", "694")),

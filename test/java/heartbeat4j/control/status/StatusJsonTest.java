@@ -21,7 +21,7 @@ class StatusJsonTest {
                         StatusFixture.handOver())) {
             String text = StatusJson.write(document);
 
-            assertEquals(new StatusJson.Read.Understood(document), StatusJson.read(text));
+            assertEquals(new StatusJson.Read.Valid(document), StatusJson.read(text));
             assertFalse(text.contains("\n"), "one line");
         }
     }
@@ -38,7 +38,7 @@ class StatusJsonTest {
         String text =
                 StatusJson.write(StatusFixture.healthy()).replace("\"schema\":1", "\"schema\":2");
 
-        var read = assertInstanceOf(StatusJson.Read.Misunderstood.class, StatusJson.read(text));
+        var read = assertInstanceOf(StatusJson.Read.Invalid.class, StatusJson.read(text));
 
         assertTrue(read.reason().contains("schema 2"), read.reason());
     }
@@ -46,7 +46,7 @@ class StatusJsonTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "[]", "{}", "{\"schema\":1}", "{\"schema\":\"x\"}", "gibberish {"})
     void whatIsNoStatusIsSaidToBeNone(String text) {
-        assertInstanceOf(StatusJson.Read.Misunderstood.class, StatusJson.read(text));
+        assertInstanceOf(StatusJson.Read.Invalid.class, StatusJson.read(text));
     }
 
     @Test

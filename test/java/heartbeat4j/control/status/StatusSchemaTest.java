@@ -131,11 +131,11 @@ class StatusSchemaTest {
     void aMissingRequiredKeyIsAnError(String key) {
         String text = OLDEST.replace('"' + key + "\":", "\"other\":");
 
-        assertInstanceOf(StatusJson.Read.Misunderstood.class, StatusJson.read(text));
+        assertInstanceOf(StatusJson.Read.Invalid.class, StatusJson.read(text));
     }
 
     private static void assertRewritten(String expected, String text) {
-        var read = assertInstanceOf(StatusJson.Read.Understood.class, StatusJson.read(text));
+        var read = assertInstanceOf(StatusJson.Read.Valid.class, StatusJson.read(text));
 
         assertEquals(expected.replace("\n", ""), StatusJson.write(read.document()));
     }

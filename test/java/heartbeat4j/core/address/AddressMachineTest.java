@@ -15,9 +15,9 @@ import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.address.ProbeResult.Evidence;
-import heartbeat4j.core.membership.FormerLife;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.PeerEndpoints;
+import heartbeat4j.core.membership.PreviousGeneration;
 import heartbeat4j.core.message.AddressReport;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
@@ -71,7 +71,13 @@ class AddressMachineTest implements ClusterView {
 
     private final FakeHost host = new FakeHost();
     private final Node node =
-            new Node(START, POLICY, Fixture.OUR_UUID, Fixture.OURS, List.of(), FormerLife.NONE);
+            new Node(
+                    START,
+                    POLICY,
+                    Fixture.OUR_UUID,
+                    Fixture.OURS,
+                    List.of(),
+                    PreviousGeneration.NONE);
     private final AddressMachine machine =
             new AddressMachine(host, this, POLICY, new AddressPolicy(PROBE, false, false));
     private final List<AddressAction> actions = new ArrayList<>();
@@ -286,12 +292,12 @@ class AddressMachineTest implements ClusterView {
         start(FIRST);
         beat(3, 5);
         assertRefused("no heartbeat was ever received");
-        assertEquals(List.of(), reports(Event.ObstacleGone.class));
+        assertEquals(List.of(), reports(Event.StartUnblocked.class));
 
         network.clear();
         beat(1, 5);
 
-        assertEquals(1, reports(Event.ObstacleGone.class).size());
+        assertEquals(1, reports(Event.StartUnblocked.class).size());
     }
 
     @Test
@@ -519,7 +525,7 @@ class AddressMachineTest implements ClusterView {
     private String failures() {
         return reports(Event.ScriptsFinished.class).stream()
                 .flatMap(it -> it.all().stream())
-                .map(it -> it.result().complaint())
+                .map(it -> it.result().errorLine())
                 .collect(Collectors.joining("\n"));
     }
 

@@ -48,8 +48,8 @@ class BuiltInAddressesTest {
                     outbox::add,
                     BUILT_IN::includes);
 
-    private void work(Wish wish) {
-        runner.wish(wish);
+    private void work(TargetState wish) {
+        runner.target(wish);
         runner.settle(now);
         List<Action> actions = outbox.drain();
         while (!actions.isEmpty()) {
@@ -86,8 +86,8 @@ class BuiltInAddressesTest {
 
     @Test
     void thoseSideBySideStartAndStopTogetherAndScriptsWaitForThem() {
-        work(Wish.WANTED);
-        work(Wish.UNWANTED);
+        work(TargetState.WANTED);
+        work(TargetState.UNWANTED);
 
         assertEquals(GroupState.STOPPED, runner.state());
         assertEquals(
@@ -104,7 +104,7 @@ class BuiltInAddressesTest {
     @Test
     void whatRunsAlreadyIsNotStarted() {
         running.add("10.0.0.1");
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         assertEquals("start [10.0.0.2]", turns.getFirst());
     }
 
@@ -112,7 +112,7 @@ class BuiltInAddressesTest {
     void whenSomeCannotBeAddedTheLeftmostIsNamedAndTheWholeGroupStops() {
         failing.addAll(List.of("start 10.0.0.3", "start 10.0.0.4"));
 
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
 
         assertEquals(GroupState.FAILED, runner.state());
         assertEquals(
@@ -123,28 +123,28 @@ class BuiltInAddressesTest {
 
     @Test
     void onlyAStopThatFailsIsTriedAgain() {
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         failing.add("stop 10.0.0.3");
-        work(Wish.UNWANTED);
+        work(TargetState.UNWANTED);
         assertEquals("stop [10.0.0.4, 10.0.0.3]", turns.getLast());
 
         now = now.plus(seconds(1));
-        work(Wish.UNWANTED);
+        work(TargetState.UNWANTED);
         assertEquals("stop [10.0.0.3]", turns.getLast());
         assertTrue(running.contains("web"), "it waits for the addresses to its right");
 
         failing.clear();
         now = now.plus(seconds(1));
-        work(Wish.UNWANTED);
+        work(TargetState.UNWANTED);
         assertEquals(GroupState.STOPPED, runner.state());
     }
 
     @Test
     void oneThatDoesNotStopBlocksTheGroup() {
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         failing.add("stop 10.0.0.4");
         for (int i = 0; i <= Fixture.LIMITS.stopRetries(); i++) {
-            work(Wish.UNWANTED);
+            work(TargetState.UNWANTED);
             now = now.plus(seconds(1));
         }
 

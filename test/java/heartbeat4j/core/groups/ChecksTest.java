@@ -59,7 +59,7 @@ class ChecksTest {
     private void answer(Checks board, CheckName name, boolean... good) {
         for (boolean each : good) {
             String words = each ? "exit code 0" : "exit code 1";
-            board.answered(START, new Event.CheckAnswered(name, each, words));
+            board.record(START, new Event.CheckFinished(name, each, words));
         }
     }
 
@@ -79,7 +79,7 @@ class ChecksTest {
 
         answer(board, NGINX, false);
 
-        assertEquals(HealthPenalty.UNFIT, board.points().of(WEB));
+        assertEquals(HealthPenalty.UNHEALTHY, board.points().of(WEB));
         assertFalse(board.undecided(START));
         assertEquals(List.of("Health check chk_nginx is failing"), Fixture.lines(outbox.drain()));
     }
@@ -93,7 +93,7 @@ class ChecksTest {
 
         answer(board, card, false);
 
-        assertEquals(HealthPenalty.UNFIT, board.points().of(WEB));
+        assertEquals(HealthPenalty.UNHEALTHY, board.points().of(WEB));
         assertEquals(0, board.points().of(MAIL));
 
         board.setRules(START, rules(weighing(card, 7)));
@@ -116,7 +116,7 @@ class ChecksTest {
         board.builtIn(START, new Event.BuiltInCheck(check, false, "refused"));
         board.setRules(START, rules());
 
-        assertEquals(HealthPenalty.UNFIT, board.points().of(WEB));
+        assertEquals(HealthPenalty.UNHEALTHY, board.points().of(WEB));
         assertEquals(0, board.points().of(MAIL));
         assertFalse(board.undecided(START));
 
@@ -138,12 +138,12 @@ class ChecksTest {
         assertTrue(board.undecided(START));
 
         answer(board, NGINX, false);
-        assertEquals(HealthPenalty.UNFIT, board.points().of(WEB));
+        assertEquals(HealthPenalty.UNHEALTHY, board.points().of(WEB));
         Status.Decision bad = outbox.decisions().getLast();
         assertEquals("exit code 1, 3 times in a row", bad.because());
 
         answer(board, NGINX, true, false, true);
-        assertEquals(HealthPenalty.UNFIT, board.points().of(WEB));
+        assertEquals(HealthPenalty.UNHEALTHY, board.points().of(WEB));
 
         answer(board, NGINX, true);
         assertEquals(HealthPenalty.NONE, board.points());
@@ -161,7 +161,7 @@ class ChecksTest {
         assertEquals(20, board.points().of(MAIL));
         assertEquals(
                 "health check chk_nginx is failing, health check disk is failing",
-                board.against(WEB));
+                board.failures(WEB));
     }
 
     @Test
@@ -171,7 +171,7 @@ class ChecksTest {
         answer(board, NGINX, false);
         answer(board, DISK, false);
 
-        assertEquals(HealthPenalty.UNFIT, board.points().of(WEB));
+        assertEquals(HealthPenalty.UNHEALTHY, board.points().of(WEB));
         assertEquals(Check.WEIGHT_MAX, board.points().of(MAIL));
     }
 

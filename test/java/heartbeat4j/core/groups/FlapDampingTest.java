@@ -35,10 +35,10 @@ class FlapDampingTest {
 
         assertEquals(
                 "flap damping holds it for another 300 s, after 4 moves in 5 min",
-                damping.words(START, FOUR));
+                damping.describe(START, FOUR));
         assertEquals(
                 "flap damping holds it for another 42 s, after 4 moves in 5 min",
-                damping.words(after(seconds(258)), FOUR));
+                damping.describe(after(seconds(258)), FOUR));
         assertFalse(damping.held(after(seconds(300)), FOUR));
         assertEquals(Moment.NEVER, damping.wakeAt(after(seconds(300)), FOUR));
     }

@@ -55,8 +55,8 @@ class GroupRunnerTest {
     }
 
     /** Lets the scripts run until nothing more happens at this moment. */
-    private void work(Wish wish) {
-        runner.wish(wish);
+    private void work(TargetState wish) {
+        runner.target(wish);
         runner.settle(now);
         List<Action> actions = outbox.drain();
         while (!actions.isEmpty()) {
@@ -92,9 +92,9 @@ class GroupRunnerTest {
 
     @Test
     void startsLeftToRightAndStopsRightToLeft() {
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         assertEquals(GroupState.RUNNING, runner.state());
-        work(Wish.UNWANTED);
+        work(TargetState.UNWANTED);
 
         assertEquals(GroupState.STOPPED, runner.state());
         assertEquals(List.of("start ip", "start web", "stop web", "stop ip"), calls);
@@ -123,7 +123,7 @@ class GroupRunnerTest {
 
     private void releaseWithAllRetries() {
         for (int i = 0; i <= Fixture.LIMITS.stopRetries(); i++) {
-            work(Wish.UNWANTED);
+            work(TargetState.UNWANTED);
             now = now.plus(Fixture.LIMITS.stopRetryDelay());
         }
     }
@@ -131,46 +131,46 @@ class GroupRunnerTest {
     @Test
     void whatRunsAlreadyIsNotStarted() {
         running.add("ip");
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         assertEquals(List.of("start web"), calls);
     }
 
     @Test
     void aFailedStartIsTriedAgainAtOnceWhenItsObstacleIsGone() {
         failing.add("start ip");
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         assertEquals(GroupState.FAILED, runner.state());
         failing.clear();
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         assertEquals(GroupState.FAILED, runner.state(), "it waits");
 
         runner.tryAgain("its network card is there");
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
 
         assertEquals(GroupState.RUNNING, runner.state());
     }
 
     @Test
     void aLostAddressIsPutBackWithoutTouchingWhatRuns() {
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         running.remove("ip");
         calls.clear();
         runner.lost("192.0.2.10", "somebody removed it", false);
         assertFalse(runner.settled());
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         assertEquals(List.of("start ip"), calls);
         assertTrue(runner.settled());
     }
 
     @Test
     void aLostAddressWaitsUntilItIsKnownWhoMayHaveIt() {
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         running.remove("ip");
         calls.clear();
         runner.lost("192.0.2.10", "nobody refreshed it", true);
-        work(Wish.UNDECIDED);
+        work(TargetState.UNDECIDED);
         assertEquals(List.of(), calls);
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         assertEquals(List.of("start ip"), calls);
     }
 
@@ -178,7 +178,7 @@ class GroupRunnerTest {
     void anAddressThatIsLostDuringTheStartIsLookedForAgain() {
         runner.settle(now);
         finish(0, "");
-        runner.wish(Wish.WANTED);
+        runner.target(TargetState.WANTED);
         runner.settle(now);
         finish(0, "");
         finish(0, "");
@@ -193,14 +193,14 @@ class GroupRunnerTest {
     void whatWasStartedIsNotForgottenWhenTheAddressIsLostAndDoubtArises() {
         runner.settle(now);
         finish(0, "");
-        runner.wish(Wish.WANTED);
+        runner.target(TargetState.WANTED);
         runner.settle(now);
         finish(0, "");
         finish(0, "");
         finish(0, "");
         runner.lost("192.0.2.10", "nobody refreshed it", true);
         finish(0, "");
-        runner.wish(Wish.UNDECIDED);
+        runner.target(TargetState.UNDECIDED);
         finish(0, "");
         assertTrue(runner.mayRun());
         assertEquals(List.of(), outbox.drain());
@@ -208,30 +208,30 @@ class GroupRunnerTest {
 
     @Test
     void anAbortedStartIsStoppedOnceItHasEndedAndIsNoFailure() {
-        work(Wish.UNWANTED);
-        runner.wish(Wish.WANTED);
+        work(TargetState.UNWANTED);
+        runner.target(TargetState.WANTED);
         runner.settle(now);
         finish(0, "running");
         finish(3, "stopped");
         JobId start = Fixture.runs(outbox.drain()).getLast().job();
 
-        runner.wish(Wish.UNWANTED);
+        runner.target(TargetState.UNWANTED);
         runner.abort("quorum is lost");
         runner.abort("quorum is lost");
-        work(Wish.UNWANTED);
+        work(TargetState.UNWANTED);
         assertEquals(1, seen.stream().filter(new Action.AbortScript(start)::equals).count());
         assertEquals(List.of(), calls);
 
         runner.finished(now, start, new ScriptResult(137, false, "", ""));
-        work(Wish.UNDECIDED);
+        work(TargetState.UNDECIDED);
         assertEquals(List.of("stop web", "stop ip"), calls);
         assertEquals(GroupState.STOPPED, runner.state());
     }
 
     @Test
     void aStopIsNeverAborted() {
-        work(Wish.WANTED);
-        runner.wish(Wish.UNWANTED);
+        work(TargetState.WANTED);
+        runner.target(TargetState.UNWANTED);
         runner.settle(now);
         outbox.drain();
 
@@ -248,7 +248,7 @@ class GroupRunnerTest {
     @Test
     void nothingIsStartedOrStoppedWhileUndecided() {
         running.add("ip");
-        work(Wish.UNDECIDED);
+        work(TargetState.UNDECIDED);
         assertEquals(List.of(), calls);
         assertEquals(GroupState.RUNNING, runner.state());
         assertTrue(runner.mayRun());
@@ -257,10 +257,10 @@ class GroupRunnerTest {
     @Test
     void theMarkOfAFormerDaemonCountsMoreThanAStatusThatDeniesIt() {
         runner = runner(true);
-        work(Wish.UNDECIDED);
+        work(TargetState.UNDECIDED);
         assertTrue(runner.mayRun());
 
-        work(Wish.UNWANTED);
+        work(TargetState.UNWANTED);
         assertEquals(List.of("stop web", "stop ip"), calls);
         assertTrue(seen.contains(new Action.GroupReleased(new GroupName("ip"))));
     }
@@ -275,11 +275,11 @@ class GroupRunnerTest {
 
     @Test
     void aCheckThatEndsInDoubtStartsNothing() {
-        work(Wish.UNWANTED);
-        runner.wish(Wish.WANTED);
+        work(TargetState.UNWANTED);
+        runner.target(TargetState.WANTED);
         runner.settle(now);
         Action.RunScript check = Fixture.runs(outbox.drain()).getFirst();
-        runner.wish(Wish.UNDECIDED);
+        runner.target(TargetState.UNDECIDED);
         runner.finished(now, check.job(), new ScriptResult(0, false, "", ""));
 
         assertEquals(GroupState.STOPPED, runner.state());
@@ -289,7 +289,7 @@ class GroupRunnerTest {
     @Test
     void aFailedStartStopsTheWholeGroup() {
         failing.add("start web");
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
 
         assertEquals(GroupState.FAILED, runner.state());
         assertEquals(List.of("start ip", "start web", "stop web", "stop ip"), calls);
@@ -302,34 +302,34 @@ class GroupRunnerTest {
     @Test
     void aFailedStartIsTriedAgainAfterAMinute() {
         failing.add("start web");
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         failing.clear();
         assertEquals(now.plus(GroupRunner.RETRY), runner.wakeAt());
 
         now = runner.wakeAt();
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         assertEquals(GroupState.RUNNING, runner.state());
     }
 
     @Test
     void aFailedStartIsTriedAtOnceWhenAnOperatorHasRepairedIt() {
         failing.add("start web");
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         failing.clear();
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         assertEquals(GroupState.FAILED, runner.state());
 
         runner.clear();
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         assertEquals(GroupState.RUNNING, runner.state());
     }
 
     @Test
     void aFailedStopIsRetriedEachSecondAndThenBlocksTheGroup() {
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         failing.add("stop web");
         for (int i = 0; i <= Fixture.LIMITS.stopRetries(); i++) {
-            work(Wish.UNWANTED);
+            work(TargetState.UNWANTED);
             now = now.plus(seconds(1));
         }
         assertEquals(GroupState.BLOCKED, runner.state());
@@ -341,11 +341,11 @@ class GroupRunnerTest {
 
     @Test
     void aStopThatFailsAlthoughNothingRunsGoesOn() {
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         failing.add("stop web");
         running.remove("web");
         for (int i = 0; i <= Fixture.LIMITS.stopRetries(); i++) {
-            work(Wish.UNWANTED);
+            work(TargetState.UNWANTED);
             now = now.plus(seconds(1));
         }
         assertEquals(GroupState.STOPPED, runner.state());
@@ -355,15 +355,15 @@ class GroupRunnerTest {
     void aBlockedGroupIsTriedAgainAfterAMinute() {
         aFailedStopIsRetriedEachSecondAndThenBlocksTheGroup();
         failing.clear();
-        work(Wish.UNWANTED);
+        work(TargetState.UNWANTED);
         assertEquals(GroupState.BLOCKED, runner.state());
 
         now = now.plus(GroupRunner.RETRY);
-        work(Wish.UNWANTED);
+        work(TargetState.UNWANTED);
         assertEquals(GroupState.STOPPED, runner.state());
     }
 
-    private void workThroughStopRetries(Wish wish) {
+    private void workThroughStopRetries(TargetState wish) {
         for (int i = 0; i <= Fixture.LIMITS.stopRetries(); i++) {
             work(wish);
             now = now.plus(seconds(1));
@@ -381,9 +381,9 @@ class GroupRunnerTest {
         "255,BLOCKED"
     })
     void afterAFailedStopOnlyStoppedReleases(int status, GroupState expected) {
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         exitCodes.putAll(Map.of("stop web", 127, "status web", status));
-        workThroughStopRetries(Wish.UNWANTED);
+        workThroughStopRetries(TargetState.UNWANTED);
         assertEquals(expected, runner.state());
     }
 
@@ -391,14 +391,14 @@ class GroupRunnerTest {
     @CsvSource({"1,1,true", "127,1,true", "5,5,false", "127,127,false"})
     void aFailedStartBlocksUnlessTheScriptIsUnusable(int start, int stop, boolean held) {
         exitCodes.putAll(Map.of("start web", start, "stop web", stop, "status web", 4));
-        workThroughStopRetries(Wish.WANTED);
+        workThroughStopRetries(TargetState.WANTED);
         assertEquals(held, runner.mayRun());
     }
 
     @Test
     void aResourceThatWasNeverStartedDoesNotBlock() {
         exitCodes.putAll(Map.of("start ip", 1, "stop web", 1, "status web", 4));
-        workThroughStopRetries(Wish.WANTED);
+        workThroughStopRetries(TargetState.WANTED);
         assertEquals(GroupState.FAILED, runner.state());
     }
 
@@ -406,7 +406,7 @@ class GroupRunnerTest {
     @CsvSource({"4,false", "127,false", "255,true"})
     void withoutAMarkOnlyAFailedProbeCountsAsActive(int status, boolean active) {
         exitCodes.put("status ip", status);
-        work(Wish.UNDECIDED);
+        work(TargetState.UNDECIDED);
         assertEquals(active, runner.mayRun());
     }
 
@@ -415,14 +415,14 @@ class GroupRunnerTest {
         runner = runner(true);
         running.add("web");
         exitCodes.put("status ip", 4);
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         assertEquals(List.of(), calls);
         assertEquals(1, Collections.frequency(Fixture.lines(seen), "Status of ip is unknown"));
         assertEquals(now.plus(GroupRunner.RECHECK), runner.wakeAt());
 
         exitCodes.clear();
         now = runner.wakeAt();
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         assertEquals(List.of("start ip"), calls);
         assertEquals(Moment.NEVER, runner.wakeAt());
     }
@@ -431,7 +431,7 @@ class GroupRunnerTest {
     void nothingIsStartedOnTopOfAResourceThatMayNeverHaveStarted() {
         runner = runner(true);
         exitCodes.put("status ip", 4);
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         assertEquals(List.of("start ip", "start web"), calls);
     }
 
@@ -442,7 +442,7 @@ class GroupRunnerTest {
                 Fixture.group(ALICE, "ip", "192.0.2.10/24", "route", "web"),
                 Fixture.LIMITS,
                 List.of());
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         calls.clear();
         running.remove("route");
         failing.add(failingCall);
@@ -451,7 +451,7 @@ class GroupRunnerTest {
                 Fixture.group(ALICE, "ip", "192.0.2.10/25", "route", "web"),
                 Fixture.LIMITS,
                 List.of());
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
 
         assertEquals(List.of("stop 192.0.2.10/24", "start 192.0.2.10/25", "start route"), calls);
     }
@@ -464,7 +464,7 @@ class GroupRunnerTest {
         assertEquals(now.plus(GroupRunner.RETRY), runner.wakeAt());
 
         now = now.plus(GroupRunner.RETRY);
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
 
         assertEquals(List.of("start route"), calls);
         assertEquals(Moment.NEVER, runner.wakeAt());
@@ -472,17 +472,17 @@ class GroupRunnerTest {
 
     @Test
     void aGroupThatReturnsIsMarkedAgain() {
-        work(Wish.WANTED);
-        work(Wish.UNWANTED);
+        work(TargetState.WANTED);
+        work(TargetState.UNWANTED);
         seen.clear();
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         assertTrue(seen.contains(new Action.GroupHeld(runner.group())));
     }
 
     @Test
     void aGroupFoundRunningIsMarked() {
         running.add("ip");
-        work(Wish.UNDECIDED);
+        work(TargetState.UNDECIDED);
         assertTrue(seen.contains(new Action.GroupHeld(runner.group())));
     }
 
@@ -521,11 +521,11 @@ class GroupRunnerTest {
     @Test
     void eachCallHasTheTimeoutOfItsResourceAsOfTheLastReload() {
         runner.redefine(Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 90), List.of());
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
         runner.redefine(Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 7), List.of());
-        work(Wish.UNWANTED);
+        work(TargetState.UNWANTED);
         runner.redefine(Fixture.group(ALICE, "ip", "web"), Fixture.LIMITS, List.of());
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
 
         assertEquals(
                 List.of(
@@ -541,10 +541,10 @@ class GroupRunnerTest {
     @Test
     void aResourceThatAReloadRemovesIsStoppedWithItsFormerTimeout() {
         runner.redefine(Fixture.group(ALICE, "ip", "web"), webTimeouts(600, 90), List.of());
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
 
         runner.redefine(Fixture.group(ALICE, "ip"), Fixture.LIMITS, List.of());
-        work(Wish.WANTED);
+        work(TargetState.WANTED);
 
         assertEquals("stop web 90", limitsOfCalls().getLast());
     }

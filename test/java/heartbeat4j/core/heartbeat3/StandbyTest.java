@@ -33,7 +33,7 @@ import java.util.Optional;
 
 class StandbyTest {
     /** Keeps count of the groups; what scripts would do happens when the test says so. */
-    private static final class Groups implements Standby.Hands {
+    private static final class Groups implements Standby.OwnershipOps {
         private Holdings mine = Holdings.LOCAL;
         private boolean scriptsDone;
         private boolean stuck;
@@ -76,7 +76,8 @@ class StandbyTest {
             new Transmitter(Fixture.policy(Failback.ON), OUR_UUID, OURS, outbox);
     private final Standby standby =
             new Standby(groups, () -> calledOff = true, transmitter, outbox);
-    private final PeerSides bob = new PeerSides(new Peer(BOB, START, seconds(5), new Jitter(1)));
+    private final LegacyPeerState bob =
+            new LegacyPeerState(new Peer(BOB, START, seconds(5), new Jitter(1)));
     private long sequence = 10;
 
     @BeforeEach
@@ -91,7 +92,7 @@ class StandbyTest {
     private List<Body> bobSays(Holdings scope, Step step, boolean mayAgree, boolean weYield) {
         AskResources words = new AskResources(scope, step);
         Message message = Fixture.fromBob(Fixture.THEIRS, ++sequence, words);
-        standby.said(START, bob, message, words, mayAgree, weYield);
+        standby.receive(START, bob, message, words, mayAgree, weYield);
         return Fixture.sent(outbox.drain());
     }
 
@@ -166,7 +167,7 @@ class StandbyTest {
     void whenBothAskTheOneThatDoesNotYieldGoesOn() {
         weAsk();
         bobSays(Holdings.ALL, Step.ME, true, false);
-        assertEquals("asked to release all", standby.word());
+        assertEquals("asked to release all", standby.describe());
     }
 
     @Test
@@ -196,7 +197,7 @@ class StandbyTest {
     void anAnswerToAnotherQuestionIsIgnored() {
         weAsk();
         bobSays(Holdings.FOREIGN, Step.OTHER, true, false);
-        assertEquals("asked to release all", standby.word());
+        assertEquals("asked to release all", standby.describe());
     }
 
     @Test

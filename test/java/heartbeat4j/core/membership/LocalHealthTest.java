@@ -29,7 +29,7 @@ class LocalHealthTest {
             health.late(after(seconds(sign)), seconds(2));
             int expected = Math.min(sign, 4);
             assertEquals(expected, health.score());
-            assertEquals(millis(1000L + 500L * expected), health.widened(seconds(1)));
+            assertEquals(millis(1000L + 500L * expected), health.extended(seconds(1)));
         }
     }
 
@@ -52,10 +52,10 @@ class LocalHealthTest {
         health.carrier(ETH1, false, List.of(ETH0, ETH1));
 
         assertEquals(1, health.score());
-        assertEquals(seconds(1), health.widened(seconds(1)));
+        assertEquals(seconds(1), health.extended(seconds(1)));
         assertEquals(
                 "local health is degraded (level 1 of 4): eth1 has no carrier",
-                health.words(START, TIMING));
+                health.describe(START, TIMING));
     }
 
     @Test
@@ -63,12 +63,12 @@ class LocalHealthTest {
         health.carrier(ETH0, false, List.of(ETH0, ETH1));
         health.carrier(ETH1, false, List.of(ETH0, ETH1));
         assertEquals(1, health.score());
-        assertEquals(millis(1500), health.widened(seconds(1)));
+        assertEquals(millis(1500), health.extended(seconds(1)));
 
         health.carrier(ETH0, true, List.of(ETH0, ETH1));
         health.carrier(ETH1, true, List.of(ETH0, ETH1));
         assertEquals(0, health.score());
-        assertEquals(seconds(1), health.widened(seconds(1)));
+        assertEquals(seconds(1), health.extended(seconds(1)));
     }
 
     @Test
@@ -76,7 +76,7 @@ class LocalHealthTest {
         health.carrier(new LinkName("eth7"), false, List.of(ETH0));
 
         assertEquals(0, health.score());
-        assertEquals(Optional.empty(), health.news(START, TIMING));
+        assertEquals(Optional.empty(), health.pollChange(START, TIMING));
     }
 
     @Test
@@ -93,13 +93,14 @@ class LocalHealthTest {
                 Optional.of(
                         "local health is degraded (level 2 of 4): event loop was 1.3 s late; "
                                 + deadtime),
-                health.news(START, TIMING));
-        assertEquals(Optional.empty(), health.news(START, TIMING));
+                health.pollChange(START, TIMING));
+        assertEquals(Optional.empty(), health.pollChange(START, TIMING));
         assertEquals(
                 "local health is degraded (level 2 of 4): event loop was 1.3 s late 20 s ago; "
                         + deadtime,
-                health.words(after(seconds(20)), TIMING));
+                health.describe(after(seconds(20)), TIMING));
         health.settle(START.plus(LocalHealth.clean(TIMING).multipliedBy(2)), TIMING);
-        assertEquals(Optional.of("local health is back to normal"), health.news(START, TIMING));
+        assertEquals(
+                Optional.of("local health is back to normal"), health.pollChange(START, TIMING));
     }
 }

@@ -23,7 +23,7 @@ import heartbeat4j.core.Generation;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.membership.Membership.Arrival;
-import heartbeat4j.core.membership.Membership.LifeChange;
+import heartbeat4j.core.membership.Membership.PeerChange;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.policy.Failback;
@@ -47,7 +47,7 @@ class MembershipTest {
     private final StallDetector pulse = new StallDetector(START);
     private final Peer bob = membership.peers().iterator().next();
 
-    private LifeChange hear(Moment now, Generation generation, long sequence, Body body) {
+    private PeerChange hear(Moment now, Generation generation, long sequence, Body body) {
         return assertInstanceOf(
                         Arrival.Accepted.class,
                         membership.arrived(now, fromBob(generation, sequence, body), ETH0))
@@ -66,7 +66,7 @@ class MembershipTest {
     @Test
     void communicationIsUpOnceEveryNodeIsHeard() {
         assertFalse(membership.communicationUp());
-        assertEquals(LifeChange.FIRST_HEARD, hear(START, THEIRS, 1, status("init")));
+        assertEquals(PeerChange.FIRST_SEEN, hear(START, THEIRS, 1, status("init")));
         assertEquals("init", bob.state());
         assertTrue(membership.communicationUp());
         hear(START, THEIRS, 2, status("active"));
@@ -75,18 +75,18 @@ class MembershipTest {
 
     @Test
     void aNodeNeverHeardIsDeadAfterInitdead() {
-        assertEquals(List.of(), membership.judge(after(millis(9999)), pulse));
-        assertEquals(List.of(bob), membership.judge(after(seconds(10)), pulse));
+        assertEquals(List.of(), membership.evaluate(after(millis(9999)), pulse));
+        assertEquals(List.of(bob), membership.evaluate(after(seconds(10)), pulse));
         assertTrue(membership.communicationUp());
     }
 
     @Test
     void aNodeSilentForExactlyDeadtimeIsDead() {
         active();
-        assertEquals(List.of(), membership.judge(after(millis(4999)), pulse));
-        assertEquals(List.of(bob), membership.judge(after(seconds(5)), pulse));
+        assertEquals(List.of(), membership.evaluate(after(millis(4999)), pulse));
+        assertEquals(List.of(bob), membership.evaluate(after(seconds(5)), pulse));
         assertTrue(bob.dead());
-        assertEquals(List.of(), membership.judge(after(seconds(6)), pulse), "once");
+        assertEquals(List.of(), membership.evaluate(after(seconds(6)), pulse), "once");
     }
 
     /** What rc.d/status is told of Bob's end since the last call. */
@@ -110,7 +110,7 @@ class MembershipTest {
         assertEquals(1, endsTold().size());
         assertEquals("active", bob.state());
         hear(after(seconds(1)), THEIRS, 3, status("active"));
-        assertEquals(List.of(bob), membership.judge(after(seconds(6)), pulse));
+        assertEquals(List.of(bob), membership.evaluate(after(seconds(6)), pulse));
 
         assertEquals(List.of(), endsTold());
     }
@@ -122,7 +122,7 @@ class MembershipTest {
         hear(START, new Generation(201), 1, status("active"));
         assertEquals(1, endsTold().size());
 
-        membership.judge(after(seconds(5)), pulse);
+        membership.evaluate(after(seconds(5)), pulse);
 
         assertEquals(1, endsTold().size());
     }
@@ -135,7 +135,7 @@ class MembershipTest {
                 THEIRS,
                 2,
                 new Body.Status("active", OptionalLong.of(30_000), true, Optional.empty()));
-        assertEquals(List.of(), membership.judge(after(seconds(29)), pulse));
+        assertEquals(List.of(), membership.evaluate(after(seconds(29)), pulse));
         assertEquals(after(seconds(30)), bob.lastStatus().plus(bob.deadtime()));
     }
 
@@ -145,24 +145,24 @@ class MembershipTest {
         pulse.expect(START);
         pulse.observe(after(seconds(4)), Fixture.policy(Failback.ON));
         pulse.observe(after(seconds(4)), Fixture.policy(Failback.ON));
-        assertEquals(List.of(), membership.judge(after(millis(4999)), pulse));
+        assertEquals(List.of(), membership.evaluate(after(millis(4999)), pulse));
         pulse.expect(after(millis(3800)));
         pulse.observe(after(millis(5500)), Fixture.policy(Failback.ON));
-        assertEquals(List.of(), membership.judge(after(millis(6400)), pulse));
-        assertEquals(List.of(bob), membership.judge(after(millis(6500)), pulse));
+        assertEquals(List.of(), membership.evaluate(after(millis(6400)), pulse));
+        assertEquals(List.of(bob), membership.evaluate(after(millis(6500)), pulse));
     }
 
     @Test
     void onlyHeartbeatsProveLife() {
         active();
         hear(after(seconds(4)), THEIRS, 2, new Body.Starting());
-        assertEquals(List.of(bob), membership.judge(after(seconds(5)), pulse));
+        assertEquals(List.of(bob), membership.evaluate(after(seconds(5)), pulse));
     }
 
     @Test
     void aHigherGenerationIsARestart() {
         active();
-        assertEquals(LifeChange.RESTARTED, hear(START, new Generation(201), 1, status("init")));
+        assertEquals(PeerChange.RESTARTED, hear(START, new Generation(201), 1, status("init")));
     }
 
     @Test
@@ -189,8 +189,8 @@ class MembershipTest {
     @Test
     void oneThatReturnsInTheSameLifeWasOnlyCutOff() {
         active();
-        assertEquals(List.of(bob), membership.judge(after(seconds(5)), pulse));
-        assertEquals(LifeChange.RETURNED, hear(after(seconds(9)), THEIRS, 20, status("active")));
+        assertEquals(List.of(bob), membership.evaluate(after(seconds(5)), pulse));
+        assertEquals(PeerChange.RETURNED, hear(after(seconds(9)), THEIRS, 20, status("active")));
         assertEquals("active", bob.state());
     }
 
@@ -207,7 +207,7 @@ class MembershipTest {
         active();
         membership.arrived(START, fromBob(THEIRS, 2, status("active")), ETH1);
         hear(after(seconds(4)), THEIRS, 3, status("active"));
-        assertEquals(List.of(), membership.judge(after(seconds(5)), pulse));
+        assertEquals(List.of(), membership.evaluate(after(seconds(5)), pulse));
         assertTrue(bob.links().get(ETH0).up());
         assertFalse(bob.links().get(ETH1).up());
     }
@@ -264,7 +264,7 @@ class MembershipTest {
         active();
         hear(START, THEIRS, 4, status("active"));
         var _ = outbox.drain();
-        membership.askForMissing(after(millis(250)));
+        membership.requestMissing(after(millis(250)));
         assertEquals(
                 List.of(new Body.Retransmit(2, 2), new Body.Retransmit(3, 3)),
                 Fixture.sent(outbox.drain()));

@@ -56,7 +56,7 @@ class ReceiveWindowTest {
 
     @Test
     void aNewLifeMissesEverythingFromOneOn() {
-        window.beginLife();
+        window.beginGeneration();
         accept(3);
         assertEquals(2, window.missingCount());
         assertEquals(Verdict.LATE, accept(1));

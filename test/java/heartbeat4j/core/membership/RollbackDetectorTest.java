@@ -45,7 +45,7 @@ class RollbackDetectorTest {
                     Fixture.OUR_UUID,
                     OURS,
                     List.of(),
-                    FormerLife.NONE);
+                    PreviousGeneration.NONE);
     private final List<Action> actions = new ArrayList<>();
     private Moment now = START;
 

@@ -30,7 +30,7 @@ class RosterTest {
                     Fixture.OUR_UUID,
                     Fixture.OURS,
                     List.of(),
-                    FormerLife.NONE);
+                    PreviousGeneration.NONE);
     private Moment now = Fixture.START;
     private long bobSays;
 
@@ -57,7 +57,7 @@ class RosterTest {
 
     private List<Action> scriptSays(String type, String name, String value) {
         return give(
-                new Event.ScriptSaid(
+                new Event.ScriptMessage(
                         List.of(new Message.Text("t", type), new Message.Text(name, value))));
     }
 
@@ -130,7 +130,7 @@ class RosterTest {
     void weightAndSiteAreKeptAndOddOnesRefused() {
         scriptSays("setweight", "node", "bob");
         give(
-                new Event.ScriptSaid(
+                new Event.ScriptMessage(
                         List.of(
                                 new Message.Text("t", "setweight"),
                                 new Message.Text("node", "bob"),

@@ -26,7 +26,7 @@ class StallDetectorTest {
     void aThirdOfDeadtimeIsPunctual() {
         pulse.expect(START);
         assertEquals(Lateness.PUNCTUAL, pulse.observe(after(millis(1666)), POLICY));
-        assertEquals(START, pulse.judgeFrom());
+        assertEquals(START, pulse.detectFrom());
         assertEquals(0, pulse.health().score());
     }
 
@@ -53,21 +53,21 @@ class StallDetectorTest {
     void moreIsAStallAndEarnsTheOthersAKeepaliveOfGrace() {
         pulse.expect(START);
         assertEquals(Lateness.STALLED, pulse.observe(after(millis(1700)), POLICY));
-        assertEquals(after(millis(2700)), pulse.judgeFrom());
+        assertEquals(after(millis(2700)), pulse.detectFrom());
         assertEquals(millis(1700), pulse.late());
     }
 
     @Test
     void deadtimeIsAway() {
         pulse.expect(START);
-        assertEquals(Lateness.AWAY, pulse.observe(after(seconds(5)), POLICY));
+        assertEquals(Lateness.PAST_DEADTIME, pulse.observe(after(seconds(5)), POLICY));
     }
 
     @Test
     void othersCountFromTheLastHeartbeatTheyHeard() {
         pulse.beatSent(START);
         pulse.expect(after(seconds(1)));
-        assertEquals(Lateness.AWAY, pulse.observe(after(seconds(5)), POLICY));
+        assertEquals(Lateness.PAST_DEADTIME, pulse.observe(after(seconds(5)), POLICY));
     }
 
     @Test
@@ -81,6 +81,6 @@ class StallDetectorTest {
     void nodeThatDidNotListenJudgesNobodyForAWholeDeadtime() {
         pulse.observe(after(seconds(9)), POLICY, true);
 
-        assertEquals(after(seconds(9)).plus(POLICY.timing().deadtime()), pulse.judgeFrom());
+        assertEquals(after(seconds(9)).plus(POLICY.timing().deadtime()), pulse.detectFrom());
     }
 }

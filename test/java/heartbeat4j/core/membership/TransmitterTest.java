@@ -41,7 +41,7 @@ class TransmitterTest {
     }
 
     private List<Action> repeat(Moment now, long first, long last) {
-        transmitter.repeat(now, bob, new Body.Retransmit(first, last));
+        transmitter.retransmit(now, bob, new Body.Retransmit(first, last));
         return outbox.drain();
     }
 
@@ -80,7 +80,7 @@ class TransmitterTest {
     @Test
     void oneRequestIsAnsweredUpToABound() {
         say(100);
-        assertEquals(Transmitter.REPEAT_MAX, repeat(START, 1, 110).size());
+        assertEquals(Transmitter.RETRANSMIT_MAX, repeat(START, 1, 110).size());
     }
 
     @Test

@@ -14,8 +14,8 @@ import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.membership.FormerLife;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.PreviousGeneration;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Body.AskResources;
 import heartbeat4j.core.message.Body.AskResources.Step;
@@ -49,7 +49,12 @@ class BesideHeartbeatTest {
 
     private static Node alice(Failback failback) {
         return new Node(
-                START, Fixture.policy(failback), OUR_UUID, OURS, List.of(), FormerLife.NONE);
+                START,
+                Fixture.policy(failback),
+                OUR_UUID,
+                OURS,
+                List.of(),
+                PreviousGeneration.NONE);
     }
 
     private void step(Event event) {
@@ -106,7 +111,7 @@ class BesideHeartbeatTest {
     }
 
     private void standby(Holdings scope) {
-        step(new Event.OperatorAsked(new RequestId(1), new Event.Order.Standby(scope)));
+        step(new Event.CommandReceived(new RequestId(1), new Event.OperatorCommand.Standby(scope)));
     }
 
     /** Since the last call. */

@@ -9,7 +9,7 @@ import heartbeat4j.core.Generation;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.membership.FormerLife;
+import heartbeat4j.core.membership.PreviousGeneration;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.policy.AddressLease;
 import heartbeat4j.core.policy.Check;
@@ -68,7 +68,7 @@ final class Crowd {
                             new NodeUuid(number, number),
                             new Generation(100),
                             List.of(),
-                            FormerLife.NONE);
+                            PreviousGeneration.NONE);
         }
 
         void step(Event event) {
@@ -205,7 +205,7 @@ final class Crowd {
 
     /** The check of that node, which concerns all groups, has an answer. */
     Crowd check(NodeName name, boolean good) {
-        side(name).waiting.add(new Event.CheckAnswered(DISK, good, "full"));
+        side(name).waiting.add(new Event.CheckFinished(DISK, good, "full"));
         return this;
     }
 

@@ -18,7 +18,7 @@ import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Generation;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.membership.FormerLife;
+import heartbeat4j.core.membership.PreviousGeneration;
 import heartbeat4j.core.message.AddressReport;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
@@ -52,7 +52,12 @@ class NodeTest {
 
     private Node node(Failback failback) {
         return new Node(
-                START, Fixture.policy(failback), OUR_UUID, OURS, List.of(), FormerLife.NONE);
+                START,
+                Fixture.policy(failback),
+                OUR_UUID,
+                OURS,
+                List.of(),
+                PreviousGeneration.NONE);
     }
 
     private void give(Event event) {
@@ -273,7 +278,7 @@ class NodeTest {
     void aStopReleasesEverythingBeforeItIsAnnounced() {
         bothAreUp();
         seen.clear();
-        give(new Event.ShutdownAsked("operator"));
+        give(new Event.ShutdownRequested("operator"));
 
         assertTrue(running.isEmpty());
         assertTrue(Fixture.sent(seen).contains(new Body.ShutdownDone()));
@@ -285,7 +290,7 @@ class NodeTest {
     void aHandOverNeedsANodeThatTakes() {
         pass(seconds(11));
         RequestId request = new RequestId(1);
-        give(new Event.OperatorAsked(request, new Event.Order.Standby(Holdings.ALL)));
+        give(new Event.CommandReceived(request, new Event.OperatorCommand.Standby(Holdings.ALL)));
         assertTrue(
                 seen.contains(
                         new Action.Reply(
@@ -306,7 +311,7 @@ class NodeTest {
     void scriptsMayNotSpeakForTheDaemon() {
         bothAreUp();
         seen.clear();
-        give(new Event.ScriptSaid(List.of(new Message.Text("t", "shutdone"))));
+        give(new Event.ScriptMessage(List.of(new Message.Text("t", "shutdone"))));
         assertEquals(List.of(), Fixture.sent(seen));
         assertEquals(
                 List.of("message [shutdone] ignored: only the daemon may send this message type"),
@@ -328,10 +333,10 @@ class NodeTest {
         assertEquals(Optional.of(Holdings.LOCAL), alice.status(now).nodes().get(1).holdings());
     }
 
-    private List<Action.Foresee> foreseen() {
+    private List<Action.PrepareTakeover> foreseen() {
         return seen.stream()
-                .filter(Action.Foresee.class::isInstance)
-                .map(Action.Foresee.class::cast)
+                .filter(Action.PrepareTakeover.class::isInstance)
+                .map(Action.PrepareTakeover.class::cast)
                 .toList();
     }
 
@@ -344,13 +349,15 @@ class NodeTest {
         pass(seconds(2));
         assertEquals(List.of(), foreseen());
         pass(seconds(1));
-        Action.Foresee first = new Action.Foresee(List.of(Fixture.MAIL), last.plus(seconds(5)));
+        Action.PrepareTakeover first =
+                new Action.PrepareTakeover(List.of(Fixture.MAIL), last.plus(seconds(5)));
         assertEquals(List.of(first), foreseen());
 
         bobHolds(Holdings.LOCAL, true);
         last = now;
         pass(seconds(10));
-        Action.Foresee second = new Action.Foresee(List.of(Fixture.MAIL), last.plus(seconds(5)));
+        Action.PrepareTakeover second =
+                new Action.PrepareTakeover(List.of(Fixture.MAIL), last.plus(seconds(5)));
         assertEquals(List.of(first, second), foreseen());
         assertEquals(new TreeSet<>(List.of("ip", "mail", "web")), running);
     }

@@ -9,7 +9,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.Notice;
-import heartbeat4j.core.membership.FormerLife;
+import heartbeat4j.core.membership.PreviousGeneration;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.ConfigDigest;
 import heartbeat4j.core.message.Message;
@@ -74,7 +74,7 @@ final class ReloadedHosts {
         this.random = new Random(seed);
         this.failback = failback;
         names.forEach(name -> hosts.put(NodeName.of(name), new Host(NodeName.of(name), lines)));
-        hosts.values().forEach(host -> host.begin(FormerLife.NONE));
+        hosts.values().forEach(host -> host.begin(PreviousGeneration.NONE));
     }
 
     Host host(String name) {
@@ -169,18 +169,18 @@ final class ReloadedHosts {
 
         /** Its daemon leaves everything running to the next one, if it is allowed to. */
         void restart() {
-            step(new Event.RestartAsked(new RequestId(1), 30));
+            step(new Event.RestartRequested(new RequestId(1), 30));
         }
 
-        void order(Event.Order order) {
-            step(new Event.OperatorAsked(new RequestId(1), order));
+        void order(Event.OperatorCommand order) {
+            step(new Event.CommandReceived(new RequestId(1), order));
         }
 
         boolean lives() {
             return node.isPresent();
         }
 
-        private void begin(FormerLife former) {
+        private void begin(PreviousGeneration former) {
             life = ++numbers;
             tell(this, "starts with " + marks.values().stream().map(Group::line).toList());
             sent.clear();
@@ -214,7 +214,7 @@ final class ReloadedHosts {
                     Tiebreaker.NONE,
                     HealthRules.NONE,
                     false,
-                    moves.orElseGet(() -> GroupMoves.usual(hosts.size(), groups)));
+                    moves.orElseGet(() -> GroupMoves.defaultFor(hosts.size(), groups)));
         }
 
         private void step(Event event) {
@@ -254,11 +254,11 @@ final class ReloadedHosts {
                     tell(this, "leaves all running");
                     node = Optional.empty();
                     life = ++numbers;
-                    in(millis(500, 3000), () -> begin(FormerLife.NONE));
+                    in(millis(500, 3000), () -> begin(PreviousGeneration.NONE));
                 }
                 case Action.Rejoin(boolean joined, String why) -> {
                     tell(this, "begins anew: " + why);
-                    FormerLife former = node.orElseThrow().remember(joined);
+                    PreviousGeneration former = node.orElseThrow().remember(joined);
                     node = Optional.empty();
                     life = ++numbers;
                     in(1, () -> begin(former));

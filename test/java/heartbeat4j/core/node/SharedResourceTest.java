@@ -167,7 +167,7 @@ class SharedResourceTest {
     }
 
     private void standby() {
-        hosts.host("alice").order(new Event.Order.Standby(Holdings.ALL));
+        hosts.host("alice").order(new Event.OperatorCommand.Standby(Holdings.ALL));
         hosts.run(20);
     }
 

@@ -19,9 +19,9 @@ import heartbeat4j.core.Generation;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.FileSums;
-import heartbeat4j.core.membership.FormerLife;
+import heartbeat4j.core.groups.ConfigChecksums;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.PreviousGeneration;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.ConfigDigest;
 import heartbeat4j.core.message.OwnershipReport;
@@ -53,11 +53,12 @@ class TwoNodesTest {
                                     ConfigDigest.GROUPS,
                                     "x",
                                     ConfigDigest.MOVES,
-                                    FileSums.sum(GroupMoves.ALONE.name()))),
+                                    ConfigChecksums.sum(GroupMoves.ALONE.name()))),
                     Optional.empty());
 
     private final Policy policy = Fixture.policy(Failback.ON).with(GroupMoves.ALONE);
-    private final Node node = new Node(START, policy, OUR_UUID, OURS, List.of(), FormerLife.NONE);
+    private final Node node =
+            new Node(START, policy, OUR_UUID, OURS, List.of(), PreviousGeneration.NONE);
     private final List<Action> actions = new ArrayList<>();
     private Moment now = START;
 
@@ -83,9 +84,10 @@ class TwoNodesTest {
 
     private Optional<String> refusal() {
         RequestId request = new RequestId(7);
-        Event.Order move =
-                new Event.Order.Move(new GroupName("ip"), NodeName.of("bob"), seconds(0), "a test");
-        return node.step(now, new Event.OperatorAsked(request, move)).stream()
+        Event.OperatorCommand move =
+                new Event.OperatorCommand.Move(
+                        new GroupName("ip"), NodeName.of("bob"), seconds(0), "a test");
+        return node.step(now, new Event.CommandReceived(request, move)).stream()
                 .filter(Action.Reply.class::isInstance)
                 .map(action -> ((Action.Reply) action).text())
                 .findFirst();
@@ -121,8 +123,8 @@ class TwoNodesTest {
         assertEquals(Optional.of(Holdings.ALL), last.claim().map(Body.Claim::holdings));
         assertEquals(
                 List.of(OwnershipReport.Stance.OWNING, OwnershipReport.Stance.OWNING),
-                last.voice().orElseThrow().words().stream()
-                        .map(OwnershipReport.Word::stance)
+                last.ownership().orElseThrow().entries().stream()
+                        .map(OwnershipReport.Entry::stance)
                         .toList());
     }
 
@@ -152,13 +154,13 @@ class TwoNodesTest {
 
         assertEquals(
                 List.of(new GroupName("ip::")),
-                lastSaid().words().stream().map(OwnershipReport.Word::group).toList());
+                lastSaid().entries().stream().map(OwnershipReport.Entry::group).toList());
     }
 
     private OwnershipReport lastSaid() {
         return Fixture.sent(actions).stream()
                 .filter(Body.Status.class::isInstance)
-                .map(body -> ((Body.Status) body).voice())
+                .map(body -> ((Body.Status) body).ownership())
                 .toList()
                 .getLast()
                 .orElseThrow();

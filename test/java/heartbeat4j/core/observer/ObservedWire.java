@@ -69,9 +69,9 @@ final class ObservedWire {
                         Fixture.header(node, generation, sequence, Optional.empty()),
                         body,
                         List.of());
-        note(observer.heard(now, message, ETH0));
+        note(observer.received(now, message, ETH0));
         // The same packet over the second link.
-        note(observer.heard(now, message, ETH1));
+        note(observer.received(now, message, ETH1));
         return this;
     }
 

@@ -74,7 +74,7 @@ class CandidacyTest {
 
     @Test
     void thatTimeBeginsWhenThisNodeTakesPart() {
-        chamber.electorate.lookAtSelf(false);
+        chamber.electorate.updateSelf(false);
         settle(MAIL);
         chamber.pass(seconds(9));
 
@@ -95,12 +95,12 @@ class CandidacyTest {
         own();
         chamber.says(BOB, 20, word(WEB, Stance.IDLE, ALICE));
         chamber.says(CAROL);
-        chamber.electorate.lookAtSelf(false);
+        chamber.electorate.updateSelf(false);
 
         chamber.candidacies.get(WEB).settle(chamber.now, true, true);
 
         assertEquals(
                 Optional.of(CAROL),
-                chamber.candidacies.get(WEB).handing().map(OwnershipReport.Handing::to));
+                chamber.candidacies.get(WEB).handover().map(OwnershipReport.Handover::to));
     }
 }

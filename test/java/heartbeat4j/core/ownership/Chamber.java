@@ -58,12 +58,13 @@ final class Chamber {
         resources.settle(now);
         resources.finished(now, Fixture.runs(outbox.drain()).stream().map(Fixture::ended).toList());
         resources.settle(now);
-        files = consistency.words(resources);
-        OwnCondition condition =
-                OwnCondition.of(now, policy, pulse.health(), membership.peers(), resources, outbox);
+        files = consistency.report(resources);
+        LocalCondition condition =
+                LocalCondition.of(
+                        now, policy, pulse.health(), membership.peers(), resources, outbox);
         electorate =
                 new Electorate(policy, membership.peers(), consistency, transmitter, condition);
-        electorate.lookAtSelf(true);
+        electorate.updateSelf(true);
         voter = new Voter(electorate, now);
         for (Bundle bundle : Bundle.of(policy, policy.groups())) {
             candidacies.put(
@@ -71,17 +72,17 @@ final class Chamber {
         }
     }
 
-    static OwnershipReport.Word word(GroupName group, Stance stance, NodeName vote) {
-        return new OwnershipReport.Word(group, stance, Optional.of(vote), Optional.empty());
+    static OwnershipReport.Entry word(GroupName group, Stance stance, NodeName vote) {
+        return new OwnershipReport.Entry(group, stance, Optional.of(vote), Optional.empty());
     }
 
     /** That node answers a heartbeat that alice sends now; it is ready, and patient for 8 s. */
-    void says(NodeName node, OwnershipReport.Word... words) {
+    void says(NodeName node, OwnershipReport.Entry... words) {
         says(node, 0, words);
     }
 
     /** The same with so many points against it. */
-    void says(NodeName node, int points, OwnershipReport.Word... words) {
+    void says(NodeName node, int points, OwnershipReport.Entry... words) {
         transmitter.beat(now, Fixture.status(Peer.ACTIVE));
         List<OwnershipReport.Echo> heard =
                 List.of(new OwnershipReport.Echo(ALICE, OURS, transmitter.lastSent()));
@@ -91,21 +92,21 @@ final class Chamber {
                         Holdings.NONE,
                         Optional.empty(),
                         new HealthPenalty(points, new TreeMap<>()),
-                        HealthReport.WELL.undecided());
+                        HealthReport.HEALTHY.undecided());
         Message message =
                 new Message(
                         Fixture.header(node, THEIRS, ++sequence, Optional.empty()),
-                        Fixture.status(Peer.ACTIVE).withFitness(fitness).withFiles(files),
+                        Fixture.status(Peer.ACTIVE).withHealth(fitness).withFiles(files),
                         List.of());
         membership.arrived(now, message, ETH0);
-        consistency.heard(peer(node).peer(), message);
+        consistency.received(peer(node).peer(), message);
         peer(node)
-                .told(
+                .applyReport(
                         sequence,
                         new OwnershipReport(true, true, seconds(8), heard, List.of(words)),
                         ALICE,
                         transmitter);
-        electorate.lookAtSelf(true);
+        electorate.updateSelf(true);
     }
 
     PeerOwnershipState peer(NodeName node) {
@@ -115,6 +116,6 @@ final class Chamber {
     /** Who is silent for 5 s is dead. */
     void pass(Duration time) {
         now = now.plus(time);
-        membership.judge(now, pulse);
+        membership.evaluate(now, pulse);
     }
 }

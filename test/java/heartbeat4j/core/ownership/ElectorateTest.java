@@ -43,7 +43,7 @@ class ElectorateTest {
     @Test
     void theReasonIsWhatSpeaksAgainstItsOwnNode() {
         chamber.says(CAROL, word(MAIL, Stance.OWNING, CAROL));
-        chamber.says(BOB, HealthPenalty.UNFIT);
+        chamber.says(BOB, HealthPenalty.UNHEALTHY);
         assertEquals("carol: preferred node bob is unhealthy", verdict());
 
         chamber.says(BOB, word(MAIL, Stance.UNFIT, CAROL));
@@ -63,7 +63,7 @@ class ElectorateTest {
         chamber.says(BOB, 50, word(MAIL, Stance.OWNING, BOB));
         assertTrue(verdict().startsWith("bob: it has more than one owner"), this::verdict);
 
-        chamber.says(BOB, HealthPenalty.UNFIT, word(MAIL, Stance.OWNING, BOB));
+        chamber.says(BOB, HealthPenalty.UNHEALTHY, word(MAIL, Stance.OWNING, BOB));
         assertTrue(verdict().startsWith("carol: it has more than one owner"), this::verdict);
     }
 

@@ -75,7 +75,7 @@ class FencesTest {
     }
 
     private void delay() {
-        fences.tells(chamber.now, seconds(5));
+        fences.deadtimeAdvertised(chamber.now, seconds(5));
         fences.setPolicy(policy(Optional.of(new FenceDevice("null", seconds(60), seconds(5)))));
     }
 
@@ -176,7 +176,7 @@ class FencesTest {
 
         heard();
 
-        assertTrue(outbox.drain().contains(new Action.EndFence(attempt(1))));
+        assertTrue(outbox.drain().contains(new Action.CancelFence(attempt(1))));
         dies();
         assertEquals(List.of(), settle(), "the first attempt has not ended yet");
         assertEquals(List.of(), sent(finish(1, RESET)));
@@ -205,7 +205,7 @@ class FencesTest {
 
         List<Action> actions = outbox.drain();
         assertEquals(List.of(report("OK")), sent(actions));
-        assertTrue(actions.contains(new Action.EndFence(attempt(1))));
+        assertTrue(actions.contains(new Action.CancelFence(attempt(1))));
         assertFalse(pending());
     }
 

@@ -15,8 +15,8 @@ import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.membership.FormerLife;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.PreviousGeneration;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.node.Node;
@@ -44,7 +44,7 @@ class IpfailTest {
                     List.of(new PingNodes.PingNode(ROUTER, PingNodes.HOST, 2)), seconds(3), true);
 
     private final Node node =
-            new Node(START, policy(), Fixture.OUR_UUID, OURS, List.of(), FormerLife.NONE);
+            new Node(START, policy(), Fixture.OUR_UUID, OURS, List.of(), PreviousGeneration.NONE);
     private final List<Action> actions = new ArrayList<>();
     private Moment now = START;
     private long bobsNumber;
@@ -80,7 +80,7 @@ class IpfailTest {
                 step(Fixture.ended(job));
             }
             if (action instanceof Action.Ping && routerAnswers) {
-                step(new Event.PingAnswered(ROUTER, List.of()));
+                step(new Event.PingReplied(ROUTER, List.of()));
             }
         }
     }
@@ -91,7 +91,7 @@ class IpfailTest {
         step(new Event.MessageArrived(new Message(header, body, extra), ETH0));
     }
 
-    private void bobSays(IpfailWord word) {
+    private void bobSays(IpfailMessage word) {
         bobSays(word.body(), word.texts());
     }
 
@@ -134,7 +134,7 @@ class IpfailTest {
 
     private static Optional<String> word(Message message) {
         return switch (message.body()) {
-            case Body.Custom _ -> IpfailWord.of(message).map(IpfailWord::toString);
+            case Body.Custom _ -> IpfailMessage.of(message).map(IpfailMessage::toString);
             case Body.AskResources words -> Optional.of(words.toString());
             default -> Optional.empty();
         };
@@ -147,7 +147,7 @@ class IpfailTest {
         run(seconds(4));
         assertEquals(List.of("PingCount[answering=0]"), sent());
 
-        bobSays(new IpfailWord.YouAreDead());
+        bobSays(new IpfailMessage.YouAreDead());
         run(seconds(2));
         assertEquals(1, sent().size(), "a C node may be about to say that it lost it too");
         run(seconds(2));
@@ -160,10 +160,10 @@ class IpfailTest {
         bothWork();
         routerAnswers = false;
         run(seconds(4));
-        bobSays(new IpfailWord.YouAreDead());
+        bobSays(new IpfailMessage.YouAreDead());
         run(seconds(1));
 
-        bobSays(new IpfailWord.PingCount(0));
+        bobSays(new IpfailMessage.PingCount(0));
         run(seconds(8));
 
         assertEquals(List.of("PingCount[answering=0]", "AbortGiveUp[]"), sent());
@@ -173,7 +173,7 @@ class IpfailTest {
     void nodeThatReachesMoreSaysSo() {
         bothWork();
 
-        bobSays(new IpfailWord.PingCount(0));
+        bobSays(new IpfailMessage.PingCount(0));
         run(seconds(8));
 
         assertEquals(List.of("YouAreDead[]"), sent());
@@ -182,11 +182,11 @@ class IpfailTest {
     @Test
     void wordThatWasOvertakenIsIgnored() {
         bothWork();
-        bobSays(new IpfailWord.PingCount(1));
+        bobSays(new IpfailMessage.PingCount(1));
         actions.clear();
 
         Message.Header older = Fixture.header(BOB, THEIRS, bobsNumber - 1, Optional.of(ALICE));
-        IpfailWord word = new IpfailWord.PingCount(7);
+        IpfailMessage word = new IpfailMessage.PingCount(7);
         step(new Event.MessageArrived(new Message(older, word.body(), word.texts()), ETH0));
         run(seconds(8));
 
@@ -196,10 +196,10 @@ class IpfailTest {
     @Test
     void verdictThatContradictsTheTwoCountsIsAskedForAgain() {
         bothWork();
-        bobSays(new IpfailWord.PingCount(1));
+        bobSays(new IpfailMessage.PingCount(1));
         actions.clear();
 
-        bobSays(new IpfailWord.YouAreDead());
+        bobSays(new IpfailMessage.YouAreDead());
         run(seconds(8));
 
         assertEquals(List.of("PingCount[answering=1]"), sent());
@@ -209,7 +209,7 @@ class IpfailTest {
     void programThatStartsOnTheOtherNodeIsToldOurCount() {
         bothWork();
 
-        bobSays(new IpfailWord.Joined());
+        bobSays(new IpfailMessage.Joined());
 
         assertEquals(List.of("PingCount[answering=1]"), sent());
     }
@@ -219,11 +219,11 @@ class IpfailTest {
         bothWork();
         routerAnswers = false;
         run(seconds(4));
-        bobSays(new IpfailWord.YouAreDead());
+        bobSays(new IpfailMessage.YouAreDead());
 
         step(
-                new Event.OperatorAsked(
-                        new RequestId(1), new Event.Order.Takeover(Holdings.ALL.word())));
+                new Event.CommandReceived(
+                        new RequestId(1), new Event.OperatorCommand.Takeover(Holdings.ALL.word())));
         run(seconds(8));
 
         assertEquals(List.of("PingCount[answering=0]"), sent());
@@ -256,6 +256,6 @@ class IpfailTest {
 
         Message message = new Message(header, new Body.Custom("num_ping_nodes"), texts);
 
-        assertEquals(Optional.empty(), IpfailWord.of(message));
+        assertEquals(Optional.empty(), IpfailMessage.of(message));
     }
 }

@@ -40,9 +40,9 @@ class ReportCompactorTest {
                 .with(GroupMoves.ALONE);
     }
 
-    private static Body.Status beat(List<OwnershipReport.Word> words) {
+    private static Body.Status beat(List<OwnershipReport.Entry> words) {
         return Fixture.status(Peer.ACTIVE)
-                .withVoice(new OwnershipReport(true, true, seconds(8), List.of(), words));
+                .withOwnership(new OwnershipReport(true, true, seconds(8), List.of(), words));
     }
 
     private static Body.Status atHome(Policy policy) {
@@ -62,12 +62,12 @@ class ReportCompactorTest {
     void aThousandGroupsAtHomeTakeOneRunForEachNode() {
         Policy policy = policy("web", 1000);
 
-        Body.Status beat = new ReportCompactor(policy).shorten(atHome(policy));
+        Body.Status beat = new ReportCompactor(policy).encode(atHome(policy));
 
         assertTrue(
                 MessageCodec.encode(Fixture.fromBob(THEIRS, 1, beat))
                         .contains(Field.text("h4j_short", "1f4 idle alice - - 1f4 idle bob - - ")));
-        assertEquals(List.of(), beat.voice().orElseThrow().words());
+        assertEquals(List.of(), beat.ownership().orElseThrow().entries());
     }
 
     @Test
@@ -79,44 +79,44 @@ class ReportCompactorTest {
                         Fixture.three(policy.groups().reversed()).with(GroupMoves.ALONE));
         Random random = new Random(1);
         for (int i = 0; i < 100; i++) {
-            List<OwnershipReport.Word> words =
+            List<OwnershipReport.Entry> words =
                     policy.groups().stream()
                             .filter(_ -> random.nextInt(4) > 0)
                             .map(
                                     it ->
-                                            new OwnershipReport.Word(
+                                            new OwnershipReport.Entry(
                                                     it.name(),
                                                     Stance.values()[
                                                             random.nextInt(Stance.values().length)],
                                                     Optional.of(BOB),
                                                     Optional.of(
-                                                                    new OwnershipReport.Handing(
+                                                                    new OwnershipReport.Handover(
                                                                             CAROL,
                                                                             true,
                                                                             seconds(3)))
                                                             .filter(_ -> random.nextBoolean())))
                             .toList();
 
-            Message heard = receiver.writeOut(overTheWire(sender.shorten(beat(words))));
+            Message heard = receiver.decode(overTheWire(sender.encode(beat(words))));
 
             assertEquals(
                     Set.copyOf(words),
-                    Set.copyOf(((Body.Status) heard.body()).voice().orElseThrow().words()));
+                    Set.copyOf(((Body.Status) heard.body()).ownership().orElseThrow().entries()));
         }
     }
 
     @Test
     void itIsNotReadByAnotherListOfTheSameLength() {
         Policy policy = policy("web", 20);
-        Message message = overTheWire(new ReportCompactor(policy).shorten(atHome(policy)));
+        Message message = overTheWire(new ReportCompactor(policy).encode(atHome(policy)));
 
-        assertEquals(message, new ReportCompactor(policy("mail", 20)).writeOut(message));
+        assertEquals(message, new ReportCompactor(policy("mail", 20)).decode(message));
     }
 
     @Test
     void aWordOnAGroupThatIsNotInTheListIsNotLost() {
         Body.Status beat = atHome(policy("web", 21));
 
-        assertEquals(beat, new ReportCompactor(policy("web", 20)).shorten(beat));
+        assertEquals(beat, new ReportCompactor(policy("web", 20)).encode(beat));
     }
 }

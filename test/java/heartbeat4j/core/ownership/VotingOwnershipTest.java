@@ -16,8 +16,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.core.Fixture;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.membership.FormerLife;
 import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.PreviousGeneration;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.node.Node;
 import heartbeat4j.core.resource.Verb;
@@ -40,7 +40,7 @@ class VotingOwnershipTest {
                     OUR_UUID,
                     OURS,
                     List.of(),
-                    FormerLife.NONE);
+                    PreviousGeneration.NONE);
     private Moment now = START;
 
     private void step(Event event) {

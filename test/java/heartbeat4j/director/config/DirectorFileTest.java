@@ -67,7 +67,7 @@ class DirectorFileTest {
             String[] lines = part.split("\n", 3);
             actual.append("=== " + lines[0] + "\n" + lines[1] + "\n");
             DirectorFile.Read read = read(lines[0]);
-            read.findings()
+            read.problems()
                     .forEach(
                             f ->
                                     actual.append(

@@ -71,7 +71,7 @@ class ServiceCacheTest {
         assertEquals(
                 "service 192.0.2.100:80 tcp is already defined on line 1",
                 assertInstanceOf(DirectorFile.Read.Refused.class, twice)
-                        .findings()
+                        .problems()
                         .getFirst()
                         .text());
     }

@@ -74,7 +74,7 @@ class UnsupportedFeaturesTest {
             String[] parts = expected.split(" ", 2);
             assertEquals(parts[0], limits.getFirst().severity().name(), limits::toString);
             assertTrue(limits.getFirst().text().contains(parts[1]), limits::toString);
-            assertEquals(!parts[0].equals("ERROR"), file.possible());
+            assertEquals(!parts[0].equals("ERROR"), file.supported());
         }
     }
 

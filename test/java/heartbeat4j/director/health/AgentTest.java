@@ -36,7 +36,7 @@ class AgentTest {
     private static List<String> after(String... lines) throws Exception {
         try (ServerSocket server = new ServerSocket(0, 5, InetAddress.ofLiteral("127.0.0.1"));
                 ProbeRunner probes =
-                        new ProbeRunner((_, _, _) -> new ProgramRunner.Ended(true, ""))) {
+                        new ProbeRunner((_, _, _) -> new ProgramRunner.ProgramResult(true, ""))) {
             Thread.ofPlatform().daemon().start(() -> speak(server, lines));
             DirectorFile file =
                     ServerHealthTrackerTest.file(SERVICE.formatted(server.getLocalPort()));
@@ -46,8 +46,8 @@ class AgentTest {
             List<String> seen = new java.util.ArrayList<>();
             for (int i = 0; i < lines.length; i++) {
                 CompletableFuture<CheckResult> answer = new CompletableFuture<>();
-                probes.look(real.agent().orElseThrow(), answer::complete);
-                verdicts.answered(
+                probes.run(real.agent().orElseThrow(), answer::complete);
+                verdicts.onResult(
                         new Moment(0), real.agent().get(), answer.get(60, TimeUnit.SECONDS));
                 int weight =
                         verdicts.shares().getFirst().members().stream()

@@ -56,7 +56,9 @@ public class ServerHealthTrackerTest {
     }
 
     private List<String> answered(int server, CheckResult answer) {
-        return verdicts.answered(START, server(verdicts.file(), server).look(), answer).stream()
+        return verdicts
+                .onResult(START, server(verdicts.file(), server).healthCheck(), answer)
+                .stream()
                 .map(ServiceEvent::text)
                 .toList();
     }
@@ -153,22 +155,23 @@ public class ServerHealthTrackerTest {
         answered(1, GOOD);
         Moment end = START.plus(Duration.ofMinutes(30));
 
-        verdicts.ordered(Map.of(server(file, 0).endpoint(), new WeightOverride(0, end)));
+        verdicts.setOverrides(Map.of(server(file, 0).endpoint(), new WeightOverride(0, end)));
         assertEquals("11:0 12:3", shared());
 
-        verdicts.ordered(Map.of());
+        verdicts.setOverrides(Map.of());
         assertEquals("11:5 12:3", shared());
     }
 
     @Test
     void weightOfAnOperatorOutlivesAReload() {
         answered(0, GOOD);
-        verdicts.ordered(Map.of(server(file, 0).endpoint(), new WeightOverride(9, Moment.NEVER)));
+        verdicts.setOverrides(
+                Map.of(server(file, 0).endpoint(), new WeightOverride(9, Moment.NEVER)));
 
         verdicts.reloaded(file(TWO_SERVERS.replace("masq 5", "masq 6")));
         assertEquals("11:9 12:0", shared());
 
-        verdicts.ordered(Map.of());
+        verdicts.setOverrides(Map.of());
         assertEquals("11:6 12:0", shared());
     }
 
@@ -277,8 +280,8 @@ public class ServerHealthTrackerTest {
             }
         }
 
-        assertTrue(looks.get(server(file, 0).look()) <= 7, looks::toString);
-        assertTrue(looks.get(server(file, 1).look()) >= 59, looks::toString);
+        assertTrue(looks.get(server(file, 0).healthCheck()) <= 7, looks::toString);
+        assertTrue(looks.get(server(file, 1).healthCheck()) >= 59, looks::toString);
     }
 
     @Test
@@ -305,12 +308,12 @@ public class ServerHealthTrackerTest {
         for (int i = 0; i < 200; i++) {
             RealServer server = servers.get(random.nextInt(servers.size()));
             boolean good = random.nextInt(3) > 0;
-            judge.answered(START, server.look(), good ? GOOD : BAD);
-            int failed = good ? 0 : failures.merge(server.look(), 1, Integer::sum);
-            failures.put(server.look(), failed);
-            boolean before = in.getOrDefault(server.look(), false);
-            if (good || failed >= server.fall() || in.containsKey(server.look())) {
-                in.put(server.look(), good || (before && failed < server.fall()));
+            judge.onResult(START, server.healthCheck(), good ? GOOD : BAD);
+            int failed = good ? 0 : failures.merge(server.healthCheck(), 1, Integer::sum);
+            failures.put(server.healthCheck(), failed);
+            boolean before = in.getOrDefault(server.healthCheck(), false);
+            if (good || failed >= server.fall() || in.containsKey(server.healthCheck())) {
+                in.put(server.healthCheck(), good || (before && failed < server.fall()));
             }
 
             for (TrafficDistribution share : judge.shares()) {
@@ -338,9 +341,9 @@ public class ServerHealthTrackerTest {
     private static void agrees(TrafficDistribution share, Map<ServerCheck, Boolean> in) {
         Map<Endpoint, Integer> expected = new HashMap<>();
         for (RealServer server : share.service().servers()) {
-            if (!in.containsKey(server.look())) {
+            if (!in.containsKey(server.healthCheck())) {
                 expected.put(server.endpoint(), 0);
-            } else if (in.get(server.look())) {
+            } else if (in.get(server.healthCheck())) {
                 expected.put(server.endpoint(), server.weight());
             }
         }

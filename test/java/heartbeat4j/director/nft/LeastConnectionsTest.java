@@ -36,9 +36,9 @@ class LeastConnectionsTest {
                 .servers()
                 .forEach(
                         server ->
-                                verdicts.answered(
+                                verdicts.onResult(
                                         new Moment(0),
-                                        server.look(),
+                                        server.healthCheck(),
                                         new CheckResult(true, "", Duration.ZERO)));
         return verdicts.shares().getFirst();
     }

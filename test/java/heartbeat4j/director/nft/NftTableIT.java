@@ -91,7 +91,7 @@ class NftTableIT {
         ServerHealthTracker verdicts = new ServerHealthTracker(file);
         for (VirtualService service : file.services()) {
             for (RealServer server : service.servers()) {
-                verdicts.answered(new Moment(0), server.look(), GOOD);
+                verdicts.onResult(new Moment(0), server.healthCheck(), GOOD);
             }
         }
         return verdicts.shares();
@@ -105,12 +105,12 @@ class NftTableIT {
         List<TrafficDistribution> none = new ServerHealthTracker(file).shares();
         List<TrafficDistribution> all = allGood(file);
         try (NftProcess nft = nft()) {
-            assertEquals(Optional.empty(), nft.transaction(table.make(none)));
+            assertEquals(Optional.empty(), nft.transaction(table.fullRules(none)));
             assertEquals(Optional.empty(), nft.transaction(table.grace(_ -> false, "30s")));
             assertEquals(Optional.empty(), nft.transaction(table.change(table, none, all)));
             assertEquals(Optional.empty(), nft.transaction(table.grace(_ -> true, "30s")));
             assertEquals(Optional.empty(), nft.transaction(table.change(table, all, none)));
-            assertEquals(Optional.empty(), nft.transaction(table.make(all)));
+            assertEquals(Optional.empty(), nft.transaction(table.fullRules(all)));
             assertEquals(Optional.empty(), nft.transaction(NftTable.remove()));
         }
     }
@@ -124,12 +124,12 @@ class NftTableIT {
                 String.join(
                         "\n",
                         ruleset(
-                                table(file).make(allGood(file)),
+                                table(file).fullRules(allGood(file)),
                                 """
                                 add element inet heartbeat4j s2_stay { 203.0.113.0 : 1 }
                                 add rule inet heartbeat4j input tcp dport 4711 drop
                                 """,
-                                afterIpvs.make(allGood(file))));
+                                afterIpvs.fullRules(allGood(file))));
 
         assertTrue(rules.contains("203.0.113.0"), rules);
         assertFalse(rules.contains("dport 4711"), rules);
@@ -175,12 +175,12 @@ class NftTableIT {
         NftTable table = table(file);
         List<TrafficDistribution> shares = allGood(file);
         try (NftProcess nft = nft()) {
-            assertEquals(Optional.empty(), nft.transaction(table.make(shares)));
+            assertEquals(Optional.empty(), nft.transaction(table.fullRules(shares)));
             for (String next : files) {
                 DirectorFile changed = ServerHealthTrackerTest.file(next);
                 NftTable after = next(table, changed);
                 List<TrafficDistribution> wanted = allGood(changed);
-                assertTrue(after.follows(table), next);
+                assertTrue(after.canUpdateFrom(table), next);
 
                 assertEquals(
                         Optional.empty(), nft.transaction(after.change(table, shares, wanted)));
@@ -232,10 +232,10 @@ class NftTableIT {
 
         List<String> changed =
                 ruleset(
-                        former.make(allGood(first)),
+                        former.fullRules(allGood(first)),
                         table.change(former, allGood(first), allGood(second)));
 
-        assertEquals(ruleset(table.make(allGood(second))), changed);
+        assertEquals(ruleset(table.fullRules(allGood(second))), changed);
     }
 
     @Test

@@ -24,18 +24,18 @@ class PassiveHealthCheckTest {
     }
 
     private int begins(int mark) {
-        traffic.heard(now, mark, ++id, false, false);
+        traffic.onEvent(now, mark, ++id, false, false);
         return id;
     }
 
     private void isRefused(int mark) {
-        traffic.heard(now, mark, begins(mark), false, true);
+        traffic.onEvent(now, mark, begins(mark), false, true);
     }
 
     private void isAnswered(int mark, int after) {
         int connection = begins(mark);
         pass(after);
-        traffic.heard(now, mark, connection, true, false);
+        traffic.onEvent(now, mark, connection, true, false);
     }
 
     @Test
@@ -97,8 +97,8 @@ class PassiveHealthCheckTest {
         begins(1);
         begins(1);
         begins(1);
-        traffic.heard(now, 1, 1, true, false);
-        traffic.heard(now, 1, 1000, true, true);
+        traffic.onEvent(now, 1, 1, true, false);
+        traffic.onEvent(now, 1, 1000, true, true);
 
         pass(1000);
 
@@ -108,8 +108,8 @@ class PassiveHealthCheckTest {
     @Test
     void endOfAnOldConnectionSaysNothing() {
         for (int i = 0; i < 9; i++) {
-            traffic.heard(now, 1, 1000 + i, false, true);
-            traffic.heard(now, 1, 2000 + i, true, true);
+            traffic.onEvent(now, 1, 1000 + i, false, true);
+            traffic.onEvent(now, 1, 2000 + i, true, true);
         }
         assertEquals(List.of(), dead);
     }

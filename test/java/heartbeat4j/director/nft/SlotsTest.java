@@ -29,14 +29,16 @@ class SlotsTest {
 
     @Test
     void serversTakeTurns() {
-        assertArrayEquals(new int[] {1, 2}, Slots.inTurn(parts(2, 2), 6));
-        assertArrayEquals(new int[] {1, 2, 1}, Slots.inTurn(parts(2, 1), 6));
+        assertArrayEquals(new int[] {1, 2}, Slots.roundRobin(parts(2, 2), 6));
+        assertArrayEquals(new int[] {1, 2, 1}, Slots.roundRobin(parts(2, 1), 6));
     }
 
     @Test
     void sharesAreThoseOfTheWeights() {
         for (int[] slots :
-                List.of(Slots.inTurn(parts(5, 3, 2), COUNT), Slots.blocks(parts(5, 3, 2), COUNT))) {
+                List.of(
+                        Slots.roundRobin(parts(5, 3, 2), COUNT),
+                        Slots.blocks(parts(5, 3, 2), COUNT))) {
             assertEquals(10, slots.length);
             assertEquals(5, share(slots, 1));
             assertEquals(3, share(slots, 2));
@@ -48,7 +50,7 @@ class SlotsTest {
     void everybodyGetsSomeWhereWeightsAreFarApart() {
         for (int[] slots :
                 List.of(
-                        Slots.inTurn(parts(60_000, 20_001, 1), COUNT),
+                        Slots.roundRobin(parts(60_000, 20_001, 1), COUNT),
                         Slots.blocks(parts(60_000, 20_001, 1), COUNT))) {
             assertEquals(630, share(slots, 1));
             assertEquals(210, share(slots, 2));
@@ -58,9 +60,9 @@ class SlotsTest {
 
     @Test
     void onlyTheNumbersOfAServerMoveWhenItGoes() {
-        int[] before = Slots.steady(parts(5, 3, 2), COUNT);
+        int[] before = Slots.rendezvous(parts(5, 3, 2), COUNT);
 
-        int[] after = Slots.steady(parts(5, 3, 2).subList(0, 2), COUNT);
+        int[] after = Slots.rendezvous(parts(5, 3, 2).subList(0, 2), COUNT);
 
         for (int i = 0; i < COUNT; i++) {
             assertTrue(before[i] == 3 || before[i] == after[i], "number " + i);
@@ -70,7 +72,7 @@ class SlotsTest {
 
     @Test
     void nobodyHasAnyWhereNobodyIs() {
-        assertEquals(0, Slots.inTurn(List.of(), COUNT).length);
+        assertEquals(0, Slots.roundRobin(List.of(), COUNT).length);
         assertEquals(List.of("1 : 0x00000007"), Slots.elements(new int[] {0, 7, 0}, false));
         assertEquals(List.of("1-2 : 0x00000007"), Slots.elements(new int[] {0, 7, 7}, true));
     }

@@ -49,7 +49,7 @@ class CheckSupervisorTest {
     }
 
     private static ServerCheck check(int port, String lines) {
-        return file(port, lines).services().getFirst().servers().getFirst().look();
+        return file(port, lines).services().getFirst().servers().getFirst().healthCheck();
     }
 
     private CheckSupervisor supervisor(List<String> command, int tickMillis) {

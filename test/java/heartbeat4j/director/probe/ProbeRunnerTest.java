@@ -47,7 +47,7 @@ class ProbeRunnerTest {
     private final ProbeRunner probes =
             new ProbeRunner(
                     (line, further, _) ->
-                            new ProgramRunner.Ended(
+                            new ProgramRunner.ProgramResult(
                                     line.endsWith("good"), String.join(" ", further)));
 
     private HttpServer web;
@@ -86,7 +86,7 @@ class ProbeRunnerTest {
 
     private CheckResult look(ServerCheck check) throws Exception {
         CompletableFuture<CheckResult> answer = new CompletableFuture<>();
-        probes.look(check, answer::complete);
+        probes.run(check, answer::complete);
         return answer.get(60, TimeUnit.SECONDS);
     }
 
@@ -95,7 +95,12 @@ class ProbeRunnerTest {
         String text =
                 "virtual = 192.0.2.100:80\n    real = 127.0.0.1:%d masq\n".formatted(port)
                         + lines.indent(4);
-        return ServerHealthTrackerTest.file(text).services().getFirst().servers().getFirst().look();
+        return ServerHealthTrackerTest.file(text)
+                .services()
+                .getFirst()
+                .servers()
+                .getFirst()
+                .healthCheck();
     }
 
     private CheckResult page(String lines) throws Exception {
@@ -167,7 +172,7 @@ class ProbeRunnerTest {
                 };
         CompletableFuture<CheckResult> answer = new CompletableFuture<>();
         try (ProbeRunner broken = new ProbeRunner(failing)) {
-            broken.look(check(80, "checktype = external\nchecktimeout = 600"), answer::complete);
+            broken.run(check(80, "checktype = external\nchecktimeout = 600"), answer::complete);
 
             assertEquals("unforeseen", answer.get(60, TimeUnit.SECONDS).text());
         }
@@ -231,7 +236,7 @@ class ProbeRunnerTest {
             String lines = "service = simpletcp\nrequest = \"a\"\nreceive = \"^fine$\"";
             server.setSoTimeout(60_000);
 
-            probes.look(check(server.getLocalPort(), lines), answer::complete);
+            probes.run(check(server.getLocalPort(), lines), answer::complete);
             try (Socket first = server.accept()) {
                 assertEquals(1, first.getInputStream().readAllBytes().length);
             }
@@ -249,9 +254,9 @@ class ProbeRunnerTest {
         CompletableFuture<CheckResult> endless = new CompletableFuture<>();
         CompletableFuture<CheckResult> next = new CompletableFuture<>();
         try (ProbeRunner oneThread =
-                new ProbeRunner((_, _, _) -> new ProgramRunner.Ended(true, ""), 1)) {
-            oneThread.look(check(port, lines), endless::complete);
-            oneThread.look(check(port, "request = \"health\""), next::complete);
+                new ProbeRunner((_, _, _) -> new ProgramRunner.ProgramResult(true, ""), 1)) {
+            oneThread.run(check(port, lines), endless::complete);
+            oneThread.run(check(port, "request = \"health\""), next::complete);
 
             // On a busy machine the time may be over before the page has come.
             String reason = endless.get(60, TimeUnit.SECONDS).text();
@@ -363,14 +368,14 @@ class ProbeRunnerTest {
         ProgramRunner first =
                 (_, _, _) -> {
                     silence.await();
-                    return new ProgramRunner.Ended(true, "fine");
+                    return new ProgramRunner.ProgramResult(true, "fine");
                 };
         ServerCheck check = check(8080, "checktype = external\ncheckcommand = \"/bin/good\"");
         CompletableFuture<CheckResult> one = new CompletableFuture<>();
         CompletableFuture<CheckResult> other = new CompletableFuture<>();
         try (ProbeRunner narrow = new ProbeRunner(first, 1)) {
-            narrow.look(check, one::complete);
-            narrow.look(check, other::complete);
+            narrow.run(check, one::complete);
+            narrow.run(check, other::complete);
             silence.countDown();
 
             assertEquals("fine", one.get(60, TimeUnit.SECONDS).text());
@@ -393,7 +398,7 @@ class ProbeRunnerTest {
             CompletableFuture<CheckResult> answer = new CompletableFuture<>();
             DatagramPacket request = new DatagramPacket(new byte[1], 1);
 
-            probes.look(check(server.getLocalPort(), lines), answer::complete);
+            probes.run(check(server.getLocalPort(), lines), answer::complete);
             udp.receive(request);
             reply(udp, request, early);
             try (Socket client = server.accept()) {
@@ -472,7 +477,7 @@ class ProbeRunnerTest {
                 server.setSoTimeout(60_000);
                 String lines = "service = ftp\nnegotiatetimeout = 2";
 
-                probes.look(check(server.getLocalPort(), lines), answer::complete);
+                probes.run(check(server.getLocalPort(), lines), answer::complete);
                 answer(server, "220-", "x");
             }
 

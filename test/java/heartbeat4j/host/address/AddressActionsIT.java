@@ -181,7 +181,7 @@ class AddressActionsIT extends ScriptNetwork {
                         ? Optional.empty()
                         : Optional.of(new AddressActions.Lease(lease, BootClock.now().plus(left)));
         AddressActions.Task task = new AddressActions.Task(verb, address, () -> promise);
-        return inNetwork(netlink -> AddressActions.carryOut(netlink, List.of(task))).getFirst();
+        return inNetwork(netlink -> AddressActions.execute(netlink, List.of(task))).getFirst();
     }
 
     private static AddressResource address(String text) {
@@ -205,7 +205,7 @@ class AddressActionsIT extends ScriptNetwork {
                         Verb.START, address("198.51.100.10"), () -> Optional.of(over));
 
         List<AddressActions.Answer> answers =
-                inNetwork(netlink -> AddressActions.carryOut(netlink, List.of(task)));
+                inNetwork(netlink -> AddressActions.execute(netlink, List.of(task)));
 
         assertEquals(
                 new AddressActions.Answer.Done(

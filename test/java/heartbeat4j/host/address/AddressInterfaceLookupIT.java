@@ -97,7 +97,7 @@ class AddressInterfaceLookupIT extends ScriptNetwork {
 
         assertEquals(0, call.exitCode(), call.output());
         List<InterfaceAddress> there =
-                inNetwork(address.address(), network -> network.places(address));
+                inNetwork(address.address(), network -> network.occurrences(address));
         assertEquals(1, there.size(), there.toString());
         assertEquals(
                 meant,
@@ -128,7 +128,8 @@ class AddressInterfaceLookupIT extends ScriptNetwork {
         assertEquals(0, call.exitCode(), call.output());
         AddressResource address =
                 AddressResource.of(Resource.parse(script + "::" + argument)).orElseThrow();
-        List<InterfaceAddress> there = inNetwork(address.address(), view -> view.places(address));
+        List<InterfaceAddress> there =
+                inNetwork(address.address(), view -> view.occurrences(address));
         Lifetime lifetime = there.getFirst().lifetime();
         assertTrue(800 < lifetime.validSeconds(), lifetime.toString());
         assertTrue(lifetime.validSeconds() <= 1000, lifetime.toString());
@@ -166,7 +167,7 @@ class AddressInterfaceLookupIT extends ScriptNetwork {
         AddressResource address =
                 AddressResource.of(Resource.parse("IPv6addr::2001:db8::10/64/eth0")).orElseThrow();
         InterfaceAddress there =
-                inNetwork(address.address(), view -> view.places(address)).getFirst();
+                inNetwork(address.address(), view -> view.occurrences(address)).getFirst();
         assertEquals(ends, !there.permanent());
         assertEquals(0, there.withLifetime(Lifetime.ofSeconds(5)).lifetime().preferredSeconds());
         List<String> source = List.of("ip", "-n", namespace, "-6", "route", "get", "2001:db8::99");

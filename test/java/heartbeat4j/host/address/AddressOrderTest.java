@@ -67,6 +67,6 @@ class AddressOrderTest {
                         .toList();
 
         assertEquals(ahead, String.join(" ", found));
-        assertTrue(found.isEmpty() || AddressOrder.mixed(all, AddressOrderTest::floats));
+        assertTrue(found.isEmpty() || AddressOrder.needsReordering(all, AddressOrderTest::floats));
     }
 }

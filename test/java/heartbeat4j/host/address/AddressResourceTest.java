@@ -94,9 +94,10 @@ class AddressResourceTest {
                 InterfaceAddress.of(3, Ip.of("198.51.100.1"), 24, Lifetime.FOREVER);
         List<InterfaceAddress> all = List.of(other, here, there);
 
-        assertEquals(List.of(here, there), read("198.51.100.10").places(BOTH, all));
-        assertEquals(List.of(there), read("198.51.100.10/eth1").places(BOTH, all));
-        assertEquals(List.of(here, there), read("198.51.100.10/eth2").places(BOTH, all), "renamed");
+        assertEquals(List.of(here, there), read("198.51.100.10").occurrences(BOTH, all));
+        assertEquals(List.of(there), read("198.51.100.10/eth1").occurrences(BOTH, all));
+        assertEquals(
+                List.of(here, there), read("198.51.100.10/eth2").occurrences(BOTH, all), "renamed");
     }
 
     @Test
@@ -113,11 +114,12 @@ class AddressResourceTest {
                         new Route(Ip.of("198.51.100.0"), 24, 2));
 
         for (String text : List.of("198.51.100.10", "198.51.100.10/24/eth0")) {
-            assertEquals(List.of(), read(text).places(all, List.of(there)));
-            assertEquals(List.of(here), read(text).places(all, List.of(there, here)));
+            assertEquals(List.of(), read(text).occurrences(all, List.of(there)));
+            assertEquals(List.of(here), read(text).occurrences(all, List.of(there, here)));
             assertEquals(new InterfaceSelector.Found(2, 24), read(text).place(all, routes));
         }
-        assertEquals(List.of(there), read("198.51.100.10/lo").places(all, List.of(there, here)));
+        assertEquals(
+                List.of(there), read("198.51.100.10/lo").occurrences(all, List.of(there, here)));
         assertEquals(
                 new InterfaceSelector.Found(1, 32), read("198.51.100.10/lo").place(all, routes));
     }
@@ -138,11 +140,11 @@ class AddressResourceTest {
     @Test
     void shippedAddressScriptsHeedTheDaemonAndOthersDoNot(@TempDir Path folder) throws Exception {
         for (String name : List.of("IPaddr", "IPaddr2", "IPv6addr")) {
-            assertTrue(AddressResource.heeds(ScriptCall.RESOURCES.resolve(name)), name);
+            assertTrue(AddressResource.supportsVariables(ScriptCall.RESOURCES.resolve(name)), name);
         }
         Path other = Files.writeString(folder.resolve("IPaddr"), "#!/bin/sh\nexit 0\n");
-        assertFalse(AddressResource.heeds(other));
-        assertFalse(AddressResource.heeds(folder.resolve("missing")));
+        assertFalse(AddressResource.supportsVariables(other));
+        assertFalse(AddressResource.supportsVariables(folder.resolve("missing")));
     }
 
     @Test
@@ -159,7 +161,7 @@ class AddressResourceTest {
         InterfaceAddress there = InterfaceAddress.of(2, web.address(), 24, Lifetime.FOREVER);
 
         assertEquals(new InterfaceSelector.Found(2, 24), web.place(List.of(ETH1, both), List.of()));
-        assertEquals(List.of(there), web.places(List.of(ETH1, both), List.of(there)));
+        assertEquals(List.of(there), web.occurrences(List.of(ETH1, both), List.of(there)));
         assertEquals(new InterfaceSelector.Unknown(), web.place(BOTH, List.of()));
     }
 }

@@ -57,7 +57,7 @@ class CopiedAddressScriptsTest {
             Path script = scripts.inPlaceOf(local.resolve(name));
             assertTrue(scripts.isUnmodified(script, false), name);
             assertTrue(scripts.isUnmodified(script, true), name);
-            assertTrue(AddressResource.heeds(script), name);
+            assertTrue(AddressResource.supportsVariables(script), name);
         }
     }
 
@@ -71,7 +71,7 @@ class CopiedAddressScriptsTest {
         Path script = scripts.inPlaceOf(local.resolve("IPaddr"));
 
         assertFalse(scripts.isUnmodified(script, false));
-        assertTrue(AddressResource.heeds(script));
+        assertTrue(AddressResource.supportsVariables(script));
         assertEquals(new ScriptCall(3, "modified\nstopped\n"), status(script, "192.0.2.10"));
     }
 
@@ -107,7 +107,7 @@ class CopiedAddressScriptsTest {
         modify(script, "status() {");
 
         assertFalse(scripts.isUnmodified(script, false));
-        assertTrue(AddressResource.heeds(script));
+        assertTrue(AddressResource.supportsVariables(script));
         assertEquals(new ScriptCall(3, "modified\nstopped\n"), status(script, address));
     }
 

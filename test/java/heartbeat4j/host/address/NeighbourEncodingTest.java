@@ -50,7 +50,7 @@ class NeighbourEncodingTest {
                 hex(ArpPacket.announcement(ALICE, X).encoded()));
         assertEquals(
                 "0001080006040002020000000001c6336405020000000001c6336405",
-                hex(ArpPacket.unaskedReply(ALICE, X).encoded()));
+                hex(ArpPacket.gratuitousReply(ALICE, X).encoded()));
     }
 
     @Test
@@ -71,8 +71,9 @@ class NeighbourEncodingTest {
     void whoAnswersAnArpProbeHasTheAddress() {
         ArpPacket reply = ArpPacket.decode(bytes(ARP_REPLY + " 0000")).orElseThrow();
 
-        assertEquals(Optional.of(new AddressProbe.Answer.Taken(BOB)), AddressProbe.judge(reply, X));
-        assertEquals(Optional.empty(), AddressProbe.judge(reply, Ip.of("198.51.100.6")));
+        assertEquals(
+                Optional.of(new AddressProbe.Answer.Taken(BOB)), AddressProbe.classify(reply, X));
+        assertEquals(Optional.empty(), AddressProbe.classify(reply, Ip.of("198.51.100.6")));
     }
 
     @Test
@@ -81,10 +82,11 @@ class NeighbourEncodingTest {
         NeighbourPacket detection = NeighbourPacket.decode(bytes(ND_PROBE)).orElseThrow();
 
         assertEquals(
-                Optional.of(new AddressProbe.Answer.Contested(BOB)), AddressProbe.judge(probe, X));
+                Optional.of(new AddressProbe.Answer.Contested(BOB)),
+                AddressProbe.classify(probe, X));
         assertEquals(
                 Optional.of(new AddressProbe.Answer.Contested(BOB)),
-                AddressProbe.judge(detection, BOB, X6));
+                AddressProbe.classify(detection, BOB, X6));
     }
 
     @Test
@@ -92,8 +94,8 @@ class NeighbourEncodingTest {
         ArpPacket request = ArpPacket.request(BOB, Ip.of("198.51.100.6"), X);
         NeighbourPacket solicitation = NeighbourPacket.decode(bytes(ND_REQUEST)).orElseThrow();
 
-        assertEquals(Optional.empty(), AddressProbe.judge(request, X));
-        assertEquals(Optional.empty(), AddressProbe.judge(solicitation, BOB, X6));
+        assertEquals(Optional.empty(), AddressProbe.classify(request, X));
+        assertEquals(Optional.empty(), AddressProbe.classify(solicitation, BOB, X6));
     }
 
     @Test
@@ -102,7 +104,7 @@ class NeighbourEncodingTest {
 
         assertEquals(
                 Optional.of(new AddressProbe.Answer.Taken(ALICE)),
-                AddressProbe.judge(defence, BOB, X6));
+                AddressProbe.classify(defence, BOB, X6));
     }
 
     @Test

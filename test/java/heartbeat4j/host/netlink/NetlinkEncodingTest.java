@@ -180,13 +180,14 @@ class NetlinkEncodingTest {
         String head = "1c000000 14000500 01000000 00000000";
         String words = "08000100 6e6f2100";
 
-        assertEquals("", Netlink.words(error(0, "efffffff" + request)));
-        assertEquals("", Netlink.words(error(NetlinkMessage.CAPPED, "efffffff" + head)));
+        assertEquals("", Netlink.extendedAck(error(0, "efffffff" + request)));
+        assertEquals("", Netlink.extendedAck(error(NetlinkMessage.CAPPED, "efffffff" + head)));
         int texts = NetlinkMessage.HAS_TEXTS;
-        assertEquals("no!", Netlink.words(error(texts, "efffffff" + request + words)));
+        assertEquals("no!", Netlink.extendedAck(error(texts, "efffffff" + request + words)));
         assertEquals(
                 "no!",
-                Netlink.words(error(texts | NetlinkMessage.CAPPED, "efffffff" + head + words)));
+                Netlink.extendedAck(
+                        error(texts | NetlinkMessage.CAPPED, "efffffff" + head + words)));
     }
 
     private static NetlinkMessage error(int flags, String body) {
@@ -200,7 +201,7 @@ class NetlinkEncodingTest {
                 NativeSocket socket = NativeSocket.open(16, NativeSocket.RAW, 0)) {
             MemorySegment on = arena.allocateFrom(ValueLayout.JAVA_INT, 1);
 
-            assertFalse(NetlinkSocket.ask(socket, unheardOf, on));
+            assertFalse(NetlinkSocket.trySet(socket, unheardOf, on));
         }
     }
 

@@ -35,7 +35,7 @@ class NetlinkMonitorTest {
             assertEquals(
                     "cannot handle a network event:"
                             + " java.lang.IllegalStateException: a mistake",
-                    assertInstanceOf(NetworkEvent.LookAgain.class, next).reason());
+                    assertInstanceOf(NetworkEvent.Resync.class, next).reason());
         }
     }
 }

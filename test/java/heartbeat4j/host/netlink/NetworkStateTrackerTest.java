@@ -27,8 +27,8 @@ class NetworkStateTrackerTest {
                 List.of(
                         new NetworkEvent.AddressRemoved(WEB),
                         new NetworkEvent.InterfaceRemoved(ETH0)),
-                picture.heard(about(InterfaceMessage.DELETE)));
-        assertEquals(List.of(), picture.heard(about(InterfaceMessage.DELETE)));
+                picture.update(about(InterfaceMessage.DELETE)));
+        assertEquals(List.of(), picture.update(about(InterfaceMessage.DELETE)));
     }
 
     /** About eth0, which is down. */
@@ -49,16 +49,16 @@ class NetworkStateTrackerTest {
 
         assertEquals(
                 List.of(new NetworkEvent.InterfaceDown(down)),
-                picture.heard(about(InterfaceMessage.NEW)));
-        assertEquals(List.of(), picture.heard(about(InterfaceMessage.NEW)));
+                picture.update(about(InterfaceMessage.NEW)));
+        assertEquals(List.of(), picture.update(about(InterfaceMessage.NEW)));
     }
 
     @Test
     void anAddressThatIsNotKnownCannotBeRemoved() {
         NetlinkMessage removal = AddressMessage.delete(WEB);
 
-        assertEquals(List.of(new NetworkEvent.AddressRemoved(WEB)), picture.heard(removal));
-        assertEquals(List.of(), picture.heard(removal));
+        assertEquals(List.of(new NetworkEvent.AddressRemoved(WEB)), picture.update(removal));
+        assertEquals(List.of(), picture.update(removal));
     }
 
     @Test
@@ -67,23 +67,23 @@ class NetworkStateTrackerTest {
 
         assertEquals(
                 List.of(),
-                picture.heard(AddressMessage.add(WEB.withLifetime(Lifetime.ofSeconds(9)))));
+                picture.update(AddressMessage.add(WEB.withLifetime(Lifetime.ofSeconds(9)))));
         assertEquals(
                 List.of(
                         new NetworkEvent.AddressChanged(
                                 WEB.withLifetime(Lifetime.ofSeconds(9)), endless)),
-                picture.heard(AddressMessage.add(endless)));
+                picture.update(AddressMessage.add(endless)));
     }
 
     @Test
     void anAddressThatHasAnotherNetworkTooIsStillThere() {
         InterfaceAddress alone = InterfaceAddress.of(2, WEB.address(), 32, Lifetime.FOREVER);
 
-        assertEquals(List.of(), picture.heard(AddressMessage.add(alone)));
-        assertEquals(List.of(), picture.heard(AddressMessage.delete(WEB)));
+        assertEquals(List.of(), picture.update(AddressMessage.add(alone)));
+        assertEquals(List.of(), picture.update(AddressMessage.delete(WEB)));
         assertEquals(
                 List.of(new NetworkEvent.AddressRemoved(alone)),
-                picture.heard(AddressMessage.delete(alone)));
+                picture.update(AddressMessage.delete(alone)));
     }
 
     @Test
@@ -93,7 +93,7 @@ class NetworkStateTrackerTest {
                         2, "eth0", List.of("enp3s0"), Optional.empty(), false, false, false, "");
         InterfaceState down =
                 new InterfaceState(2, "eth0", Optional.empty(), false, false, false, "");
-        picture.heard(about(InterfaceMessage.NEW));
+        picture.update(about(InterfaceMessage.NEW));
 
         NetlinkMessage.Body names =
                 new NetlinkMessage.Body()
@@ -106,6 +106,6 @@ class NetworkStateTrackerTest {
 
         assertEquals(
                 List.of(new NetworkEvent.InterfaceRenamed(down, named)),
-                picture.heard(names.message(InterfaceMessage.NEW, 0)));
+                picture.update(names.message(InterfaceMessage.NEW, 0)));
     }
 }

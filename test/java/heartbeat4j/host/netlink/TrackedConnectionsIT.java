@@ -63,7 +63,7 @@ class TrackedConnectionsIT {
             assertEquals(Map.of(MARK, 2), TrackedConnections.count(MARK, OURS));
             assertEquals(Map.of(OTHER, 1), TrackedConnections.count(OTHER, OURS));
 
-            assertInstanceOf(Outcome.Done.class, TrackedConnections.forget(MARK));
+            assertInstanceOf(Outcome.Done.class, TrackedConnections.delete(MARK));
 
             assertEquals(Map.of(), TrackedConnections.count(MARK, OURS));
             assertEquals(Map.of(OTHER, 1), TrackedConnections.count(OTHER, OURS));

@@ -66,7 +66,7 @@ class OperatorCommandsTest {
     }
 
     private String words(String text) throws Exception {
-        return OperatorCommands.words(run(ME, script(text), LONG));
+        return OperatorCommands.describe(run(ME, script(text), LONG));
     }
 
     private static void await(String what, BooleanSupplier holds) throws InterruptedException {
@@ -134,7 +134,7 @@ class OperatorCommandsTest {
         assertTrue(result.timedOut());
         assertEquals(
                 "killed: timed out after 2 s; last error output: waiting for nothing",
-                OperatorCommands.words(result));
+                OperatorCommands.describe(result));
         assertFalse(lives(pid("inside")));
         await("the child with a session of its own is gone", () -> !lives(pid("outside")));
     }
@@ -162,7 +162,7 @@ class OperatorCommandsTest {
 
     @Test
     void aMissingCommandSaysSo() throws Exception {
-        String words = OperatorCommands.words(run(ME, folder.resolve("gone") + " -x", LONG));
+        String words = OperatorCommands.describe(run(ME, folder.resolve("gone") + " -x", LONG));
 
         assertTrue(words.startsWith("exit code 127: "), words);
         assertTrue(words.endsWith("/gone: not found"), words);
@@ -170,7 +170,7 @@ class OperatorCommandsTest {
 
     @Test
     void aMissingUserSaysSo() throws Exception {
-        String words = OperatorCommands.words(run("nosuchuser", script("exit 0"), LONG));
+        String words = OperatorCommands.describe(run("nosuchuser", script("exit 0"), LONG));
 
         assertTrue(words.matches("exit code 1: .*invalid user.*nosuchuser.*"), words);
     }
@@ -183,7 +183,7 @@ class OperatorCommandsTest {
                 run("nobody", script("id -un; id -Gn; echo refused >/dev/stderr; exit 1"), LONG);
 
         assertEquals("nobody\nnogroup\n", result.output());
-        assertEquals("exit code 1: refused", OperatorCommands.words(result));
+        assertEquals("exit code 1: refused", OperatorCommands.describe(result));
     }
 
     @Test
@@ -216,7 +216,7 @@ class OperatorCommandsTest {
         commands.close();
 
         assertFalse(lives(pid("pid")));
-        assertEquals("exit code 137: killed on request", OperatorCommands.words(result.join()));
+        assertEquals("exit code 137: killed on request", OperatorCommands.describe(result.join()));
         assertThrows(InterruptedException.class, () -> run(ME, script, LONG));
     }
 
@@ -242,6 +242,6 @@ class OperatorCommandsTest {
         ScriptResult result = commands.run(command, List.of(), environment, Duration.ofSeconds(30));
 
         closer.join();
-        assertTrue(result.complaint().startsWith("killed on request"), result.complaint());
+        assertTrue(result.errorLine().startsWith("killed on request"), result.errorLine());
     }
 }

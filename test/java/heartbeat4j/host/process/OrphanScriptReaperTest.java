@@ -51,7 +51,7 @@ class OrphanScriptReaperTest {
 
         assertEquals(
                 List.of(new ScriptRunner.Ended(script + " web start", leader.pid(), true)), ended);
-        assertFalse(ProcessGroup.lives(leader.pid()));
+        assertFalse(ProcessGroup.isAlive(leader.pid()));
         assertEquals(List.of(), records());
     }
 
@@ -64,7 +64,7 @@ class OrphanScriptReaperTest {
         List<ScriptRunner.Ended> ended = nextDaemon().endedAtStart();
 
         assertEquals(List.of(true), ended.stream().map(ScriptRunner.Ended::gone).toList());
-        assertFalse(ProcessGroup.lives(leader.pid()));
+        assertFalse(ProcessGroup.isAlive(leader.pid()));
     }
 
     /** timeout(1) moves the command into a process group of its own. */

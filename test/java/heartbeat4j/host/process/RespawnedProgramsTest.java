@@ -203,7 +203,7 @@ class RespawnedProgramsTest {
         keep(line("exec sleep 1000", true));
         await("it runs", () -> state() instanceof State.Running);
         long pid = running().pid();
-        programs.leave();
+        programs.beginShutdown();
         ProcessHandle.of(pid).orElseThrow().destroyForcibly();
         await("it is over", () -> state() instanceof State.Over);
         assertEquals(1, reboots.size());
@@ -217,7 +217,7 @@ class RespawnedProgramsTest {
         RespawnedPrograms killed = programs;
         await("it is recorded", () -> folder.resolve("run/1.run").toFile().length() > 0);
 
-        killed.leave();
+        killed.beginShutdown();
         begin();
 
         assertEquals(List.of(pid), programs.endedAtStart().stream().map(e -> e.pid()).toList());

@@ -63,12 +63,12 @@ public class ScriptRunnerTest {
         ScriptResult result = run("echo started");
 
         assertTrue(result.succeeded());
-        assertEquals("", result.complaint());
+        assertEquals("", result.errorLine());
     }
 
     @Test
     void failureWithoutErrorTextIsExplainedByItsOutput() throws Exception {
-        assertEquals("no such disk", run("echo no such disk; exit 1").complaint());
+        assertEquals("no such disk", run("echo no such disk; exit 1").errorLine());
     }
 
     @Test
@@ -127,7 +127,7 @@ public class ScriptRunnerTest {
 
         ScriptResult result = next();
         assertEquals(127, result.exitCode());
-        assertTrue(result.complaint().contains("absent"), result.complaint());
+        assertTrue(result.errorLine().contains("absent"), result.errorLine());
     }
 
     @Test
@@ -138,7 +138,7 @@ public class ScriptRunnerTest {
         ScriptResult result = run("exit 0");
 
         assertEquals(ScriptResult.NOT_EXECUTED, result.exitCode());
-        assertTrue(result.complaint().contains("cannot write"), result.complaint());
+        assertTrue(result.errorLine().contains("cannot write"), result.errorLine());
     }
 
     @Test
@@ -151,7 +151,7 @@ public class ScriptRunnerTest {
 
         ScriptResult result = next();
         assertTrue(result.timedOut());
-        assertTrue(result.complaint().startsWith("killed: timed out after 2 s"));
+        assertTrue(result.errorLine().startsWith("killed: timed out after 2 s"));
         assertAllDead(pids);
     }
 
@@ -187,7 +187,7 @@ public class ScriptRunnerTest {
         ScriptResult result = next();
         assertFalse(result.timedOut());
         assertEquals("cleaned\n", result.output());
-        assertTrue(result.complaint().startsWith("killed on request"), result.complaint());
+        assertTrue(result.errorLine().startsWith("killed on request"), result.errorLine());
     }
 
     @Test
@@ -307,7 +307,7 @@ public class ScriptRunnerTest {
 
         runner.kill(waiting);
 
-        assertEquals("killed on request before it was started", next().complaint());
+        assertEquals("killed on request before it was started", next().errorLine());
         runner.killAll();
         next();
         assertFalse(exists("never"));
@@ -370,7 +370,7 @@ public class ScriptRunnerTest {
 
         start(script("exit 0"), List.of(), Map.of(), LONG);
 
-        assertEquals("not run: 1 scripts are already running or queued", next().complaint());
+        assertEquals("not run: 1 scripts are already running or queued", next().errorLine());
         runner.killAll();
         next();
     }

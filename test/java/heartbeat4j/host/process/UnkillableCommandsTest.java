@@ -15,17 +15,17 @@ class UnkillableCommandsTest {
     void aCommandIsNotRunWhileItsLastRunIsStillThere() throws Exception {
         Process held = new ProcessBuilder("setsid", "sleep", "100000").start();
         try {
-            while (!ProcessGroup.lives(held.pid())) {
+            while (!ProcessGroup.isAlive(held.pid())) {
                 Thread.onSpinWait();
             }
             undying.remember("/bin/look", List.of(held.pid()));
 
-            String why = undying.against("/bin/look").orElseThrow();
+            String why = undying.refusal("/bin/look").orElseThrow();
             assertTrue(why.startsWith("not run: the previous run (pid " + held.pid() + ")"), why);
-            assertEquals(Optional.empty(), undying.against("/bin/other"));
+            assertEquals(Optional.empty(), undying.refusal("/bin/other"));
         } finally {
             held.destroyForcibly().waitFor();
         }
-        assertEquals(Optional.empty(), undying.against("/bin/look"));
+        assertEquals(Optional.empty(), undying.refusal("/bin/look"));
     }
 }

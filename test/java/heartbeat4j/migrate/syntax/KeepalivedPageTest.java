@@ -18,7 +18,7 @@ class KeepalivedPageTest {
         List<String> missing =
                 List.of("file", "vrrp_script", "vrrp_track_process", "track_file", "vrrp_instance")
                         .stream()
-                        .flatMap(block -> KnownKeywords.takenOver(block).stream())
+                        .flatMap(block -> KnownKeywords.imported(block).stream())
                         .distinct()
                         .filter(word -> !page.contains(word))
                         .toList();

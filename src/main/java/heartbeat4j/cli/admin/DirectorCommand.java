@@ -56,7 +56,7 @@ public final class DirectorCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         DaemonEndpoint daemon = ControlClient.at(RuntimePaths.of(System.getenv()).controlSocket());
         ExitCode code =
-                RequestSender.judge(
+                RequestSender.handle(
                         daemon.ask(new ControlRequest.Balancer()),
                         answer -> {
                             String text = String.join("", answer.lines());
@@ -66,7 +66,7 @@ public final class DirectorCommand implements Callable<Integer> {
                             } else {
                                 print(view, out);
                             }
-                            return well(view) ? ExitCode.OK : ExitCode.DEGRADED;
+                            return healthy(view) ? ExitCode.OK : ExitCode.DEGRADED;
                         },
                         why -> err.println("ha: " + why));
         out.flush();
@@ -74,7 +74,7 @@ public final class DirectorCommand implements Callable<Integer> {
         return code.number();
     }
 
-    private static boolean well(JsonObject view) {
+    private static boolean healthy(JsonObject view) {
         boolean up = text(view, "trouble").isEmpty() && texts(view, "problems").isEmpty();
         for (JsonElement service : view.getAsJsonArray("services")) {
             up &= service.getAsJsonObject().get("up").getAsBoolean();
@@ -137,7 +137,7 @@ public final class DirectorCommand implements Callable<Integer> {
     }
 
     /** A subcommand that applies to one real server. */
-    abstract static class OneServer implements Callable<Integer> {
+    abstract static class ServerCommand implements Callable<Integer> {
         @Parameters(paramLabel = "SERVER", description = "Real server: ADDRESS or ADDRESS:PORT.")
         String server;
 
@@ -145,7 +145,7 @@ public final class DirectorCommand implements Callable<Integer> {
     }
 
     /** A subcommand whose effect can expire. */
-    abstract static class ForSomeTime extends OneServer {
+    abstract static class ExpiringCommand extends ServerCommand {
         @Mixin ExpiryOption expiry;
     }
 
@@ -154,10 +154,10 @@ public final class DirectorCommand implements Callable<Integer> {
             name = "drain",
             mixinStandardHelpOptions = true,
             description = "Send no new connections to a real server; existing ones continue.")
-    static final class Drain extends ForSomeTime {
+    static final class Drain extends ExpiringCommand {
         @Override
         public Integer call() {
-            return RequestSender.give(spec, OperatorRequest.weigh(server, 0, expiry.time()));
+            return RequestSender.send(spec, OperatorRequest.weigh(server, 0, expiry.time()));
         }
     }
 
@@ -166,13 +166,13 @@ public final class DirectorCommand implements Callable<Integer> {
             name = "weight",
             mixinStandardHelpOptions = true,
             description = "Override the configured weight of a real server.")
-    static final class Weight extends ForSomeTime {
+    static final class Weight extends ExpiringCommand {
         @Parameters(paramLabel = "WEIGHT", description = "From 0 to 65535.")
         private int weight;
 
         @Override
         public Integer call() {
-            return RequestSender.give(spec, OperatorRequest.weigh(server, weight, expiry.time()));
+            return RequestSender.send(spec, OperatorRequest.weigh(server, weight, expiry.time()));
         }
     }
 
@@ -181,11 +181,11 @@ public final class DirectorCommand implements Callable<Integer> {
             name = "ready",
             mixinStandardHelpOptions = true,
             description = "Restore the configured weight of a real server.")
-    static final class Ready extends OneServer {
+    static final class Ready extends ServerCommand {
         @Override
         public Integer call() {
-            return RequestSender.give(
-                    spec, OperatorRequest.weigh(server, ControlRequest.Weigh.AS_WRITTEN, ""));
+            return RequestSender.send(
+                    spec, OperatorRequest.weigh(server, ControlRequest.Weigh.CONFIGURED, ""));
         }
     }
 }

@@ -45,6 +45,6 @@ public final class FenceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return RequestSender.give(spec, OperatorRequest.fence(node, dryRun, yes));
+        return RequestSender.send(spec, OperatorRequest.fence(node, dryRun, yes));
     }
 }

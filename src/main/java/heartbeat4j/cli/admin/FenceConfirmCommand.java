@@ -39,6 +39,6 @@ public final class FenceConfirmCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return RequestSender.give(spec, OperatorRequest.confirmFence(node));
+        return RequestSender.send(spec, OperatorRequest.confirmFence(node));
     }
 }

@@ -62,7 +62,7 @@ public final class MoveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return waiting.give(
+        return waiting.send(
                 spec,
                 OperatorRequest.move(group, node, until, reason),
                 status -> WaitGoals.runOn(WaitGoals.named(status, group), node::equalsIgnoreCase),

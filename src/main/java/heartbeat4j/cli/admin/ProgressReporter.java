@@ -35,7 +35,7 @@ public final class ProgressReporter {
 
     private final DaemonEndpoint daemon;
     private final Consumer<String> out;
-    private final Consumer<String> complain;
+    private final Consumer<String> onError;
 
     /** Waits for the next poll, and returns the monotonic time in nanoseconds. */
     private final LongSupplier nextPoll;
@@ -43,19 +43,18 @@ public final class ProgressReporter {
     private final Map<String, String> shown = new TreeMap<>();
     private ExitCode failure = ExitCode.FAILURE;
 
-    public ProgressReporter(
-            DaemonEndpoint daemon, Consumer<String> out, Consumer<String> complain) {
-        this(daemon, out, complain, ProgressReporter::sleep);
+    public ProgressReporter(DaemonEndpoint daemon, Consumer<String> out, Consumer<String> onError) {
+        this(daemon, out, onError, ProgressReporter::sleep);
     }
 
     ProgressReporter(
             DaemonEndpoint daemon,
             Consumer<String> out,
-            Consumer<String> complain,
+            Consumer<String> onError,
             LongSupplier nextPoll) {
         this.daemon = daemon;
         this.out = out;
-        this.complain = complain;
+        this.onError = onError;
         this.nextPoll = nextPoll;
     }
 
@@ -99,13 +98,13 @@ public final class ProgressReporter {
             } else if (missed.isEmpty()) {
                 return ExitCode.OK;
             } else if (now - busyAt >= GRACE.toNanos()) {
-                complain.accept(
+                onError.accept(
                         "failed: group %1$s is %2$s; see: ha explain %1$s"
                                 .formatted(missed.get().name(), state(status.get(), missed.get())));
                 return ExitCode.FAILURE;
             }
         }
-        complain.accept(
+        onError.accept(
                 "timed out after %d s; the operation continues, see: ha status"
                         .formatted(limit.toSeconds()));
         return ExitCode.FAILURE;
@@ -180,18 +179,16 @@ public final class ProgressReporter {
     private Optional<StatusDocument> status() {
         AtomicReference<StatusDocument> document = new AtomicReference<>();
         failure =
-                RequestSender.judge(
+                RequestSender.handle(
                         daemon.ask(new ControlRequest.Status()),
                         answer -> {
                             switch (StatusJson.read(String.join("", answer.lines()))) {
-                                case StatusJson.Read.Understood(StatusDocument it) ->
-                                        document.set(it);
-                                case StatusJson.Read.Misunderstood(String why) ->
-                                        complain.accept(why);
+                                case StatusJson.Read.Valid(StatusDocument it) -> document.set(it);
+                                case StatusJson.Read.Invalid(String why) -> onError.accept(why);
                             }
                             return ExitCode.FAILURE;
                         },
-                        complain);
+                        onError);
         return Optional.ofNullable(document.get());
     }
 }

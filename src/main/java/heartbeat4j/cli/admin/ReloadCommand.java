@@ -30,7 +30,7 @@ public final class ReloadCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return RequestSender.give(
-                spec, new OperatorRequest.Sound(new ControlRequest.Reload(), true));
+        return RequestSender.send(
+                spec, new OperatorRequest.Valid(new ControlRequest.Reload(), true));
     }
 }

@@ -57,7 +57,7 @@ public final class SettingCommands {
                     Optional.ofNullable(System.getenv("SUDO_USER"))
                             .filter(it -> !it.isEmpty())
                             .orElseGet(() -> System.getProperty("user.name"));
-            return waiting.give(
+            return waiting.send(
                     spec,
                     OperatorRequest.administer(kind, target, on, time, user),
                     goal,
@@ -203,16 +203,16 @@ public final class SettingCommands {
 
         @Override
         List<String> warnings(StatusDocument status) {
-            List<String> homeless =
+            List<String> unplaced =
                     WaitGoals.where(
                             status,
                             it ->
                                     it.wanted().isEmpty()
                                             && !status.disabled(it)
                                             && !status.admin().unmanaged().contains(it.name()));
-            return homeless.isEmpty()
+            return unplaced.isEmpty()
                     ? super.warnings(status)
-                    : List.of("no node can run these groups now: " + String.join(", ", homeless));
+                    : List.of("no node can run these groups now: " + String.join(", ", unplaced));
         }
     }
 

@@ -35,9 +35,9 @@ final class WaitOptions {
      *
      * @param accepted runs after the request is accepted and before the wait; returns an exit code
      */
-    int give(
+    int send(
             CommandSpec spec,
-            OperatorRequest order,
+            OperatorRequest request,
             Function<StatusDocument, Goal> goal,
             BiFunction<ProgressReporter, PrintWriter, ExitCode> accepted) {
         PrintWriter out = spec.commandLine().getOut();
@@ -47,15 +47,16 @@ final class WaitOptions {
                 timeout.isEmpty()
                         ? OptionalLong.of(ProgressReporter.TIMEOUT.toSeconds())
                         : OperatorRequest.seconds(timeout);
-        OperatorRequest checked = seconds.isEmpty() ? OperatorRequest.noTime(timeout) : order;
+        OperatorRequest checked =
+                seconds.isEmpty() ? OperatorRequest.invalidDuration(timeout) : request;
         ProgressReporter progress =
                 new ProgressReporter(daemon, out::println, why -> err.println("ha: " + why));
         Supplier<ExitCode> command =
                 () -> {
-                    ExitCode code = RequestSender.give(checked, daemon, out, err);
+                    ExitCode code = RequestSender.send(checked, daemon, out, err);
                     return code == ExitCode.OK ? accepted.apply(progress, err) : code;
                 };
-        boolean waits = (wait || !timeout.isEmpty()) && checked instanceof OperatorRequest.Sound;
+        boolean waits = (wait || !timeout.isEmpty()) && checked instanceof OperatorRequest.Valid;
         return (waits
                         ? progress.run(command, goal, Duration.ofSeconds(seconds.getAsLong()))
                         : command.get())

@@ -9,13 +9,13 @@ import java.util.Optional;
  * operands, combined options and {@code --}.
  *
  * @param options the valid options, in order
- * @param complaints getopt's error message for each invalid option; most programs stop at the first
+ * @param errors getopt's error message for each invalid option; most programs stop at the first
  * @param operands the arguments that are not options
  */
-public record Getopt(List<Option> options, List<String> complaints, List<String> operands) {
+public record Getopt(List<Option> options, List<String> errors, List<String> operands) {
     public Getopt {
         options = List.copyOf(options);
-        complaints = List.copyOf(complaints);
+        errors = List.copyOf(errors);
         operands = List.copyOf(operands);
     }
 
@@ -34,7 +34,7 @@ public record Getopt(List<Option> options, List<String> complaints, List<String>
      */
     public static Getopt parse(String program, String letters, List<String> arguments) {
         List<Option> options = new ArrayList<>();
-        List<String> complaints = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
         List<String> operands = new ArrayList<>();
         for (int i = 0; i < arguments.size(); i++) {
             String argument = arguments.get(i);
@@ -50,7 +50,7 @@ public record Getopt(List<Option> options, List<String> complaints, List<String>
                 char letter = argument.charAt(at);
                 int known = letter == ':' ? -1 : letters.indexOf(letter);
                 if (known < 0) {
-                    complaints.add(program + ": invalid option -- '" + letter + "'");
+                    errors.add(program + ": invalid option -- '" + letter + "'");
                     continue;
                 }
                 if (!letters.startsWith(":", known + 1)) {
@@ -61,16 +61,16 @@ public record Getopt(List<Option> options, List<String> complaints, List<String>
                 } else if (i + 1 < arguments.size()) {
                     options.add(new Option(letter, arguments.get(++i)));
                 } else {
-                    complaints.add(program + ": option requires an argument -- '" + letter + "'");
+                    errors.add(program + ": option requires an argument -- '" + letter + "'");
                 }
             }
         }
-        return new Getopt(options, complaints, operands);
+        return new Getopt(options, errors, operands);
     }
 
     /** The first error message. */
-    public Optional<String> complaint() {
-        return complaints.stream().findFirst();
+    public Optional<String> firstError() {
+        return errors.stream().findFirst();
     }
 
     public boolean has(char letter) {

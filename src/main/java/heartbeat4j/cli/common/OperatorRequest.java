@@ -13,10 +13,10 @@ public sealed interface OperatorRequest {
      *
      * @param shown whether to print the daemon's response
      */
-    record Sound(ControlRequest request, boolean shown) implements OperatorRequest {}
+    record Valid(ControlRequest request, boolean shown) implements OperatorRequest {}
 
     /** The arguments are invalid. */
-    record Wrong(String reason) implements OperatorRequest {}
+    record Invalid(String reason) implements OperatorRequest {}
 
     /**
      * Moves a group to a node.
@@ -26,16 +26,16 @@ public sealed interface OperatorRequest {
     static OperatorRequest move(String group, String node, String until, String reason) {
         OptionalLong seconds = until.isEmpty() ? OptionalLong.of(0) : seconds(until);
         if (seconds.isEmpty()) {
-            return noTime(until);
+            return invalidDuration(until);
         }
-        if (notNode(node).isPresent()) {
-            return notNode(node).get();
+        if (invalidNode(node).isPresent()) {
+            return invalidNode(node).get();
         }
-        if (!ControlRequest.isWord(group)) {
-            return new Wrong("\"" + group + "\" is not a group name");
+        if (!ControlRequest.isToken(group)) {
+            return new Invalid("\"" + group + "\" is not a group name");
         }
         String shown = reason.replaceAll("\\p{Cntrl}", " ").strip();
-        return sound(new ControlRequest.Move(group, node, seconds.getAsLong(), shown));
+        return valid(new ControlRequest.Move(group, node, seconds.getAsLong(), shown));
     }
 
     /** Parses a duration; empty unless it is above zero and at most ten years. */
@@ -45,8 +45,9 @@ public sealed interface OperatorRequest {
                 .findFirst();
     }
 
-    static Wrong noTime(String text) {
-        return new Wrong("invalid duration \"" + text + "\"; use a form like 90s, 30min, 8h or 2d");
+    static Invalid invalidDuration(String text) {
+        return new Invalid(
+                "invalid duration \"" + text + "\"; use a form like 90s, 30min, 8h or 2d");
     }
 
     /**
@@ -59,15 +60,15 @@ public sealed interface OperatorRequest {
             String kind, String target, boolean on, String time, String user) {
         OptionalLong seconds = time.isEmpty() ? OptionalLong.of(0) : seconds(time);
         if (seconds.isEmpty()) {
-            return noTime(time);
+            return invalidDuration(time);
         }
-        if (!target.isEmpty() && !ControlRequest.isWord(target)) {
-            return new Wrong("\"%s\" is not the name of a group or node".formatted(target));
+        if (!target.isEmpty() && !ControlRequest.isToken(target)) {
+            return new Invalid("\"%s\" is not the name of a group or node".formatted(target));
         }
         String name = user.replaceAll("[^A-Za-z0-9._@$-]", "_");
         String shown =
                 name.substring(0, Math.min(name.length(), ControlRequest.Administer.USER_MAX));
-        return new Sound(
+        return new Valid(
                 new ControlRequest.Administer(kind, on, seconds.getAsLong(), shown, target), true);
     }
 
@@ -79,44 +80,44 @@ public sealed interface OperatorRequest {
     static OperatorRequest weigh(String server, int weight, String time) {
         OptionalLong seconds = time.isEmpty() ? OptionalLong.of(0) : seconds(time);
         if (seconds.isEmpty()) {
-            return noTime(time);
+            return invalidDuration(time);
         }
-        return ControlRequest.isWord(server) && weight <= ControlRequest.Weigh.WEIGHT_MAX
-                ? sound(new ControlRequest.Weigh(server, weight, seconds.getAsLong()))
-                : new Wrong("expected a server and a weight from 0 to 65535");
+        return ControlRequest.isToken(server) && weight <= ControlRequest.Weigh.WEIGHT_MAX
+                ? valid(new ControlRequest.Weigh(server, weight, seconds.getAsLong()))
+                : new Invalid("expected a server and a weight from 0 to 65535");
     }
 
     /** Clears a group's recorded failures on this node. */
     static OperatorRequest clear(String group) {
-        return ControlRequest.isWord(group)
-                ? sound(new ControlRequest.Clear(group))
-                : new Wrong("\"%s\" is not a group name".formatted(group));
+        return ControlRequest.isToken(group)
+                ? valid(new ControlRequest.Clear(group))
+                : new Invalid("\"%s\" is not a group name".formatted(group));
     }
 
     /** Fences a node or tests its fence device; exactly one of the two flags must be set. */
     static OperatorRequest fence(String node, boolean dryRun, boolean yes) {
-        if (notNode(node).isPresent()) {
-            return notNode(node).get();
+        if (invalidNode(node).isPresent()) {
+            return invalidNode(node).get();
         }
         return yes == dryRun
-                ? new Wrong(
+                ? new Invalid(
                         "use either --dry-run, or --yes to fence %s (kills all its services)"
                                 .formatted(node))
-                : new Sound(new ControlRequest.Fence(node, dryRun), true);
+                : new Valid(new ControlRequest.Fence(node, dryRun), true);
     }
 
     /** Confirms that a node is powered off. */
     static OperatorRequest confirmFence(String node) {
-        return notNode(node).orElseGet(() -> sound(new ControlRequest.ConfirmFence(node)));
+        return invalidNode(node).orElseGet(() -> valid(new ControlRequest.ConfirmFence(node)));
     }
 
-    private static OperatorRequest sound(ControlRequest request) {
-        return new Sound(request, false);
+    private static OperatorRequest valid(ControlRequest request) {
+        return new Valid(request, false);
     }
 
-    private static Optional<OperatorRequest> notNode(String text) {
-        return ControlRequest.isNodeName(text) && ControlRequest.isWord(text)
+    private static Optional<OperatorRequest> invalidNode(String text) {
+        return ControlRequest.isNodeName(text) && ControlRequest.isToken(text)
                 ? Optional.empty()
-                : Optional.of(new Wrong("\"" + text + "\" is not a node name"));
+                : Optional.of(new Invalid("\"" + text + "\" is not a node name"));
     }
 }

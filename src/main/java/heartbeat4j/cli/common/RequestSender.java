@@ -17,25 +17,28 @@ public final class RequestSender {
     private RequestSender() {}
 
     /** Sends the request of an {@code ha} command to the local daemon; returns the exit code. */
-    public static int give(CommandSpec spec, OperatorRequest order) {
+    public static int send(CommandSpec spec, OperatorRequest operatorRequest) {
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
         DaemonEndpoint daemon = ControlClient.at(RuntimePaths.of(System.getenv()).controlSocket());
-        return give(order, daemon, out, err).number();
+        return send(operatorRequest, daemon, out, err).number();
     }
 
     /** Sends the request, prints the response or the error, and returns the exit code. */
-    public static ExitCode give(
-            OperatorRequest order, DaemonEndpoint daemon, PrintWriter out, PrintWriter err) {
-        Consumer<String> complain = why -> err.println("ha: " + why);
+    public static ExitCode send(
+            OperatorRequest operatorRequest,
+            DaemonEndpoint daemon,
+            PrintWriter out,
+            PrintWriter err) {
+        Consumer<String> onError = why -> err.println("ha: " + why);
         ExitCode code =
-                switch (order) {
-                    case OperatorRequest.Wrong(String reason) -> {
-                        complain.accept(reason);
+                switch (operatorRequest) {
+                    case OperatorRequest.Invalid(String reason) -> {
+                        onError.accept(reason);
                         yield ExitCode.USAGE;
                     }
-                    case OperatorRequest.Sound(ControlRequest request, boolean shown) ->
-                            judge(
+                    case OperatorRequest.Valid(ControlRequest request, boolean shown) ->
+                            handle(
                                     daemon.ask(request),
                                     answer -> {
                                         answer.lines().stream()
@@ -43,7 +46,7 @@ public final class RequestSender {
                                                 .forEach(out::println);
                                         return ExitCode.OK;
                                     },
-                                    complain);
+                                    onError);
                 };
         out.flush();
         err.flush();
@@ -53,28 +56,28 @@ public final class RequestSender {
     /**
      * Sends the request and returns the exit code.
      *
-     * @param complain receives the error message if the request is not accepted
+     * @param onError receives the error message if the request is not accepted
      */
-    public static ExitCode give(
-            DaemonEndpoint daemon, ControlRequest order, Consumer<String> complain) {
-        return judge(daemon.ask(order), _ -> ExitCode.OK, complain);
+    public static ExitCode send(
+            DaemonEndpoint daemon, ControlRequest operatorRequest, Consumer<String> onError) {
+        return handle(daemon.ask(operatorRequest), _ -> ExitCode.OK, onError);
     }
 
     /**
      * Maps a result to an exit code.
      *
      * @param answered handles a successful response
-     * @param complain receives the error message otherwise
+     * @param onError receives the error message otherwise
      */
-    public static ExitCode judge(
+    public static ExitCode handle(
             ControlResult given,
             Function<ControlResult.Answered, ExitCode> answered,
-            Consumer<String> complain) {
+            Consumer<String> onError) {
         return switch (given) {
             case ControlResult.Answered answer -> answered.apply(answer);
             case ControlResult.Unanswered result -> {
-                NoAnswer none = NoAnswer.of(result);
-                complain.accept(none.reason());
+                RequestFailure none = RequestFailure.of(result);
+                onError.accept(none.reason());
                 yield none.code();
             }
         };

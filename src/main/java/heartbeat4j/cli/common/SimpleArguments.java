@@ -19,20 +19,20 @@ public record SimpleArguments(List<String> operands, Map<String, String> options
      * @param known the options, followed by "=" if they take a value
      */
     public static Optional<SimpleArguments> read(
-            List<String> words, int operands, String... known) {
+            List<String> arguments, int operands, String... known) {
         List<String> options = List.of(known);
         SimpleArguments read = new SimpleArguments(new ArrayList<>(), new TreeMap<>());
-        for (int i = 0; i < words.size(); i++) {
-            String word = words.get(i);
+        for (int i = 0; i < arguments.size(); i++) {
+            String word = arguments.get(i);
             int valueAt = word.indexOf('=') + 1;
             boolean fits;
             if (options.contains(word) && valueAt == 0) {
                 fits = read.options.put(word, "") == null;
-            } else if (options.contains(word + "=") && i + 1 < words.size()) {
+            } else if (options.contains(word + "=") && i + 1 < arguments.size()) {
                 i++;
-                fits = read.takes(word, words.get(i));
+                fits = read.putOption(word, arguments.get(i));
             } else if (options.contains(word.substring(0, valueAt))) {
-                fits = read.takes(word.substring(0, valueAt - 1), word.substring(valueAt));
+                fits = read.putOption(word.substring(0, valueAt - 1), word.substring(valueAt));
             } else {
                 fits = isPlain(word) && read.operands.add(word);
             }
@@ -43,7 +43,7 @@ public record SimpleArguments(List<String> operands, Map<String, String> options
         return read.operands.size() == operands ? Optional.of(read) : Optional.empty();
     }
 
-    private boolean takes(String option, String value) {
+    private boolean putOption(String option, String value) {
         return isPlain(value) && options.put(option, value) == null;
     }
 

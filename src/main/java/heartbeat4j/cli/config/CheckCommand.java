@@ -76,7 +76,7 @@ public final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Path from = folder.orElseGet(CheckCommand::usualFolder);
+        Path from = folder.orElseGet(CheckCommand::defaultDirectory);
         ConfigResult checked = ConfigReader.readWithAgents(from, node);
         boolean live = folder.isEmpty() && node.isEmpty();
         List<Verdict> balancers = DirectorFiles.read(from, checked, live);
@@ -103,7 +103,7 @@ public final class CheckCommand implements Callable<Integer> {
         return switch (ControlClient.ask(socket, new ControlRequest.Status())) {
             case ControlResult.Answered(List<String> lines) ->
                     StatusJson.read(String.join("", lines))
-                                    instanceof StatusJson.Read.Understood(StatusDocument document)
+                                    instanceof StatusJson.Read.Valid(StatusDocument document)
                             ? concerns(document).map(it -> "running now: " + it).toList()
                             : List.of();
             case ControlResult.Unanswered _ -> List.of();
@@ -119,7 +119,7 @@ public final class CheckCommand implements Callable<Integer> {
                         .map(it -> it.name() + " is " + it.state() + ": " + it.reason()));
     }
 
-    static Path usualFolder() {
+    static Path defaultDirectory() {
         String set = System.getenv("HA_DIR");
         return Path.of(set == null || set.isEmpty() ? "/etc/ha.d" : set);
     }
@@ -133,11 +133,11 @@ public final class CheckCommand implements Callable<Integer> {
         }
         if (verbose) {
             balancers.stream()
-                    .filter(balancer -> !balancer.words().isEmpty())
+                    .filter(balancer -> !balancer.description().isEmpty())
                     .forEach(
                             balancer -> {
                                 paragraph(out, List.of(balancer.file() + ":"));
-                                balancer.words().forEach(out::println);
+                                balancer.description().forEach(out::println);
                             });
         }
     }
@@ -199,7 +199,7 @@ public final class CheckCommand implements Callable<Integer> {
         object.put("used", balancer.used());
         object.put("valid", balancer.valid());
         object.put("problems", balancer.problems().stream().map(CheckCommand::jsonOf).toList());
-        object.put("meaning", balancer.words());
+        object.put("meaning", balancer.description());
         return object;
     }
 

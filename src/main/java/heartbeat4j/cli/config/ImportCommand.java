@@ -95,7 +95,7 @@ public final class ImportCommand implements Callable<Integer> {
         try {
             Path first = files.getFirst();
             String text = text(first);
-            return LdirectordImport.concerns(first.toString(), text)
+            return LdirectordImport.recognises(first.toString(), text)
                     ? balancer(LdirectordImport.run(first.toString(), text), out)
                     : keepalived(out);
         } catch (IOException e) {
@@ -118,7 +118,7 @@ public final class ImportCommand implements Callable<Integer> {
 
     private int balancer(ImportResult imported, PrintWriter out) {
         if (files.size() > 1) {
-            throw wrong("only one ldirectord.cf can be imported at a time");
+            throw usageError("only one ldirectord.cf can be imported at a time");
         }
         return result(
                 imported,
@@ -130,7 +130,7 @@ public final class ImportCommand implements Callable<Integer> {
                     PrintWriter err = spec.commandLine().getErr();
                     ready.remarks().forEach(err::println);
                     printToDo(err, ready);
-                    String text = letters(String.join("", ready.files().values()));
+                    String text = decoded(String.join("", ready.files().values()));
                     if (!System.out.charset().newEncoder().canEncode(text)) {
                         err.println(
                                 "some characters cannot be printed in this locale; write the"
@@ -144,7 +144,7 @@ public final class ImportCommand implements Callable<Integer> {
     }
 
     /** Decodes file contents, which have one character for each byte, as UTF-8 if possible. */
-    private static String letters(String text) {
+    private static String decoded(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
         String decoded = new String(bytes, StandardCharsets.UTF_8);
         return decoded.indexOf('\ufffd') < 0 ? decoded : text;
@@ -177,14 +177,14 @@ public final class ImportCommand implements Callable<Integer> {
             inputs.add(new Input(node(i), files.get(i).toString(), text(files.get(i))));
         }
         if (inputs.stream().map(Input::node).distinct().count() < inputs.size()) {
-            throw wrong(
+            throw usageError(
                     "the files do not have distinct node names; name each host: --node NAME"
                             + " --node NAME");
         }
         return inputs;
     }
 
-    private ParameterException wrong(String message) {
+    private ParameterException usageError(String message) {
         return new ParameterException(spec.commandLine(), message);
     }
 
@@ -200,7 +200,8 @@ public final class ImportCommand implements Callable<Integer> {
         String[] parts = given.split("=", 2);
         String name =
                 KeepalivedImport.nodeName(parts[0])
-                        .orElseThrow(() -> wrong("\"" + parts[0] + "\" is not a valid node name"));
+                        .orElseThrow(
+                                () -> usageError("\"" + parts[0] + "\" is not a valid node name"));
         if (parts.length > 1) {
             ids.put(name, parts[1]);
         }

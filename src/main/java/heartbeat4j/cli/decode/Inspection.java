@@ -21,7 +21,7 @@ record Inspection(
     }
 
     /** An outer or inner signature, and the result of verifying it with the given keys. */
-    record Signature(Place place, String text, Judgement judgement, String detail) {}
+    record Signature(Place place, String text, Verification verification, String detail) {}
 
     /** Whether a signature covers the datagram or the message inside it. */
     enum Place {
@@ -34,14 +34,14 @@ record Inspection(
     }
 
     /** The result of verifying a signature. */
-    enum Judgement {
+    enum Verification {
         VALID("valid"),
         WRONG("wrong"),
         NOT_CHECKED("not checked");
 
         private final String word;
 
-        Judgement(String word) {
+        Verification(String word) {
             this.word = word;
         }
 
@@ -57,6 +57,6 @@ record Inspection(
     /** False when it is malformed or wrongly signed. */
     boolean good() {
         return problem.isEmpty()
-                && signatures.stream().noneMatch(s -> s.judgement() == Judgement.WRONG);
+                && signatures.stream().noneMatch(s -> s.verification() == Verification.WRONG);
     }
 }

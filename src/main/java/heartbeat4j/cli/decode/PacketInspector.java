@@ -4,9 +4,9 @@ import heartbeat4j.auth.Form;
 import heartbeat4j.auth.Key;
 import heartbeat4j.auth.Keyring;
 import heartbeat4j.auth.Verdict;
-import heartbeat4j.cli.decode.Inspection.Judgement;
 import heartbeat4j.cli.decode.Inspection.Place;
 import heartbeat4j.cli.decode.Inspection.Signature;
+import heartbeat4j.cli.decode.Inspection.Verification;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.wire.Decoded;
@@ -78,7 +78,7 @@ public final class PacketInspector {
                     case CLASSIC -> Form.CLASSIC;
                 };
         Signature outer =
-                judge(Place.OUTER, opened.keyNumber(), opened.token(), opened.signed(), form);
+                verify(Place.OUTER, opened.keyNumber(), opened.token(), opened.signed(), form);
         return read(datagram.length, opened.body(), List.of(outer), Optional.empty());
     }
 
@@ -126,31 +126,31 @@ public final class PacketInspector {
     private Signature inner(Packet packet, String signature) {
         String[] words = signature.strip().split("\\s+", 2);
         if (words.length < 2 || !words[0].matches("\\d{1,4}")) {
-            return new Signature(Place.INNER, signature, Judgement.WRONG, "malformed");
+            return new Signature(Place.INNER, signature, Verification.WRONG, "malformed");
         }
         return switch (PacketCodec.innerSignedText(packet.fields())) {
             case Encoded.Body(byte[] text) ->
-                    judge(Place.INNER, Integer.parseInt(words[0]), words[1], text, Form.CLASSIC);
+                    verify(Place.INNER, Integer.parseInt(words[0]), words[1], text, Form.CLASSIC);
             case Encoded.Refused(String reason) ->
-                    new Signature(Place.INNER, signature, Judgement.NOT_CHECKED, reason);
+                    new Signature(Place.INNER, signature, Verification.NOT_CHECKED, reason);
         };
     }
 
-    private Signature judge(Place place, int keyNumber, String token, byte[] signed, Form form) {
+    private Signature verify(Place place, int keyNumber, String token, byte[] signed, Form form) {
         String text = keyNumber + " " + token;
         List<CandidateKey> fitting = keys.stream().filter(key -> key.fits(keyNumber)).toList();
         if (keys.isEmpty() || fitting.isEmpty()) {
             String detail = "no key given" + (keys.isEmpty() ? "" : " for number " + keyNumber);
-            return new Signature(place, text, Judgement.NOT_CHECKED, detail);
+            return new Signature(place, text, Verification.NOT_CHECKED, detail);
         }
         for (CandidateKey key : fitting) {
             if (isValid(key, keyNumber, token, signed, form)) {
                 String detail = "key " + keyNumber + ", " + key.method().word();
-                return new Signature(place, text, Judgement.VALID, detail);
+                return new Signature(place, text, Verification.VALID, detail);
             }
         }
         return new Signature(
-                place, text, Judgement.WRONG, "matches none of the keys given for " + keyNumber);
+                place, text, Verification.WRONG, "matches none of the keys given for " + keyNumber);
     }
 
     private static boolean isValid(

@@ -41,7 +41,7 @@ public final class PacketReport {
                     INDENT
                             + signature.place().word()
                             + " signature: "
-                            + signature.judgement().word()
+                            + signature.verification().word()
                             + " ("
                             + signature.detail()
                             + ")");
@@ -156,7 +156,7 @@ public final class PacketReport {
         JsonObject json = new JsonObject();
         json.addProperty("place", signature.place().word());
         json.addProperty("signature", signature.text());
-        json.addProperty("verdict", signature.judgement().word());
+        json.addProperty("verdict", signature.verification().word());
         json.addProperty("detail", signature.detail());
         return json;
     }

@@ -40,7 +40,7 @@ final class DemoClient {
                         System.getProperty("java.class.path"),
                         // Not imported: it runs as a separate process in the hosts' network.
                         "heartbeat4j.host.packet.EchoClient",
-                        DemoHosts.FLOATING);
+                        DemoHosts.VIP);
         Thread.ofPlatform().daemon().start(() -> read(client));
     }
 
@@ -50,7 +50,7 @@ final class DemoClient {
                 Matcher answer = ANSWER.matcher(line);
                 if (answer.matches()) {
                     int host = Integer.parseInt(answer.group(2)) - TIME_TO_LIVE_OF_FIRST;
-                    note(Long.parseLong(answer.group(1)), DemoHosts.NAMES.get(host));
+                    recordReply(Long.parseLong(answer.group(1)), DemoHosts.NAMES.get(host));
                 }
             }
         } catch (IOException e) {
@@ -59,7 +59,7 @@ final class DemoClient {
         }
     }
 
-    private synchronized void note(long micros, String host) {
+    private synchronized void recordReply(long micros, String host) {
         if (lastMicros != 0 && micros - lastMicros > GAP_MICROS_MIN) {
             longestGapMicros = Math.max(longestGapMicros, micros - lastMicros);
             timeline.add(lastMicros, "client: last answer, from " + lastHost);

@@ -35,7 +35,7 @@ import java.util.concurrent.Callable;
         })
 public final class DemoCommand implements Callable<Integer> {
     private static final int FAILED = 1;
-    private static final int LACKING = 4;
+    private static final int PREREQUISITE_MISSING = 4;
 
     /** Set when the command re-executes itself in a user namespace; holds the original user. */
     private static final String INSIDE = "HEARTBEAT_DEMO_INSIDE";
@@ -64,13 +64,13 @@ public final class DemoCommand implements Callable<Integer> {
             err.println("ha demo: --fast and --slow exclude each other");
             return spec.exitCodeOnInvalidInput();
         }
-        Optional<String> lacking = DemoPrerequisites.lacking(program);
+        Optional<String> lacking = DemoPrerequisites.missing(program);
         if (lacking.isPresent()) {
             err.println("ha demo: " + lacking.get());
-            return LACKING;
+            return PREREQUISITE_MISSING;
         }
         try {
-            return DemoPrerequisites.root() ? show(out, err) : again(err);
+            return DemoPrerequisites.root() ? show(out, err) : reexecute(err);
         } catch (IOException e) {
             err.println("ha demo: " + e.getMessage());
             return FAILED;
@@ -88,7 +88,7 @@ public final class DemoCommand implements Callable<Integer> {
         // Without a terminal, the console is null or not a terminal, depending on the JDK.
         boolean terminal =
                 Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false);
-        int exit = new DemoScenario(hosts, timing(), new DemoScreen(out, terminal)).tell();
+        int exit = new DemoScenario(hosts, timing(), new DemoScreen(out, terminal)).run();
         if (keep && exit == 0) {
             Runtime.getRuntime().removeShutdownHook(cleaner);
             DemoInstructions.explain(out, hosts, System.getenv(INSIDE) != null);
@@ -107,16 +107,16 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     /** Re-executes the command as root of a user namespace, where it may create the hosts. */
-    private static int again(PrintWriter err) throws IOException {
+    private static int reexecute(PrintWriter err) throws IOException {
         Optional<String> obstacle = DemoPrerequisites.namespaceObstacle();
         if (obstacle.isPresent()) {
             err.println("ha demo: " + obstacle.get());
-            return LACKING;
+            return PREREQUISITE_MISSING;
         }
         ProcessHandle.Info self = ProcessHandle.current().info();
         if (self.command().isEmpty() || self.arguments().isEmpty()) {
             err.println("ha demo: cannot read this process's own command line; run it as root");
-            return LACKING;
+            return PREREQUISITE_MISSING;
         }
         List<String> command = new ArrayList<>(List.of("unshare", "-Ur", self.command().get()));
         command.addAll(Arrays.asList(self.arguments().get()));

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 final class DemoHostMonitor {
     private static final long POLL_MILLIS = 5;
 
-    private static final Pattern TELLING =
+    private static final Pattern RELEVANT =
             Pattern.compile(
                     ".*?(?:info|WARN|notice|ERROR|CRIT): (node \\S+: is dead"
                             + "|Resources being acquired from .*"
@@ -44,7 +44,7 @@ final class DemoHostMonitor {
     private void readAddresses(Process monitor) {
         try (BufferedReader lines = monitor.inputReader(StandardCharsets.US_ASCII)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                if (line.contains(" " + DemoHosts.FLOATING + "/")) {
+                if (line.contains(" " + DemoHosts.VIP + "/")) {
                     note(!line.startsWith("Deleted"));
                 }
             }
@@ -65,7 +65,7 @@ final class DemoHostMonitor {
         if (on && added != address) {
             address = added;
             String what = added ? "has the address " : "gave up the address ";
-            timeline.add(DemoTimeline.now(), host + ": " + what + DemoHosts.FLOATING);
+            timeline.add(DemoTimeline.now(), host + ": " + what + DemoHosts.VIP);
         }
     }
 
@@ -107,7 +107,7 @@ final class DemoHostMonitor {
     }
 
     private void note(String line) {
-        Matcher telling = TELLING.matcher(line);
+        Matcher telling = RELEVANT.matcher(line);
         if (telling.matches()) {
             timeline.add(DemoTimeline.now(), host + ": " + telling.group(1));
         }

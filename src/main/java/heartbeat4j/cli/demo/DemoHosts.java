@@ -12,7 +12,7 @@ import java.util.Map;
 /** The demo's two hosts, driven through hosts.sh; closing removes them. */
 final class DemoHosts implements AutoCloseable {
     static final String LAB = "demo";
-    static final String FLOATING = "198.51.100.100";
+    static final String VIP = "198.51.100.100";
     static final List<String> NAMES = List.of("primary", "secondary");
 
     private final DemoProgram program;
@@ -47,7 +47,7 @@ final class DemoHosts implements AutoCloseable {
             Path folder = disk(host).resolve("ha.d");
             write(folder.resolve("ha.cf"), "rw-r--r--", timing.haCf());
             write(folder.resolve("authkeys"), "rw-------", "auth 1\n1 sha1 only-a-demo\n");
-            write(folder.resolve("haresources"), "rw-r--r--", "primary " + FLOATING + "/24/eth0\n");
+            write(folder.resolve("haresources"), "rw-r--r--", "primary " + VIP + "/24/eth0\n");
         }
     }
 

@@ -21,7 +21,7 @@ final class DemoInstructions {
         out.println("  demo run primary hb_standby              # a planned move");
         out.println("  demo power_cut primary; demo power_on primary");
         out.println("  demo cut primary; demo heal primary      # the cable of eth0");
-        out.println("  demo run switch ping " + DemoHosts.FLOATING + "     # the client");
+        out.println("  demo run switch ping " + DemoHosts.VIP + "     # the client");
         out.println("  demo help                                # list all commands");
         out.println("  demo down                                # remove them");
     }

@@ -26,7 +26,7 @@ final class DemoPrerequisites {
 
     private DemoPrerequisites() {}
 
-    static Optional<String> lacking(DemoProgram program) {
+    static Optional<String> missing(DemoProgram program) {
         if (DemoProgram.hostsScript().isEmpty()) {
             return Optional.of("share/lab/hosts.sh is missing from this installation");
         }

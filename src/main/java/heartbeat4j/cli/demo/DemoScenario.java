@@ -21,7 +21,7 @@ final class DemoScenario {
     private final DemoScreen screen;
     private final DemoTimeline timeline = new DemoTimeline("hosts are built");
     private final DemoClient client = new DemoClient(timeline);
-    private final Map<String, DemoHostMonitor> watches = new TreeMap<>();
+    private final Map<String, DemoHostMonitor> monitors = new TreeMap<>();
     private final Map<String, String> power = new TreeMap<>();
 
     DemoScenario(DemoHosts hosts, DemoTiming timing, DemoScreen screen) {
@@ -31,12 +31,12 @@ final class DemoScenario {
     }
 
     /** Returns the exit code: 0, or 1 if a step failed. */
-    int tell() {
+    int run() {
         try {
             introduce();
             begin();
             takeover();
-            comeBack();
+            failback();
             screen.line("Next");
             screen.line("  ha demo --keep    leaves the two hosts running for experiments");
             screen.line("  two real hosts    six steps: \"Two hosts\" in " + DemoProgram.manual());
@@ -50,14 +50,13 @@ final class DemoScenario {
 
     private void introduce() {
         screen.line("Two hosts on this machine, each with its own network, processes and files:");
-        screen.line("  primary    198.51.100.5    serves %s".formatted(DemoHosts.FLOATING));
+        screen.line("  primary    198.51.100.5    serves %s".formatted(DemoHosts.VIP));
         screen.line("  secondary  198.51.100.6    takes over when primary fails");
-        screen.line(
-                "  client     198.51.100.254  pings %s every 20 ms".formatted(DemoHosts.FLOATING));
+        screen.line("  client     198.51.100.254  pings %s every 20 ms".formatted(DemoHosts.VIP));
         screen.line(
                 "  ha.cf: keepalive %s, deadtime %s, auto_failback on"
                         .formatted(timing.keepalive(), timing.deadtime()));
-        screen.line("  haresources: primary %s/24/eth0".formatted(DemoHosts.FLOATING));
+        screen.line("  haresources: primary %s/24/eth0".formatted(DemoHosts.VIP));
         screen.line("");
     }
 
@@ -66,7 +65,7 @@ final class DemoScenario {
         client.start(hosts);
         for (String host : DemoHosts.NAMES) {
             DemoHostMonitor watch = new DemoHostMonitor(timeline, host);
-            watches.put(host, watch);
+            monitors.put(host, watch);
             watch.followLog(hosts);
             startDaemon(host);
         }
@@ -75,7 +74,7 @@ final class DemoScenario {
     }
 
     private void startDaemon(String host) throws IOException {
-        watches.get(host).start(hosts);
+        monitors.get(host).start(hosts);
         hosts.startDaemon(host);
         power.put(host, "on");
     }
@@ -83,7 +82,7 @@ final class DemoScenario {
     private void takeover() throws IOException {
         client.restart();
         timeline.restart("POWER CUT: every process of primary dies at once");
-        watches.get("primary").poweredOn(false);
+        monitors.get("primary").poweredOn(false);
         hosts.run("power_cut", "primary");
         timeline.beganAt(hosts.powerCutMicros("primary"));
         power.put("primary", "OFF");
@@ -91,7 +90,7 @@ final class DemoScenario {
         report("2. Primary loses power");
     }
 
-    private void comeBack() throws IOException {
+    private void failback() throws IOException {
         client.restart();
         timeline.restart("primary is switched on again");
         hosts.run("power_on", "primary");
@@ -106,7 +105,7 @@ final class DemoScenario {
             if (System.nanoTime() - end > 0) {
                 throw new IOException(
                         "%s does not answer for %s within %s s"
-                                .formatted(host, DemoHosts.FLOATING, STEP_MAX.toSeconds()));
+                                .formatted(host, DemoHosts.VIP, STEP_MAX.toSeconds()));
             }
             pause();
         }
@@ -130,7 +129,7 @@ final class DemoScenario {
     private String now() {
         StringBuilder text = new StringBuilder("  ");
         power.forEach((host, state) -> text.append(host).append(' ').append(state).append("   "));
-        return text + DemoHosts.FLOATING + " is answered by " + client.server();
+        return text + DemoHosts.VIP + " is answered by " + client.server();
     }
 
     private void report(String title) {

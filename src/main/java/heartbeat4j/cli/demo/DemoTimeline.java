@@ -42,8 +42,8 @@ final class DemoTimeline {
 
     /** Adds an event unless it repeats the previous one. */
     synchronized void add(long micros, String text) {
-        boolean told = events.getLast().text().equals(text);
-        if (micros >= begin - BEFORE_MICROS_MAX && !told && events.size() < EVENTS_MAX) {
+        boolean repeated = events.getLast().text().equals(text);
+        if (micros >= begin - BEFORE_MICROS_MAX && !repeated && events.size() < EVENTS_MAX) {
             events.add(new Event(micros, text));
         }
     }

@@ -59,7 +59,7 @@ record ExplainView(StatusDocument document) {
                 .ifPresentOrElse(
                         observed -> observedGroup(group, observed, lines),
                         () -> ownGroup(group, lines));
-        decisions(lines, decision -> concerns(words(decision), group));
+        decisions(lines, decision -> concerns(text(decision), group));
         return lines.toString();
     }
 
@@ -80,14 +80,14 @@ record ExplainView(StatusDocument document) {
                         () ->
                                 Optional.of("no node: none is eligible now")
                                         .filter(_ -> owners.isEmpty()))
-                .ifPresent(words -> lines.add("  wanted on     " + words));
+                .ifPresent(text -> lines.add("  wanted on     " + text));
         lines.add("  runs on       " + (owners.isEmpty() ? "nobody" : String.join(", ", owners)));
         document.fences()
                 .forEach(
                         fence ->
                                 lines.add(
                                         "  waits for     fencing of %s %s"
-                                                .formatted(fence.node(), reset(fence))));
+                                                .formatted(fence.node(), fencing(fence))));
         document.condition().waits().stream()
                 .filter(wait -> concerns(wait, group))
                 .forEach(wait -> lines.add("  waits         " + wait));
@@ -111,7 +111,7 @@ record ExplainView(StatusDocument document) {
                         ? ", last heartbeat " + StatusView.ago(node.silentMillis().getAsLong())
                         : node.self() ? "" : ", no heartbeat received";
         lines.add("  state         " + node.state() + heard);
-        String unheard = document.condition().unheard().get(node.name());
+        String unheard = document.condition().diagnoses().get(node.name());
         if (unheard != null) {
             lines.add("  because       " + unheard);
         }
@@ -134,13 +134,13 @@ record ExplainView(StatusDocument document) {
         lines.add("  links         " + (links.isEmpty() ? "-" : String.join(", ", links)));
         document.fences().stream()
                 .filter(fence -> fence.node().equals(node.name()))
-                .forEach(fence -> lines.add("  fencing       " + reset(fence)));
-        decisions(lines, decision -> words(decision).contains(node.name()));
+                .forEach(fence -> lines.add("  fencing       " + fencing(fence)));
+        decisions(lines, decision -> text(decision).contains(node.name()));
         return lines.toString();
     }
 
-    private static String reset(PendingFence fence) {
-        return "by " + fence.device() + ": " + fence.words();
+    private static String fencing(PendingFence fence) {
+        return "by " + fence.device() + ": " + fence.describe();
     }
 
     private void decisions(StringJoiner lines, Predicate<Decision> concerned) {
@@ -165,12 +165,12 @@ record ExplainView(StatusDocument document) {
      * True unless the text names only other groups. Most decisions name none, because they move a
      * whole local or foreign resource set.
      */
-    private boolean concerns(String words, GroupView group) {
-        return words.contains(group.name())
-                || document.groups().stream().map(GroupView::name).noneMatch(words::contains);
+    private boolean concerns(String text, GroupView group) {
+        return text.contains(group.name())
+                || document.groups().stream().map(GroupView::name).noneMatch(text::contains);
     }
 
-    private static String words(Decision decision) {
+    private static String text(Decision decision) {
         return decision.what() + " " + decision.because();
     }
 }

@@ -29,8 +29,8 @@ final class HealthView {
                             check.name(),
                             check.state(),
                             ago(check.sinceMillis(), "-"),
-                            again(check.nextMillis()),
-                            ifBad(check),
+                            next(check.nextMillis()),
+                            onFailure(check),
                             check.groups().isEmpty() ? "all" : String.join(", ", check.groups()),
                             check.answer()));
         }
@@ -41,28 +41,28 @@ final class HealthView {
         return millis.isPresent() ? StatusView.ago(millis.getAsLong()) : otherwise;
     }
 
-    private static String again(OptionalLong millis) {
+    private static String next(OptionalLong millis) {
         return millis.isEmpty()
                 ? "-"
                 : "in %d.%d s"
                         .formatted(millis.getAsLong() / 1000, millis.getAsLong() % 1000 / 100);
     }
 
-    private static String ifBad(HealthCheckStatus check) {
+    private static String onFailure(HealthCheckStatus check) {
         return check.weight().isEmpty() ? "unhealthy" : "penalty " + check.weight().getAsInt();
     }
 
     static List<List<String>> notified(StatusDocument document) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("GROUP", "NOTIFIED", "ENDED", "COMMAND", "RESULT"));
-        for (NotifyStatus told : document.notified()) {
+        for (NotifyStatus status : document.notified()) {
             rows.add(
                     List.of(
-                            told.group(),
-                            told.role(),
-                            ago(told.endedMillis(), "running"),
-                            told.command(),
-                            told.outcome()));
+                            status.group(),
+                            status.role(),
+                            ago(status.endedMillis(), "running"),
+                            status.command(),
+                            status.outcome()));
         }
         return rows;
     }
@@ -73,7 +73,7 @@ final class HealthView {
         for (HealthCheckStatus check : document.checks()) {
             if (check.concerns(group)) {
                 String follows =
-                        !check.bad()
+                        !check.failing()
                                 ? ""
                                 : check.weight().isEmpty()
                                         ? ", so this node is unhealthy for the group"
@@ -84,14 +84,14 @@ final class HealthView {
                                 .formatted(check.name(), check.state(), check.answer(), follows));
             }
         }
-        for (NotifyStatus told : document.notified()) {
-            if (told.group().equals(group)) {
+        for (NotifyStatus status : document.notified()) {
+            if (status.group().equals(group)) {
                 lines.add(
                         "  notified      %s to %s: %s"
                                 .formatted(
-                                        told.role(),
-                                        told.command(),
-                                        told.outcome().isEmpty() ? "running" : told.outcome()));
+                                        status.role(),
+                                        status.command(),
+                                        status.outcome().isEmpty() ? "running" : status.outcome()));
             }
         }
         return lines;
@@ -100,19 +100,19 @@ final class HealthView {
     static List<String> problems(StatusDocument document) {
         List<String> problems = new ArrayList<>();
         document.checks().stream()
-                .filter(HealthCheckStatus::bad)
+                .filter(HealthCheckStatus::failing)
                 .forEach(c -> problems.add("check " + c.name() + " is failing: " + c.answer()));
         document.notified().stream()
                 .filter(NotifyStatus::failed)
                 .forEach(
-                        told ->
+                        status ->
                                 problems.add(
                                         "notify command %s failed for %s (%s): %s"
                                                 .formatted(
-                                                        told.command(),
-                                                        told.group(),
-                                                        told.role(),
-                                                        told.outcome())));
+                                                        status.command(),
+                                                        status.group(),
+                                                        status.role(),
+                                                        status.outcome())));
         return problems;
     }
 }

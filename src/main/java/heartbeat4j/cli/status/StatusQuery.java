@@ -1,7 +1,7 @@
 package heartbeat4j.cli.status;
 
 import heartbeat4j.cli.common.ExitCode;
-import heartbeat4j.cli.common.NoAnswer;
+import heartbeat4j.cli.common.RequestFailure;
 import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ControlResult;
 import heartbeat4j.control.DaemonEndpoint;
@@ -56,7 +56,7 @@ public final class StatusQuery {
                         yield ExitCode.FAILURE;
                     }
                     case ControlResult.Unanswered other -> {
-                        NoAnswer none = NoAnswer.of(other);
+                        RequestFailure none = RequestFailure.of(other);
                         err.println("ha: " + none.reason());
                         yield none.code();
                     }
@@ -68,11 +68,11 @@ public final class StatusQuery {
 
     private static ExitCode read(String json, PrintWriter err, View view) {
         return switch (StatusJson.read(json)) {
-            case StatusJson.Read.Misunderstood(String reason) -> {
+            case StatusJson.Read.Invalid(String reason) -> {
                 err.println("ha: " + reason);
                 yield ExitCode.FAILURE;
             }
-            case StatusJson.Read.Understood(StatusDocument document) -> view.show(document, json);
+            case StatusJson.Read.Valid(StatusDocument document) -> view.show(document, json);
         };
     }
 }

@@ -42,16 +42,16 @@ public record StatusView(StatusDocument document, boolean coloured) {
                 .ifPresent(
                         quorum -> {
                             String word = quorum.present() ? "quorum: " : "no quorum: ";
-                            lines.add(word + quorum.words());
+                            lines.add(word + quorum.summary());
                             lines.add("");
                         });
         groups(lines);
-        further(AddressTable.addresses(document), lines);
-        further(AddressTable.overlaps(document), lines);
+        optionalTable(AddressTable.addresses(document), lines);
+        optionalTable(AddressTable.overlaps(document), lines);
         helpers(lines);
         balancer(lines);
-        further(HealthView.checks(document), lines);
-        further(HealthView.notified(document), lines);
+        optionalTable(HealthView.checks(document), lines);
+        optionalTable(HealthView.notified(document), lines);
         decisions(lines);
         dropped(lines);
         List<String> problems = problems();
@@ -116,7 +116,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
                                     node.name(),
                                     node.state(),
                                     holds(node),
-                                    heard(node),
+                                    lastSeen(node),
                                     linksOf(node),
                                     version)
                             .subList(0, columns));
@@ -128,7 +128,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
         return node.self() ? document.holdings() : node.holdings().orElse("-");
     }
 
-    private static String heard(Node node) {
+    private static String lastSeen(Node node) {
         if (node.self()) {
             return "this node";
         }
@@ -164,7 +164,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
     }
 
     /** Adds a table unless it has only its heading. */
-    private void further(List<List<String>> rows, StringJoiner lines) {
+    private void optionalTable(List<List<String>> rows, StringJoiner lines) {
         if (rows.size() > 1) {
             lines.add("");
             table(rows, lines);
@@ -254,10 +254,10 @@ public record StatusView(StatusDocument document, boolean coloured) {
         for (Node node : document.nodes()) {
             if (!node.state().equals("active") && !node.state().equals("ping")) {
                 String what = node.ping() ? "ping node " : "node ";
-                problems.add(what + node.name() + " is " + node.state() + unheard(node));
+                problems.add(what + node.name() + " is " + node.state() + linkDiagnosis(node));
             } else {
-                if (!unheard(node).isEmpty()) {
-                    problems.add("node " + node.name() + unheard(node));
+                if (!linkDiagnosis(node).isEmpty()) {
+                    problems.add("node " + node.name() + linkDiagnosis(node));
                 }
                 node.links().stream()
                         .filter(link -> !link.state().equals("up"))
@@ -274,7 +274,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
         }
         document.quorum()
                 .filter(quorum -> !quorum.present())
-                .ifPresent(quorum -> problems.add("this node has no quorum: " + quorum.words()));
+                .ifPresent(quorum -> problems.add("this node has no quorum: " + quorum.summary()));
         document.groups().forEach(group -> problemOf(group, problems));
         document.helpers().stream()
                 .filter(Helper::attention)
@@ -295,8 +295,8 @@ public record StatusView(StatusDocument document, boolean coloured) {
     }
 
     /** The likely cause of lost heartbeats to or from the node, after a colon; usually empty. */
-    private String unheard(Node node) {
-        String words = document.condition().unheard().get(node.name());
+    private String linkDiagnosis(Node node) {
+        String words = document.condition().diagnoses().get(node.name());
         return words == null ? "" : ": " + words;
     }
 

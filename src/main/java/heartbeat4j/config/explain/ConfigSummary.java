@@ -36,7 +36,7 @@ public final class ConfigSummary {
         table.row(
                 "Fence device",
                 ConfigText.visible(
-                        configuration.fencing().means().map(FenceMethod::name).orElse("none")));
+                        configuration.fencing().method().map(FenceMethod::name).orElse("none")));
         if (nodes.size() > 1) {
             table.row("Guarantee", configuration.guarantee().description());
         }
@@ -90,7 +90,9 @@ public final class ConfigSummary {
                 + (health.preemptDelay().isPositive()
                         ? ", after " + time(health.preemptDelay())
                         : "")
-                + health.failbackWindow().map(window -> ", between " + window.words()).orElse("");
+                + health.failbackWindow()
+                        .map(window -> ", between " + window.description())
+                        .orElse("");
     }
 
     private static List<String> checks(HealthConfig health) {

@@ -51,7 +51,7 @@ public final class Explanation {
         lines.add(LeaseExplanation.of(configuration));
         lines.add(LeaseExplanation.restart(configuration));
         lines.add("virtual IPs: " + configuration.addressRules());
-        HealthExplanation.cables(configuration).ifPresent(lines::add);
+        HealthExplanation.linkTracking(configuration).ifPresent(lines::add);
         lines.add(quorum());
         if (configuration.nodes().size() > 1) {
             lines.add(configuration.guarantee().explanation());
@@ -137,12 +137,13 @@ public final class Explanation {
     private String failback() {
         return switch (configuration.failback()) {
             case ON ->
-                    "on: a group fails back " + HealthExplanation.wayHome(configuration.health());
+                    "on: a group fails back "
+                            + HealthExplanation.failbackCondition(configuration.health());
             case OFF -> "off: a group stays where it is until that node fails or hands over";
             case LEGACY ->
                     "legacy: a group fails back by the Heartbeat 1 protocol; between two"
                             + " heartbeat4j nodes "
-                            + HealthExplanation.wayHome(configuration.health());
+                            + HealthExplanation.failbackCondition(configuration.health());
         };
     }
 
@@ -192,7 +193,7 @@ public final class Explanation {
     private String fencing() {
         return configuration
                 .fencing()
-                .means()
+                .method()
                 .map(
                         by ->
                                 ("a dead node is fenced with %s before its groups are taken"
@@ -229,7 +230,7 @@ public final class Explanation {
                             .formatted(majority, nodes)
                     : "quorum off: in a split brain, each partition runs all groups that it can";
         }
-        return configuration.fencing().means().isPresent()
+        return configuration.fencing().method().isPresent()
                 ? "if the nodes lose contact, each fences the other before it takes over"
                 : configuration.tiebreaker().configured()
                         ? "if the nodes lose contact, the tie-breaker decides"

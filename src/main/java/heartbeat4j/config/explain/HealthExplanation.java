@@ -38,7 +38,7 @@ public final class HealthExplanation {
     }
 
     /** Describes the implicit link check of virtual IP interfaces; empty if it cannot matter. */
-    static Optional<String> cables(Configuration configuration) {
+    static Optional<String> linkTracking(Configuration configuration) {
         boolean addresses =
                 configuration.groups().stream()
                         .flatMap(group -> group.resources().stream())
@@ -100,21 +100,22 @@ public final class HealthExplanation {
 
     private static String watch(Watch watch) {
         Check check = watch.check();
-        String bad = bad(watch.probe(), shown(check.name().text()), check.fall());
+        String failureCondition =
+                failureCondition(watch.probe(), shown(check.name().text()), check.fall());
         boolean all = check.groups().isEmpty();
         String groups = all ? "all groups" : groups(check.groups());
         return check.weight().isPresent()
                 ? "%s this node loses %s for %s; a healthier node takes over"
-                        .formatted(bad, points(check.weight().getAsInt()), groups)
+                        .formatted(failureCondition, points(check.weight().getAsInt()), groups)
                 : "%s this node is unhealthy for %s; a healthy node takes over"
-                        .formatted(bad, groups);
+                        .formatted(failureCondition, groups);
     }
 
     public static String points(int points) {
         return points == 1 ? "1 point" : points + " points";
     }
 
-    private static String bad(Probe probe, String name, int fall) {
+    private static String failureCondition(Probe probe, String name, int fall) {
         return switch (probe) {
             case Probe.Script script ->
                     "%s runs every %s; after %s"
@@ -163,13 +164,16 @@ public final class HealthExplanation {
     }
 
     /** Describes when a group fails back to its preferred node. */
-    static String wayHome(HealthConfig health) {
+    static String failbackCondition(HealthConfig health) {
         String when =
                 health.preemptDelay().isPositive()
                         ? "once its preferred node has been healthy for "
                                 + time(health.preemptDelay())
                         : "as soon as its preferred node is back";
-        return when + health.failbackWindow().map(hours -> ", between " + hours.words()).orElse("");
+        return when
+                + health.failbackWindow()
+                        .map(hours -> ", between " + hours.description())
+                        .orElse("");
     }
 
     private static String time(Duration time) {

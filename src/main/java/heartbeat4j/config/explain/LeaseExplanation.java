@@ -18,21 +18,21 @@ final class LeaseExplanation {
     static String of(Configuration configuration) {
         Timing timing = configuration.timing();
         AddressLease lease = configuration.lease();
-        String unasked =
+        String withoutProbe =
                 lease.seconds(timing).stream()
                         .mapToObj(seconds -> held(seconds, timing))
                         .findFirst()
                         .orElseGet(() -> none(lease, timing));
-        boolean asks = configuration.addressRules().probe().isPresent();
+        boolean probes = configuration.addressRules().probe().isPresent();
         return "address_lease: "
-                + lease.seconds(timing, asks).stream()
-                        .filter(_ -> asks)
-                        .mapToObj(seconds -> asked(seconds) + unasked)
+                + lease.seconds(timing, probes).stream()
+                        .filter(_ -> probes)
+                        .mapToObj(seconds -> withProbe(seconds) + withoutProbe)
                         .findFirst()
-                        .orElse(unasked);
+                        .orElse(withoutProbe);
     }
 
-    private static String asked(int seconds) {
+    private static String withProbe(int seconds) {
         String text =
                 "%d s; if this daemon hangs or is killed, its virtual IPs expire after that"
                         + " time, and a heartbeat4j peer takes them over once its probes get no"
@@ -56,7 +56,7 @@ final class LeaseExplanation {
     }
 
     private static String held(int seconds, Timing timing) {
-        Duration gone = AddressLease.gone(seconds);
+        Duration gone = AddressLease.expiredAfter(seconds);
         String text =
                 "%d s; if this daemon hangs or is killed, its virtual IPs expire %s after its"
                         + " last heartbeat";
@@ -74,8 +74,8 @@ final class LeaseExplanation {
         if (lease instanceof AddressLease.Off) {
             return "off" + UNBOUNDED;
         }
-        int least = AddressLease.least(timing.keepalive());
-        String needed = ConfigText.duration(AddressLease.gone(least).toMillis());
+        int least = AddressLease.minSeconds(timing.keepalive());
+        String needed = ConfigText.duration(AddressLease.expiredAfter(least).toMillis());
         return "none, because the shortest lease, %d s, takes %s to expire and deadtime is %s"
                         .formatted(least, needed, ConfigText.duration(timing.deadtime().toMillis()))
                 + UNBOUNDED

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  */
 final class CommandValidator {
     /** The search path for commands; root owns these directories on every distribution. */
-    private static final List<String> FOLDERS =
+    private static final List<String> SEARCH_PATH =
             List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
 
     /** Interpreters and wrappers, which run the program that an argument names. */
@@ -42,7 +42,7 @@ final class CommandValidator {
     static Optional<String> of(HostFacts host, DirectiveOptions settings, String user) {
         String text = settings.rest().strip();
         if (text.isEmpty()) {
-            if (settings.good()) {
+            if (settings.valid()) {
                 settings.error("a command is missing at the end of the line");
             }
             return Optional.empty();
@@ -57,13 +57,13 @@ final class CommandValidator {
                 yield Optional.empty();
             }
             case Reading.Good(CommandText command) ->
-                    new CommandValidator(host, settings, user).judged(command);
+                    new CommandValidator(host, settings, user).validate(command);
         };
     }
 
-    private Optional<String> judged(CommandText command) {
+    private Optional<String> validate(CommandText command) {
         Optional<String> misplaced =
-                command.arguments().stream().filter(settings::isSetting).findFirst();
+                command.arguments().stream().filter(settings::isOption).findFirst();
         if (misplaced.isPresent()) {
             settings.error(
                     "option %s must precede the command; to pass it as an argument, quote the"
@@ -96,7 +96,7 @@ final class CommandValidator {
     }
 
     private static Optional<String> find(HostFacts host, String program) {
-        return FOLDERS.stream()
+        return SEARCH_PATH.stream()
                 .map(folder -> folder + "/" + program)
                 .filter(path -> host.file(path) == FileKind.EXECUTABLE)
                 .findFirst();
@@ -114,7 +114,7 @@ final class CommandValidator {
         if (found.isEmpty()) {
             settings.error(
                     "there is no program %s in %s; install it, or write its full path",
-                    ConfigText.quoted(program), String.join(", ", FOLDERS));
+                    ConfigText.quoted(program), String.join(", ", SEARCH_PATH));
         }
         return found;
     }
@@ -132,7 +132,7 @@ final class CommandValidator {
     }
 
     private boolean isSafe(String path, boolean executed) {
-        SafeProgram.Verdict verdict = SafeProgram.judge(host, user, path, executed);
+        SafeProgram.Verdict verdict = SafeProgram.check(host, user, path, executed);
         verdict.errors().forEach(error -> settings.error("%s", error));
         verdict.warnings().forEach(warning -> settings.warn("%s", warning));
         return verdict.errors().isEmpty();

@@ -31,14 +31,14 @@ public final class ConfigDraft {
     static final int MEDIA_MAX = 63;
 
     final String file;
-    public final HostFacts surroundings;
+    public final HostFacts hostFacts;
     public final Problems problems;
     public final NodeName self;
 
     public final Map<String, String> parameters = new LinkedHashMap<>();
     public final Map<String, Long> millis = new HashMap<>();
     public final Map<String, Integer> numbers = new HashMap<>();
-    public final Map<String, Boolean> truths = new HashMap<>();
+    public final Map<String, Boolean> booleans = new HashMap<>();
 
     /** The last occurrence of each directive, valid or not. */
     public final Map<String, Place> places = new HashMap<>();
@@ -77,9 +77,9 @@ public final class ConfigDraft {
 
     public final Map<String, String> env = new LinkedHashMap<>();
 
-    public ConfigDraft(String file, HostFacts surroundings, Problems problems, NodeName self) {
+    public ConfigDraft(String file, HostFacts hostFacts, Problems problems, NodeName self) {
         this.file = file;
-        this.surroundings = surroundings;
+        this.hostFacts = hostFacts;
         this.problems = problems;
         this.self = self;
     }
@@ -96,7 +96,7 @@ public final class ConfigDraft {
     int udpport() {
         return numbers.getOrDefault(
                 "udpport",
-                surroundings.servicePort("ha-cluster").orElse(MediumConfig.UDPPORT_DEFAULT));
+                hostFacts.servicePort("ha-cluster").orElse(MediumConfig.UDPPORT_DEFAULT));
     }
 
     public boolean knows(NodeName node) {

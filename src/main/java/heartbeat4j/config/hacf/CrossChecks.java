@@ -178,7 +178,7 @@ public final class CrossChecks {
     private void lease() {
         Long keepalive = draft.millis.get("keepalive");
         if (keepalive != null && draft.lease instanceof AddressLease.Fixed(int seconds)) {
-            int least = AddressLease.least(Duration.ofMillis(keepalive));
+            int least = AddressLease.minSeconds(Duration.ofMillis(keepalive));
             if (seconds < least) {
                 draft.placeOf("address_lease")
                         .error(
@@ -228,7 +228,7 @@ public final class CrossChecks {
         if (!draft.occurred("use_logd")) {
             draft.parameters.put("use_logd", "yes");
             draft.placeOf("").note("no log destination is set; add \"logfacility local0\"");
-        } else if (!draft.truths.getOrDefault("use_logd", true)) {
+        } else if (!draft.booleans.getOrDefault("use_logd", true)) {
             draft.placeOf("use_logd")
                     .error(
                             "use_logd is off and no other log destination is set; add"

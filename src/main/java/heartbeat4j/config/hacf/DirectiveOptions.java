@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 
 /**
  * The {@code KEY=VALUE} options of a directive, and its remaining arguments. Errors are reported as
- * they are found; {@link #good()} returns whether there were none.
+ * they are found; {@link #valid()} returns whether there were none.
  */
 final class DirectiveOptions {
     private static final String SEPARATORS = " \t\n\r\f,";
@@ -32,7 +32,7 @@ final class DirectiveOptions {
     /** {@code group=} is accepted as a synonym, because the two are easily confused. */
     private static final String GROUPS = "groups";
 
-    private static final String WITHOUT_BLANK = "write %s without spaces";
+    private static final String WITHOUT_SPACES = "write %s without spaces";
     private static final List<String> TIMES =
             List.of("interval", "timeout", "grace", "start", "stop");
 
@@ -81,7 +81,7 @@ final class DirectiveOptions {
             rest = ConfigText.withoutLeading(SEPARATORS, rest);
             key = KEY.matcher(rest);
         }
-        refuseBlanks();
+        rejectSpaces();
         return !rest.isEmpty();
     }
 
@@ -131,7 +131,7 @@ final class DirectiveOptions {
             String next = ConfigText.firstWord(ConfigText.withoutLeadingWhite(rest));
             rest = ConfigText.withoutLeadingWhite(rest).substring(next.length());
             error(
-                    WITHOUT_BLANK,
+                    WITHOUT_SPACES,
                     ConfigText.quoted(written + "=" + (next.isEmpty() ? "..." : next)));
         } else if (values.put(key, value) != null) {
             error("%s= occurs twice", written);
@@ -139,14 +139,14 @@ final class DirectiveOptions {
             Matcher unit = UNIT_APART.matcher(rest.strip());
             if (unit.matches()) {
                 String shown = unit.group(1).equals("ms") ? "ms" : unit.group(1).substring(0, 1);
-                error(WITHOUT_BLANK, ConfigText.quoted(key + "=" + value + shown));
+                error(WITHOUT_SPACES, ConfigText.quoted(key + "=" + value + shown));
                 rest = rest.substring(rest.indexOf(unit.group(1)) + unit.group(1).length());
             }
         }
     }
 
     /** Rejects keepalived's syntax {@code interval 5}, and {@code interval = 5}. */
-    private void refuseBlanks() {
+    private void rejectSpaces() {
         if (rest.startsWith("{")) {
             error("ha.cf has no blocks; put all options on this line");
             rest = "";
@@ -159,7 +159,7 @@ final class DirectiveOptions {
         if (keys.contains(key) && next.size() > 1 && !program) {
             String value = next.get(1).replace("=", "");
             String shown = value.isEmpty() && next.size() > 2 ? next.get(2) : value;
-            error(WITHOUT_BLANK, ConfigText.quoted(key + "=" + shown));
+            error(WITHOUT_SPACES, ConfigText.quoted(key + "=" + shown));
             rest = "";
         }
     }
@@ -181,14 +181,14 @@ final class DirectiveOptions {
         return rest;
     }
 
-    boolean good() {
+    boolean valid() {
         return !failed;
     }
 
-    Duration time(String key, Duration usual, Duration least, Duration most) {
+    Duration time(String key, Duration fallback, Duration least, Duration most) {
         String text = values.get(key);
         if (text == null) {
-            return usual;
+            return fallback;
         }
         Optional<Duration> time = ValueParser.duration(ConfigText.lowerCase(text));
         if (time.isEmpty()) {
@@ -203,7 +203,7 @@ final class DirectiveOptions {
         } else {
             return time.get();
         }
-        return usual;
+        return fallback;
     }
 
     /** Empty if the line does not set the option. */
@@ -212,27 +212,27 @@ final class DirectiveOptions {
     }
 
     /** Warns if the timeout makes a hang take longer to detect than a failure. */
-    void judgeTimeout(Duration interval, Duration timeout, int fall) {
-        Duration usual = interval.multipliedBy(fall);
-        if (values.containsKey("timeout") && timeout.compareTo(usual) > 0) {
+    void checkTimeout(Duration interval, Duration timeout, int fall) {
+        Duration fallback = interval.multipliedBy(fall);
+        if (values.containsKey("timeout") && timeout.compareTo(fallback) > 0) {
             warn(
                     "timeout %s is longer than interval x fall (%s): a hung check is detected"
                             + " later than a failed one",
-                    ValueParser.written(timeout), ValueParser.written(usual));
+                    ValueParser.written(timeout), ValueParser.written(fallback));
         }
     }
 
-    int number(String key, int usual, int least, int most) {
+    int number(String key, int fallback, int least, int most) {
         String text = values.get(key);
         if (text == null) {
-            return usual;
+            return fallback;
         }
         int number = text.matches("[+-]?[0-9]{1,6}") ? Integer.parseInt(text) : Integer.MIN_VALUE;
         if (number < least || number > most) {
             error(
                     "%s=%s: write a number from %d to %d",
                     key, ConfigText.visible(text), least, most);
-            return usual;
+            return fallback;
         }
         return number;
     }
@@ -249,8 +249,8 @@ final class DirectiveOptions {
         return weight == 0 ? OptionalInt.empty() : OptionalInt.of(Math.abs(weight));
     }
 
-    String text(String key, String usual) {
-        return values.getOrDefault(key, usual);
+    String text(String key, String fallback) {
+        return values.getOrDefault(key, fallback);
     }
 
     List<String> groups() {
@@ -258,7 +258,7 @@ final class DirectiveOptions {
     }
 
     /** Whether the argument has the form of one of this directive's options. */
-    boolean isSetting(String word) {
+    boolean isOption(String word) {
         Matcher key = KEY.matcher(word);
         return key.lookingAt() && keys.contains(isList(key.group(1)) ? GROUPS : key.group(1));
     }

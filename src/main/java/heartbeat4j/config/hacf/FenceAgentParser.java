@@ -81,8 +81,8 @@ final class FenceAgentParser {
 
     private Optional<String> agent(Place place, String name) {
         String path = name.startsWith("/") ? name : "/usr/sbin/" + name;
-        if (draft.surroundings.filesAreKnown()
-                && draft.surroundings.file(path) == HostFacts.FileKind.MISSING) {
+        if (draft.hostFacts.filesAreKnown()
+                && draft.hostFacts.file(path) == HostFacts.FileKind.MISSING) {
             place.error(
                     "fence_agent: there is no %s; install the package fence-agents, or correct the"
                             + " name",
@@ -109,12 +109,12 @@ final class FenceAgentParser {
                     "fence_agent: method=cycle may succeed before the node is off, and fails if it"
                             + " is off already; remove it");
         }
-        draft.surroundings
+        draft.hostFacts
                 .agentInterface(call.agent(), List.of("-o", "metadata"))
                 .ifPresent(declared -> compare(place, call, declared));
         boolean readable =
-                draft.surroundings
-                        .entry(draft.surroundings.folder() + "/" + draft.file)
+                draft.hostFacts
+                        .entry(draft.hostFacts.directory() + "/" + draft.file)
                         .filter(it -> it.isFile() && (it.mode() & READABLE_BY_OTHERS) != 0)
                         .isPresent();
         if (readable && !call.secrets().isEmpty()) {

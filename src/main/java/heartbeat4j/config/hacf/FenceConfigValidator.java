@@ -100,8 +100,8 @@ final class FenceConfigValidator {
         String device = draft.parameters.get("watchdog");
         if (device == null) {
             place.error("self_fence watchdog needs a device; add \"watchdog /dev/watchdog\"");
-        } else if (draft.surroundings.filesAreKnown()
-                && draft.surroundings.file(device) == HostFacts.FileKind.MISSING) {
+        } else if (draft.hostFacts.filesAreKnown()
+                && draft.hostFacts.file(device) == HostFacts.FileKind.MISSING) {
             draft.placeOf("watchdog")
                     .warn(
                             "watchdog %s does not exist, so this node cannot run any group; load"

@@ -68,7 +68,7 @@ final class FenceDirectiveParser {
         } else if (words.size() < 2) {
             place.error("stonith %s needs the file with its parameters", words.getFirst());
         } else if (isStonithType(place, words.getFirst())) {
-            FileKind kind = draft.surroundings.file(words.get(1));
+            FileKind kind = draft.hostFacts.file(words.get(1));
             if (kind == FileKind.MISSING || kind == FileKind.DIRECTORY) {
                 place.error("stonith: there is no file %s", ConfigText.quoted(words.get(1)));
                 return;
@@ -107,7 +107,7 @@ final class FenceDirectiveParser {
             place.error(
                     "there is no stonith type %s%s",
                     ConfigText.quoted(type), ConfigText.didYouMean(type, STONITH_TYPES));
-        } else if (draft.surroundings.file(STONITH) != FileKind.EXECUTABLE) {
+        } else if (draft.hostFacts.file(STONITH) != FileKind.EXECUTABLE) {
             place.error("stonith: there is no %s on this host; install cluster-glue", STONITH);
             return false;
         } else if (type.startsWith(EXTERNAL) && !isPlugin(type)) {
@@ -119,15 +119,15 @@ final class FenceDirectiveParser {
 
     /** If the plugin directory is elsewhere, the device's status check finds a missing plugin. */
     private boolean isPlugin(String type) {
-        return draft.surroundings.file(PLUGINS) != FileKind.DIRECTORY
-                || draft.surroundings.file(PLUGINS + type) == FileKind.EXECUTABLE;
+        return draft.hostFacts.file(PLUGINS) != FileKind.DIRECTORY
+                || draft.hostFacts.file(PLUGINS + type) == FileKind.EXECUTABLE;
     }
 
-    private void keep(Place place, FenceMethod means) {
+    private void keep(Place place, FenceMethod method) {
         if (draft.fence.isPresent()) {
             place.warn("only one fence device is used, and this line replaces an earlier one");
         }
-        draft.fence = Optional.of(means);
+        draft.fence = Optional.of(method);
     }
 
     private void timed(Place place, String directive, List<String> words) {
@@ -164,7 +164,7 @@ final class FenceDirectiveParser {
             place.error("%s %s is not a full path", directive, ConfigText.quoted(path));
             return false;
         }
-        SafeProgram.Verdict verdict = SafeProgram.judge(draft.surroundings, "root", path, true);
+        SafeProgram.Verdict verdict = SafeProgram.check(draft.hostFacts, "root", path, true);
         verdict.errors().forEach(error -> place.error("%s: %s", directive, error));
         verdict.warnings().forEach(warning -> place.warn("%s: %s", directive, warning));
         return verdict.errors().isEmpty();

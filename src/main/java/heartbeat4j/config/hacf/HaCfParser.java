@@ -20,7 +20,7 @@ public final class HaCfParser {
     private static final List<String> MEDIA_NEVER_SHIPPED =
             List.of("hbaping", "rds", "tipc", "ppp-udp", "openais", "normalpoll");
 
-    private static final List<String> WORDS_OF_KEEPALIVED =
+    private static final List<String> KEEPALIVED_KEYWORDS =
             List.of(
                     "global_defs",
                     "vrrp_instance",
@@ -31,15 +31,14 @@ public final class HaCfParser {
                     "virtual_server",
                     "nopreempt");
 
-    private static final Map<String, String> OTHER_NAMES =
-            Map.of("crm", "pacemaker", "udp", "bcast");
+    private static final Map<String, String> ALIASES = Map.of("crm", "pacemaker", "udp", "bcast");
 
     private final ConfigDraft draft;
     private final ValueDirectives values;
     private final LineDirectives lines;
 
     /** The heartbeat4j extensions for which the compatibility note was already reported. */
-    private final Set<String> own = new HashSet<>();
+    private final Set<String> notedExtensions = new HashSet<>();
 
     private HaCfParser(ConfigDraft draft) {
         this.draft = draft;
@@ -64,7 +63,7 @@ public final class HaCfParser {
         String rest = ConfigText.withoutLeading(" \t\f,", line.substring(name.length()));
         Optional<Directive> directive = Directive.named(name);
         Typography.warn(place, line);
-        if (piece.torn()) {
+        if (piece.overflow()) {
             place.error(
                     "longer than %d bytes; the rest would count as a new line. Shorten the line",
                     ConfigText.PIECE_BYTES_MAX);
@@ -92,7 +91,7 @@ public final class HaCfParser {
             place.error("%s is not available; use ucast, bcast or mcast", ConfigText.quoted(name));
             return;
         }
-        if (WORDS_OF_KEEPALIVED.contains(name)) {
+        if (KEEPALIVED_KEYWORDS.contains(name)) {
             place.error(
                     "%s is a keepalived keyword; convert keepalived.conf with \"ha import\"", name);
             return;
@@ -113,12 +112,12 @@ public final class HaCfParser {
     }
 
     private void apply(Place place, Directive directive, String rest) {
-        String name = OTHER_NAMES.getOrDefault(directive.name(), directive.name());
+        String name = ALIASES.getOrDefault(directive.name(), directive.name());
         if (directive.wholeLine()) {
             draft.places.put(name, place);
             lines.apply(place, name, rest);
             if (directive.effect() == Effect.OWN) {
-                remark(place, directive, List.of());
+                addNotes(place, directive, List.of());
             }
             return;
         }
@@ -142,15 +141,15 @@ public final class HaCfParser {
                 draft.parameters.put(name, time ? ValueParser.inHeartbeatUnits(value) : value);
             }
         }
-        remark(place, directive, all);
+        addNotes(place, directive, all);
     }
 
-    private void remark(Place place, Directive directive, List<String> all) {
+    private void addNotes(Place place, Directive directive, List<String> all) {
         if (directive.recorded() && all.size() > 1) {
             place.warn("%s has several values; the last one is used", directive.name());
         }
         if (directive.effect() == Effect.OWN) {
-            if (own.add(directive.name())) {
+            if (notedExtensions.add(directive.name())) {
                 place.note("Heartbeat 3 does not support %s and would not start", directive.name());
             }
         } else if (directive.effect() == Effect.NONE && !directive.name().equals("serial")) {

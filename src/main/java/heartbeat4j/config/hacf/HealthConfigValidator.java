@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 /** Warns about health check directives that are valid but probably not what was intended. */
 final class HealthConfigValidator {
     /** Up to this interval, a single failed check may only be a load spike. */
-    private static final Duration HASTY = Duration.ofSeconds(10);
+    private static final Duration SHORT_INTERVAL = Duration.ofSeconds(10);
 
     private static final Pattern HAS_START = Pattern.compile("\\bstart\\W*\\)");
     private static final Pattern HAS_STATUS = Pattern.compile("\\bstatus\\b|init-d-script");
@@ -40,16 +40,16 @@ final class HealthConfigValidator {
 
     private void monitored(Monitored line) {
         String subject = "monitor " + ConfigText.visible(line.target());
-        patience(line.place(), subject, line.interval(), line.fall());
+        checkFall(line.place(), subject, line.interval(), line.fall());
     }
 
     private void tracked(Tracked line) {
         String name = ConfigText.visible(line.name().text());
         switch (line.probe()) {
             case Probe.Script script ->
-                    patience(line.place(), "track_script " + name, script.interval(), line.fall());
+                    checkFall(line.place(), "track_script " + name, script.interval(), line.fall());
             case Probe.Interface there -> {
-                if (draft.surroundings.networkInterface(there.name()).isEmpty()) {
+                if (draft.hostFacts.networkInterface(there.name()).isEmpty()) {
                     line.place()
                             .warn(
                                     "track_interface: there is no interface %s now; the check"
@@ -61,8 +61,8 @@ final class HealthConfigValidator {
         }
     }
 
-    private void patience(Place place, String subject, Duration interval, int fall) {
-        if (fall == 1 && interval.compareTo(HASTY) <= 0 && draft.nodes.size() > 1) {
+    private void checkFall(Place place, String subject, Duration interval, int fall) {
+        if (fall == 1 && interval.compareTo(SHORT_INTERVAL) <= 0 && draft.nodes.size() > 1) {
             place.note(
                     "%s: with fall=1 a single slow response counts as a failure; consider fall=2",
                     subject);
@@ -87,8 +87,8 @@ final class HealthConfigValidator {
                                 "%s: %s cannot be monitored: it contains non-ASCII characters",
                                 subject, ConfigText.quoted(resource.text()));
             }
-            Optional<String> text = draft.surroundings.resourceScript(resource.script());
-            if (text.filter(script -> lacksStatus(draft.surroundings, script)).isPresent()) {
+            Optional<String> text = draft.hostFacts.resourceScript(resource.script());
+            if (text.filter(script -> lacksStatus(draft.hostFacts, script)).isPresent()) {
                 line.place()
                         .warn(
                                 "%s: the script %s has no \"status\" action; add one that exits"

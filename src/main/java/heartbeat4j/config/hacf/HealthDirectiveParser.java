@@ -1,7 +1,7 @@
 package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.hacf.HealthDraft.Monitored;
-import heartbeat4j.config.hacf.HealthDraft.Told;
+import heartbeat4j.config.hacf.HealthDraft.NotifyLine;
 import heartbeat4j.config.hacf.HealthDraft.Tracked;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Probe;
@@ -26,7 +26,7 @@ final class HealthDirectiveParser {
     private static final Duration MONITOR_INTERVAL = Duration.ofSeconds(5);
     private static final Duration MONITOR_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration SCRIPT_INTERVAL = Duration.ofSeconds(2);
-    private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(60);
 
     /** One slow response, or a service that is restarting, must not cause a failover. */
@@ -50,11 +50,11 @@ final class HealthDirectiveParser {
             case "track_interface" -> interfaces(place, rest);
             case "track_process" -> process(place, rest);
             case "track_file" -> file(place, rest);
-            case "notify" -> tell(place, name, Optional.empty(), rest);
-            case "notify_master" -> tell(place, name, Optional.of(Role.MASTER), rest);
-            case "notify_backup" -> tell(place, name, Optional.of(Role.BACKUP), rest);
-            case "notify_fault" -> tell(place, name, Optional.of(Role.FAULT), rest);
-            case "notify_stop" -> tell(place, name, Optional.of(Role.STOP), rest);
+            case "notify" -> notifyCommand(place, name, Optional.empty(), rest);
+            case "notify_master" -> notifyCommand(place, name, Optional.of(Role.MASTER), rest);
+            case "notify_backup" -> notifyCommand(place, name, Optional.of(Role.BACKUP), rest);
+            case "notify_fault" -> notifyCommand(place, name, Optional.of(Role.FAULT), rest);
+            case "notify_stop" -> notifyCommand(place, name, Optional.of(Role.STOP), rest);
             default -> throw new IllegalStateException("directive " + name + " has no rule");
         }
     }
@@ -63,15 +63,15 @@ final class HealthDirectiveParser {
         List<String> keys = List.of("interval", "timeout", "fall", "rise", "restart", "grace");
         DirectiveOptions settings = DirectiveOptions.among(place, "monitor", rest, keys);
         Optional<String> target =
-                onlyWord(settings, "a group or resource of haresources, as \"monitor httpd\"");
+                onlyArgument(settings, "a group or resource of haresources, as \"monitor httpd\"");
         Duration interval = interval(settings, MONITOR_INTERVAL);
         Duration timeout = settings.time("timeout", MONITOR_TIMEOUT, TIMEOUT_MIN, TIME_MAX);
-        int fall = row(settings, "fall", FALL);
-        settings.judgeTimeout(interval, timeout, fall);
-        int rise = row(settings, "rise", 1);
-        int restarts = settings.number("restart", RESTARTS, 0, Check.ROW_MAX);
+        int fall = threshold(settings, "fall", FALL);
+        settings.checkTimeout(interval, timeout, fall);
+        int rise = threshold(settings, "rise", 1);
+        int restarts = settings.number("restart", RESTARTS, 0, Check.STREAK_MAX);
         Duration grace = settings.time("grace", Duration.ZERO, Duration.ZERO, GRACE_MAX);
-        if (settings.good()) {
+        if (settings.valid()) {
             draft.health.monitored.add(
                     new Monitored(
                             place,
@@ -89,14 +89,14 @@ final class HealthDirectiveParser {
         return settings.time("interval", usual, INTERVAL_MIN, TIME_MAX);
     }
 
-    private static int row(DirectiveOptions settings, String key, int usual) {
-        return settings.number(key, usual, 1, Check.ROW_MAX);
+    private static int threshold(DirectiveOptions settings, String key, int usual) {
+        return settings.number(key, usual, 1, Check.STREAK_MAX);
     }
 
     /** The line's name argument; reports an error unless there is exactly one. */
-    private static Optional<String> onlyWord(DirectiveOptions settings, String what) {
+    private static Optional<String> onlyArgument(DirectiveOptions settings, String what) {
         List<String> words = settings.words();
-        if (words.isEmpty() && settings.good()) {
+        if (words.isEmpty() && settings.valid()) {
             settings.error("name %s", what);
         } else if (words.size() > 1) {
             settings.error(
@@ -120,10 +120,10 @@ final class HealthDirectiveParser {
                             + " nginx\"");
             return;
         }
-        if (CommandValidator.isProgram(draft.surroundings, name)
+        if (CommandValidator.isProgram(draft.hostFacts, name)
                 && settings.rest().matches("[\\w-].*")
                 && !CommandValidator.isProgram(
-                        draft.surroundings, ConfigText.firstWord(settings.rest()))) {
+                        draft.hostFacts, ConfigText.firstWord(settings.rest()))) {
             settings.error(
                     "the first word is the name of the check; write \"track_script NAME %s\"",
                     ConfigText.visible(rest));
@@ -131,9 +131,9 @@ final class HealthDirectiveParser {
         }
         Duration interval = interval(settings, SCRIPT_INTERVAL);
         Duration timeout = settings.time("timeout", interval, TIMEOUT_MIN, TIME_MAX);
-        settings.judgeTimeout(interval, timeout, row(settings, "fall", FALL));
+        settings.checkTimeout(interval, timeout, threshold(settings, "fall", FALL));
         String user = settings.text("user", "root");
-        Optional<String> command = CommandValidator.of(draft.surroundings, settings, user);
+        Optional<String> command = CommandValidator.of(draft.hostFacts, settings, user);
         if (command.isPresent()) {
             track(
                     place,
@@ -146,8 +146,8 @@ final class HealthDirectiveParser {
 
     private void track(
             Place place, DirectiveOptions settings, String name, Probe probe, int usualFall) {
-        int fall = row(settings, "fall", usualFall);
-        int rise = row(settings, "rise", 1);
+        int fall = threshold(settings, "fall", usualFall);
+        int rise = threshold(settings, "rise", 1);
         var weight = settings.weight(Check.WEIGHT_MAX);
         if (!CheckName.isValid(name)) {
             settings.error(
@@ -155,7 +155,7 @@ final class HealthDirectiveParser {
                             + " punctuation marks",
                     ConfigText.quoted(name));
         }
-        if (settings.good()) {
+        if (settings.valid()) {
             draft.health.tracked.add(
                     new Tracked(
                             place,
@@ -172,21 +172,21 @@ final class HealthDirectiveParser {
         DirectiveOptions settings =
                 DirectiveOptions.among(place, "track_interface", rest, List.of("weight", "groups"));
         List<String> names = ConfigText.values(String.join(",", settings.words()));
-        if (names.isEmpty() && settings.good()) {
+        if (names.isEmpty() && settings.valid()) {
             settings.error("name an interface, as \"track_interface eth1\"");
         }
         if (names.contains(OFF)) {
-            unwatched(place, rest);
+            trackingOff(place, rest);
             return;
         }
         for (String name : names) {
-            if (InterfaceValidator.canBe(place, "track_interface", name)) {
+            if (InterfaceValidator.validateName(place, "track_interface", name)) {
                 track(place, settings, name, new Probe.Interface(name), 1);
             }
         }
     }
 
-    private void unwatched(Place place, String rest) {
+    private void trackingOff(Place place, String rest) {
         if (rest.strip().equals(OFF)) {
             draft.health.addressInterfaces = false;
         } else {
@@ -199,15 +199,15 @@ final class HealthDirectiveParser {
     private void process(Place place, String rest) {
         List<String> keys = List.of("quorum", "interval", "fall", "rise", "weight", "groups");
         DirectiveOptions settings = DirectiveOptions.among(place, "track_process", rest, keys);
-        Optional<String> word = onlyWord(settings, "a program, as \"track_process nginx\"");
+        Optional<String> word = onlyArgument(settings, "a program, as \"track_process nginx\"");
         String name = word.map(w -> w.substring(w.lastIndexOf('/') + 1)).orElse("");
         if (name.contains(",")) {
             settings.error(
                     "only one program per line; write %s alone", ConfigText.untilFirst(",", name));
         }
         int quorum = settings.number("quorum", 1, 1, QUORUM_MAX);
-        Duration interval = interval(settings, LOOK_INTERVAL);
-        if (settings.good()) {
+        Duration interval = interval(settings, POLL_INTERVAL);
+        if (settings.valid()) {
             track(place, settings, name, new Probe.Program(name, quorum, interval), FALL);
         }
     }
@@ -215,34 +215,34 @@ final class HealthDirectiveParser {
     private void file(Place place, String rest) {
         List<String> keys = List.of("interval", "weight", "groups");
         DirectiveOptions settings = DirectiveOptions.among(place, "track_file", rest, keys);
-        String path = onlyWord(settings, "a file, as \"track_file /run/unhealthy\"").orElse("");
-        Duration interval = interval(settings, LOOK_INTERVAL);
-        if (settings.good() && !path.startsWith("/")) {
+        String path = onlyArgument(settings, "a file, as \"track_file /run/unhealthy\"").orElse("");
+        Duration interval = interval(settings, POLL_INTERVAL);
+        if (settings.valid() && !path.startsWith("/")) {
             settings.error("%s is not a full path", ConfigText.quoted(path));
         }
-        if (settings.good()) {
+        if (settings.valid()) {
             track(place, settings, path, new Probe.File(path, interval), 1);
         }
     }
 
-    private void tell(Place place, String name, Optional<Role> role, String rest) {
+    private void notifyCommand(Place place, String name, Optional<Role> role, String rest) {
         DirectiveOptions settings =
                 DirectiveOptions.before(place, name, rest, List.of("groups", "user", "timeout"));
         Duration timeout = settings.time("timeout", NOTIFY_TIMEOUT, TIMEOUT_MIN, TIME_MAX);
         String user = settings.text("user", "root");
-        Optional<String> command = CommandValidator.of(draft.surroundings, settings, user);
+        Optional<String> command = CommandValidator.of(draft.hostFacts, settings, user);
         List<String> words = ConfigText.words(settings.rest());
         if (command.isPresent()
                 && words.size() == 2
-                && draft.surroundings.userExists(DirectiveOptions.unquoted(words.get(1)))) {
+                && draft.hostFacts.userExists(DirectiveOptions.unquoted(words.get(1)))) {
             settings.note(
                     "%s is an argument of the command; to run as that user, put user=%s before"
                             + " the command",
                     ConfigText.quoted(words.get(1)), ConfigText.visible(words.get(1)));
         }
-        if (settings.good() && command.isPresent()) {
-            draft.health.told.add(
-                    new Told(place, role, settings.groups(), command.get(), user, timeout));
+        if (settings.valid() && command.isPresent()) {
+            draft.health.notifies.add(
+                    new NotifyLine(place, role, settings.groups(), command.get(), user, timeout));
         }
     }
 }

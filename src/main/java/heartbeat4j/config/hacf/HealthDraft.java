@@ -16,7 +16,7 @@ import java.util.OptionalInt;
 final class HealthDraft {
     final List<Tracked> tracked = new ArrayList<>();
     final List<Monitored> monitored = new ArrayList<>();
-    final List<Told> told = new ArrayList<>();
+    final List<NotifyLine> notifies = new ArrayList<>();
 
     /** Whether the interfaces of virtual IPs are tracked implicitly. */
     boolean addressInterfaces = true;
@@ -49,7 +49,7 @@ final class HealthDraft {
             Duration grace) {}
 
     /** A {@code notify} line. */
-    record Told(
+    record NotifyLine(
             Place place,
             Optional<Role> role,
             List<String> groups,

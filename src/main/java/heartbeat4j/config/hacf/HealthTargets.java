@@ -1,7 +1,7 @@
 package heartbeat4j.config.hacf;
 
 import heartbeat4j.config.hacf.HealthDraft.Monitored;
-import heartbeat4j.config.hacf.HealthDraft.Told;
+import heartbeat4j.config.hacf.HealthDraft.NotifyLine;
 import heartbeat4j.config.hacf.HealthDraft.Tracked;
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.HealthConfig;
@@ -65,7 +65,7 @@ public final class HealthTargets {
         }
     }
 
-    public HealthConfig orders() {
+    public HealthConfig healthConfig() {
         return new HealthConfig(
                 watches(),
                 draft.addressInterfaces,
@@ -135,7 +135,7 @@ public final class HealthTargets {
 
     private List<Notify> notifies() {
         List<Notify> notifies = new ArrayList<>();
-        for (Told line : draft.told) {
+        for (NotifyLine line : draft.notifies) {
             List<Optional<GroupName>> names = new ArrayList<>();
             names(line.place(), line.groups()).forEach(name -> names.add(Optional.of(name)));
             if (line.groups().isEmpty()) {

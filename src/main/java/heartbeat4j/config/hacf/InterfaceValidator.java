@@ -17,12 +17,12 @@ final class InterfaceValidator {
      * Reports an error and returns false if the medium can never work. A missing interface or
      * address is only a warning, because it may appear later in the boot or by hotplug.
      */
-    static boolean fits(ConfigDraft draft, Place place, String medium, String name) {
-        if (!canBe(place, medium, name)) {
+    static boolean validate(ConfigDraft draft, Place place, String medium, String name) {
+        if (!validateName(place, medium, name)) {
             return false;
         }
         String shown = ConfigText.quoted(name);
-        Optional<NetworkInterface> there = draft.surroundings.networkInterface(name);
+        Optional<NetworkInterface> there = draft.hostFacts.networkInterface(name);
         if (there.isEmpty()) {
             place.warn(
                     "%s: there is no interface %s now; the link works as soon as it appears",
@@ -34,7 +34,7 @@ final class InterfaceValidator {
     }
 
     /** Reports an error and returns false if the name is not a valid interface name. */
-    static boolean canBe(Place place, String directive, String name) {
+    static boolean validateName(Place place, String directive, String name) {
         String shown = ConfigText.quoted(name);
         if (name.endsWith(",")) {
             place.error("%s: write the interface %s without the comma", directive, shown);

@@ -21,14 +21,14 @@ final class LineDirectives {
 
     private final ConfigDraft draft;
     private final LineMedia media;
-    private final DampingAndTiebreakerParser prudence;
+    private final DampingAndTiebreakerParser damping;
     private final FenceDirectiveParser fence;
     private final HealthDirectiveParser health;
 
     LineDirectives(ConfigDraft draft) {
         this.draft = draft;
         this.media = new LineMedia(draft);
-        this.prudence = new DampingAndTiebreakerParser(draft);
+        this.damping = new DampingAndTiebreakerParser(draft);
         this.fence = new FenceDirectiveParser(draft);
         this.health = new HealthDirectiveParser(draft);
     }
@@ -37,8 +37,8 @@ final class LineDirectives {
         switch (name) {
             case "respawn", "failfast" -> client(place, name, rest);
             case "apiauth" -> apiauth(place, ConfigText.words(rest));
-            case "flap_damping" -> prudence.flapDamping(place, ConfigText.words(rest));
-            case "tiebreaker" -> prudence.tiebreaker(place, ConfigText.words(rest));
+            case "flap_damping" -> damping.flapDamping(place, ConfigText.words(rest));
+            case "tiebreaker" -> damping.tiebreaker(place, ConfigText.words(rest));
             case "stonith", "stonith_host", "fence_command", "fence_agent" ->
                     fence.apply(place, name, rest);
             case "ucast", "mcast", "ucast6", "mcast6", "ping_group" ->
@@ -70,7 +70,7 @@ final class LineDirectives {
             // ipfail is built in, so its path need not exist.
             if (client.ipfail() || isProgram(place, name, path)) {
                 if (user.equals("root") && !client.ipfail()) {
-                    SafeFiles.warn(draft.surroundings, place, path, true);
+                    SafeFiles.warn(draft.hostFacts, place, path, true);
                 }
                 draft.clients.add(client);
             }
@@ -81,11 +81,11 @@ final class LineDirectives {
     private boolean isUser(String user) {
         return user.length() <= USER_MAX
                 && !user.matches("[0-9]+")
-                && draft.surroundings.userExists(user);
+                && draft.hostFacts.userExists(user);
     }
 
     private boolean isProgram(Place place, String name, String path) {
-        FileKind kind = draft.surroundings.file(path);
+        FileKind kind = draft.hostFacts.file(path);
         if (kind == FileKind.EXECUTABLE || kind == FileKind.DIRECTORY) {
             return true;
         }
@@ -128,9 +128,7 @@ final class LineDirectives {
             return false;
         }
         Predicate<String> exists =
-                kind.equals("uid")
-                        ? draft.surroundings::userExists
-                        : draft.surroundings::groupExists;
+                kind.equals("uid") ? draft.hostFacts::userExists : draft.hostFacts::groupExists;
         Optional<String> unknown =
                 names.stream().filter(n -> !n.matches("[0-9]+") && !exists.test(n)).findFirst();
         unknown.ifPresent(

@@ -55,7 +55,7 @@ final class LineMedia {
                             : "; add the address of the other node");
             return;
         }
-        Optional<Inet4Address> peer = IpParser.v4(words.get(1), draft.surroundings);
+        Optional<Inet4Address> peer = IpParser.v4(words.get(1), draft.hostFacts);
         if (peer.isEmpty()) {
             place.error(
                     "ucast %s: unknown host %s; write its address, or add it to /etc/hosts",
@@ -66,7 +66,7 @@ final class LineMedia {
         if (words.size() > 2) {
             place.warn("ucast: only one peer per line; further arguments are ignored");
         }
-        if (InterfaceValidator.fits(draft, place, "ucast", device)) {
+        if (InterfaceValidator.validate(draft, place, "ucast", device)) {
             draft.addMedium(place, new MediumConfig.Ucast(device, words.get(1), peer.get(), port));
         }
     }
@@ -96,7 +96,7 @@ final class LineMedia {
             place.error(
                     "ucast6 %s is not the address of another host",
                     ConfigText.quoted(words.get(1)));
-        } else if (InterfaceValidator.fits(draft, place, "ucast6", device)) {
+        } else if (InterfaceValidator.validate(draft, place, "ucast6", device)) {
             draft.addMedium(place, new MediumConfig.Ucast6(device, address.get(), port));
         }
     }
@@ -131,7 +131,7 @@ final class LineMedia {
                     ConfigText.quoted(words.get(1)));
         }
         boolean good = group.isPresent() && port.isPresent() && ttl.isPresent() && loop.isPresent();
-        if (InterfaceValidator.fits(draft, place, "mcast", device) && good) {
+        if (InterfaceValidator.validate(draft, place, "mcast", device) && good) {
             draft.addMedium(
                     place,
                     new MediumConfig.Mcast(
@@ -172,7 +172,7 @@ final class LineMedia {
             return;
         }
         String device = words.getFirst();
-        Optional<Inet6Address> group = IpParser.v6(words.get(1)).filter(LineMedia::isUsualGroup);
+        Optional<Inet6Address> group = IpParser.v6(words.get(1)).filter(LineMedia::isValidGroup);
         Optional<Integer> port = servicePort(place, words.get(2));
         Optional<Integer> hops = wrapped(place, "mcast6 hops", words.get(3), 8, 0, HOPS_MAX);
         Optional<Integer> loop = wrapped(place, "mcast6 loop", words.get(4), 8, 0, 1);
@@ -184,7 +184,7 @@ final class LineMedia {
         }
         boolean good =
                 group.isPresent() && port.isPresent() && hops.isPresent() && loop.isPresent();
-        if (InterfaceValidator.fits(draft, place, "mcast6", device) && good) {
+        if (InterfaceValidator.validate(draft, place, "mcast6", device) && good) {
             draft.addMedium(
                     place,
                     new MediumConfig.Mcast6(
@@ -193,7 +193,7 @@ final class LineMedia {
     }
 
     /** Requires scope 2, 4, 5 or 8, no flag other than "transient", and a non-zero group ID. */
-    private static boolean isUsualGroup(Inet6Address address) {
+    private static boolean isValidGroup(Inet6Address address) {
         byte[] bytes = address.getAddress();
         int flags = (bytes[1] & 0xf0) >> 4;
         int scope = bytes[1] & 0x0f;
@@ -211,7 +211,7 @@ final class LineMedia {
         if (text.matches("[0-9]+")) {
             return wrapped(place, "mcast6 port", text, 16, 1, 65535);
         }
-        OptionalInt port = draft.surroundings.servicePort(text);
+        OptionalInt port = draft.hostFacts.servicePort(text);
         if (port.isEmpty()) {
             place.error(
                     "mcast6 port %s is neither a number nor a service", ConfigText.quoted(text));
@@ -227,7 +227,7 @@ final class LineMedia {
         }
         List<String> hosts = words.subList(1, words.size());
         for (String host : hosts) {
-            if (IpParser.v4(host, draft.surroundings).isEmpty()) {
+            if (IpParser.v4(host, draft.hostFacts).isEmpty()) {
                 place.warn(
                         "ping_group %s: unknown host %s %s",
                         ConfigText.quoted(words.getFirst()),

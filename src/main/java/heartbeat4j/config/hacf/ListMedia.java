@@ -32,13 +32,13 @@ final class ListMedia {
 
     private void bcast(Place place, String name) {
         int port = draft.portOfType.computeIfAbsent("bcast", _ -> draft.udpport());
-        if (InterfaceValidator.fits(draft, place, "bcast", name)) {
-            draft.surroundings.networkInterface(name).ifPresent(i -> remarkOnBroadcast(place, i));
+        if (InterfaceValidator.validate(draft, place, "bcast", name)) {
+            draft.hostFacts.networkInterface(name).ifPresent(i -> checkBroadcast(place, i));
             draft.addMedium(place, new MediumConfig.Bcast(name, port));
         }
     }
 
-    private static void remarkOnBroadcast(Place place, NetworkInterface there) {
+    private static void checkBroadcast(Place place, NetworkInterface there) {
         if (!there.loopback() && there.v4().stream().allMatch(v4 -> v4.broadcast().isEmpty())) {
             place.warn(
                     "interface %s has no broadcast address; add one (ip addr add ... brd +) or use"
@@ -53,7 +53,7 @@ final class ListMedia {
             place.error("serial %s is not a full path; write /dev/...", shown);
             return;
         }
-        FileKind kind = draft.surroundings.file(device);
+        FileKind kind = draft.hostFacts.file(device);
         if (kind == FileKind.MISSING) {
             place.error("serial %s does not exist", shown);
         } else if (kind != FileKind.TERMINAL) {
@@ -67,7 +67,7 @@ final class ListMedia {
     }
 
     private void ping(Place place, String host) {
-        Optional<Inet4Address> address = IpParser.v4(host, draft.surroundings);
+        Optional<Inet4Address> address = IpParser.v4(host, draft.hostFacts);
         if (address.isEmpty()) {
             place.error(
                     "ping %s: unknown host%s",

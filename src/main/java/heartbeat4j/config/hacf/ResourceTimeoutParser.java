@@ -36,7 +36,7 @@ public final class ResourceTimeoutParser {
             settings.time(verb.word(), TIMEOUT_MIN, TIMEOUT_MAX)
                     .ifPresent(limit -> limits.put(verb, limit));
         }
-        if (!settings.good()) {
+        if (!settings.valid()) {
             return;
         }
         if (settings.words().size() == 1 && !limits.isEmpty()) {

@@ -77,10 +77,10 @@ final class ValueDirectives {
             case "compression_threshold", "max_rexmit_delay", "memreserve" ->
                     number(place, name, value, 1, Integer.MAX_VALUE);
             case "realtime", "use_logd", "log_badpack", "syslogmsgfmt", "coredumps" ->
-                    truth(place, name, value);
-            case "use_apphbd", "traditional_compression" -> truth(place, name, value);
+                    bool(place, name, value);
+            case "use_apphbd", "traditional_compression" -> bool(place, name, value);
             case "record_config_changes", "record_pengine_inputs", "enable_config_writes" ->
-                    truth(place, name, value);
+                    bool(place, name, value);
             case "crmd_spawns_pengine" -> spawnsPengine(place, name, value);
             case "logfacility" -> oneOf(place, name, value, FACILITIES);
             case "hbgenmethod" -> oneOf(place, name, value, List.of("file", "time"));
@@ -168,14 +168,14 @@ final class ValueDirectives {
         }
     }
 
-    private void truth(Place place, String name, String value) {
-        Optional<Boolean> truth = ValueParser.truth(value);
-        if (truth.isEmpty()) {
+    private void bool(Place place, String name, String value) {
+        Optional<Boolean> bool = ValueParser.bool(value);
+        if (bool.isEmpty()) {
             place.error("%s %s: write on or off", name, ConfigText.quoted(value));
         } else {
-            draft.truths.put(name, truth.get());
+            draft.booleans.put(name, bool.get());
         }
-        if (name.equals("traditional_compression") && truth.orElse(false)) {
+        if (name.equals("traditional_compression") && bool.orElse(false)) {
             place.warn(
                     "traditional_compression slows down every message; remove it and use"
                             + " \"compression zlib\"");
@@ -224,7 +224,7 @@ final class ValueDirectives {
         if (!port.clean()) {
             place.warn("udpport %s is read as %d", ConfigText.quoted(value), port.value());
         }
-        draft.surroundings
+        draft.hostFacts
                 .serviceOf(port.value())
                 .filter(service -> !service.equals("ha-cluster"))
                 .ifPresent(
@@ -260,23 +260,23 @@ final class ValueDirectives {
     }
 
     private void autoFailback(Place place, String value) {
-        Optional<Boolean> truth = ValueParser.truth(value);
+        Optional<Boolean> bool = ValueParser.bool(value);
         if (ConfigText.lowerCase(value).equals("legacy")) {
             draft.failback = Failback.LEGACY;
             draft.failbackChosen = false;
-        } else if (truth.isEmpty()) {
+        } else if (bool.isEmpty()) {
             place.error(
                     "auto_failback %s: write on, off, legacy, or for example after 60s",
                     ConfigText.quoted(value));
         } else {
-            draft.failback = truth.get() ? Failback.ON : Failback.OFF;
+            draft.failback = bool.get() ? Failback.ON : Failback.OFF;
             draft.failbackChosen = true;
         }
     }
 
     /** As in Heartbeat 3, the value is ignored and the effect depends on auto_failback. */
     private void niceFailback(Place place, String value) {
-        if (ValueParser.truth(value).isEmpty()) {
+        if (ValueParser.bool(value).isEmpty()) {
             place.error(
                     "nice_failback %s: remove the line, use auto_failback",
                     ConfigText.quoted(value));
@@ -294,20 +294,20 @@ final class ValueDirectives {
             place.error("crm or pacemaker occurs twice; keep \"crm off\" once");
             return;
         }
-        Optional<Boolean> truth = ValueParser.truth(value);
-        boolean on = truth.orElse(MANAGER_ON.contains(ConfigText.lowerCase(value)));
+        Optional<Boolean> bool = ValueParser.bool(value);
+        boolean on = bool.orElse(MANAGER_ON.contains(ConfigText.lowerCase(value)));
         if (on) {
             place.error(
                     "this file is for a cluster managed by Pacemaker, which ignores haresources;"
                             + " heartbeat4j manages haresources clusters. Remove the line to use"
                             + " haresources");
-        } else if (truth.isEmpty()) {
+        } else if (bool.isEmpty()) {
             place.error("crm or pacemaker %s: only off is supported", ConfigText.quoted(value));
         }
     }
 
     private void spawnsPengine(Place place, String name, String value) {
-        truth(place, name, value);
+        bool(place, name, value);
         if (draft.occurred("pacemaker")) {
             place.error("%s must precede crm or pacemaker; it has no effect, so remove it", name);
         }

@@ -50,7 +50,7 @@ final class AddressWarnings {
             return;
         }
         Optional<FloatingAddress> read =
-                FloatingAddress.of(place, resource.text(), meant(argument));
+                FloatingAddress.of(place, resource.text(), withPrimaryName(argument));
         if (read.isEmpty()) {
             place.warn(
                     "%s: %s is not an %s address",
@@ -65,7 +65,7 @@ final class AddressWarnings {
     }
 
     /** Replaces an alternative interface name by the primary one, which the kernel reports. */
-    private AddressArgument meant(AddressArgument argument) {
+    private AddressArgument withPrimaryName(AddressArgument argument) {
         return mainName(argument.interfaceName()).map(argument::at).orElse(argument);
     }
 

@@ -24,14 +24,14 @@ public final class HaResourcesParser {
 
     private final String file;
     private final ConfigDraft draft;
-    private final ResourceWarnings remarks;
+    private final ResourceWarnings warnings;
     private final List<Group> groups = new ArrayList<>();
     private final Set<GroupName> names = new HashSet<>();
 
     private HaResourcesParser(String file, ConfigDraft draft) {
         this.file = file;
         this.draft = draft;
-        this.remarks = new ResourceWarnings(draft);
+        this.warnings = new ResourceWarnings(draft);
     }
 
     public static List<Group> parse(String file, String saved, ConfigDraft draft) {
@@ -39,7 +39,7 @@ public final class HaResourcesParser {
         String text = parser.withoutReturns(saved);
         parser.checkNodeNames(ConfigText.pieces(text));
         parser.readGroups(text);
-        parser.remarks.finish(parser.groups);
+        parser.warnings.finish(parser.groups);
         return List.copyOf(parser.groups);
     }
 
@@ -105,7 +105,7 @@ public final class HaResourcesParser {
         if (node || draft.nodes.isEmpty()) {
             return; // If ha.cf has no nodes, only that error is reported.
         }
-        if (piece.torn()) {
+        if (piece.overflow()) {
             place.error(
                     "longer than %d bytes; continue the line with a backslash at its end",
                     ConfigText.PIECE_BYTES_MAX);
@@ -228,7 +228,7 @@ public final class HaResourcesParser {
         }
         List<Resource> resources = words.stream().map(Resource::parse).toList();
         Group group = new Group(name, order, resources);
-        remarks.on(place, group);
+        warnings.on(place, group);
         groups.add(group);
     }
 }

@@ -42,23 +42,23 @@ final class OwnAddresses {
     private final Map<String, Set<InetAddress>> unicast = new TreeMap<>();
 
     /** The addresses of ping nodes and tie-breakers. */
-    private final Set<InetAddress> asked = new HashSet<>();
+    private final Set<InetAddress> pinged = new HashSet<>();
 
     private OwnAddresses(ConfigDraft draft, List<FloatingAddress> all) {
         this.draft = draft;
-        draft.tiebreakers.forEach(host -> asked.add(InetAddress.ofLiteral(host.text())));
+        draft.tiebreakers.forEach(host -> pinged.add(InetAddress.ofLiteral(host.text())));
         all.forEach(address -> floating.add(address.address()));
-        List<HostAddress> every = draft.surroundings.addresses();
+        List<HostAddress> every = draft.hostFacts.addresses();
         this.here = every.stream().filter(a -> !a.loopback()).toList();
         here.forEach(a -> places.putIfAbsent(a.address(), a));
         every.stream().filter(HostAddress::loopback).forEach(a -> onLoopback.add(a.address()));
-        this.settings = NetworkSettings.read(draft.surroundings);
+        this.settings = NetworkSettings.read(draft.hostFacts);
         for (MediumConfig medium : draft.media) {
             switch (medium) {
                 case MediumConfig.Ucast m -> add(m.networkInterface(), m.address());
                 case MediumConfig.Ucast6 m -> add(m.networkInterface(), m.address());
-                case MediumConfig.Ping m -> asked.add(m.address());
-                case MediumConfig.Ping6 m -> asked.add(m.address());
+                case MediumConfig.Ping m -> pinged.add(m.address());
+                case MediumConfig.Ping6 m -> pinged.add(m.address());
                 default -> {}
             }
         }
@@ -73,21 +73,21 @@ final class OwnAddresses {
         return mainNames.computeIfAbsent(
                 networkInterface,
                 name ->
-                        draft.surroundings
+                        draft.hostFacts
                                 .networkInterface(name)
                                 .map(HostFacts.NetworkInterface::name)
                                 .orElse(name));
     }
 
-    static void judge(ConfigDraft draft, List<FloatingAddress> all) {
+    static void check(ConfigDraft draft, List<FloatingAddress> all) {
         if (!all.isEmpty()) {
             OwnAddresses own = new OwnAddresses(draft, all);
-            all.forEach(own::judge);
+            all.forEach(own::check);
         }
     }
 
-    private void judge(FloatingAddress address) {
-        if (asked.contains(address.address())) {
+    private void check(FloatingAddress address) {
+        if (pinged.contains(address.address())) {
             address.place()
                     .warn(
                             "%s is also the address of a ping or tiebreaker line in ha.cf: its"

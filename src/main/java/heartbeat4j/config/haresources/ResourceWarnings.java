@@ -43,11 +43,11 @@ final class ResourceWarnings {
 
     private final Prerequisites prerequisites;
     private final Set<Capability> needed = EnumSet.noneOf(Capability.class);
-    private final Set<String> judged = new HashSet<>();
+    private final Set<String> checked = new HashSet<>();
 
     ResourceWarnings(ConfigDraft draft) {
         this.draft = draft;
-        this.host = draft.surroundings;
+        this.host = draft.hostFacts;
         this.addresses = new AddressWarnings(host);
         this.exclusion = new ExclusionChecks(draft);
         this.boot = new BootServices(host);
@@ -87,7 +87,7 @@ final class ResourceWarnings {
             if (missing.isEmpty() && AgentAdapter.named(script).isEmpty()) {
                 units.unitOf(resource).ifPresent(unit -> unit(place, unit));
             }
-        } else if (judged.add(script)) {
+        } else if (checked.add(script)) {
             SafeFiles.warn(host, place, path.get(), true);
             boot.starting(script).ifPresent(where -> startsAtBoot(place, script, where));
             AddressArgument.of(resource).ifPresent(_ -> lease(place, script, path.get()));
@@ -117,7 +117,7 @@ final class ResourceWarnings {
     }
 
     private void unit(Place place, String unit) {
-        if (judged.add(unit)) {
+        if (checked.add(unit)) {
             boot.starting(unit).ifPresent(where -> startsAtBoot(place, unit, where));
         }
     }
@@ -142,7 +142,7 @@ final class ResourceWarnings {
     /** Runs the checks that need the whole file. */
     void finish(List<Group> groups) {
         crossings(groups);
-        OwnAddresses.judge(draft, addresses.all());
+        OwnAddresses.check(draft, addresses.all());
     }
 
     /** Heartbeat merges two lines if the first resource of one also occurs in the other. */

@@ -79,7 +79,8 @@ public final class AgentChecks {
             return Optional.empty();
         }
         String type = arguments.get(arguments.size() - 2);
-        return Optional.of("%s/conf/OCF/%s/%s".formatted(host.folder(), type, arguments.getLast()));
+        return Optional.of(
+                "%s/conf/OCF/%s/%s".formatted(host.directory(), type, arguments.getLast()));
     }
 
     /** Checks the parameter file of an OCF resource whose agent and file both exist. */

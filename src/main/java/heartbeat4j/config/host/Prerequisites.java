@@ -70,7 +70,7 @@ public final class Prerequisites {
     /** The target may be on the group's own disk, which only the owner has mounted. */
     private boolean linksToMissingFile(Resource resource) {
         List<String> paths = new ArrayList<>();
-        paths.add(host.folder() + "/resource.d/" + resource.script());
+        paths.add(host.directory() + "/resource.d/" + resource.script());
         paths.add("/etc/init.d/" + resource.script());
         agents.parameterFile(resource).ifPresent(paths::add);
         return paths.stream()

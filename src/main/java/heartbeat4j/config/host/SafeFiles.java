@@ -14,7 +14,7 @@ public final class SafeFiles {
      */
     public static void warn(HostFacts host, Place place, String path, boolean executed) {
         if (host.user(host.runsAs()).isPresent()) {
-            SafeProgram.judge(host, host.runsAs(), path, executed)
+            SafeProgram.check(host, host.runsAs(), path, executed)
                     .errors()
                     .forEach(error -> place.warn("%s", error));
         }

@@ -51,7 +51,7 @@ public final class SafeProgram {
      * @param user the user who runs the program; must exist
      * @param executed whether the file is executed rather than read by an interpreter
      */
-    public static Verdict judge(HostFacts host, String user, String path, boolean executed) {
+    public static Verdict check(HostFacts host, String user, String path, boolean executed) {
         SafeProgram walk = new SafeProgram(host, user, host.user(user).orElseThrow(), path);
         if (host.filesAreKnown()) {
             walk.walk(executed);
@@ -63,9 +63,9 @@ public final class SafeProgram {
         Optional<Entry> entry = host.entry("/");
         ahead.addAll(parts(path));
         entry.ifPresent(root -> changeable("/", root));
-        Entry folder = entry.orElse(Entry.FOLDER_OF_ROOT);
+        Entry folder = entry.orElse(Entry.ROOT_DIRECTORY);
         while (!ahead.isEmpty()) {
-            if (!folder.isFolder()) {
+            if (!folder.isDirectory()) {
                 errors.add("%s is not a directory".formatted(shown(at)));
                 return;
             }
@@ -79,7 +79,7 @@ public final class SafeProgram {
             String name = ahead.removeFirst();
             if (name.equals("..")) {
                 at = at.substring(0, Math.max(0, at.lastIndexOf('/')));
-                folder = host.entry(orRoot(at)).orElse(Entry.FOLDER_OF_ROOT);
+                folder = host.entry(orRoot(at)).orElse(Entry.ROOT_DIRECTORY);
                 continue;
             }
             Optional<Entry> next = host.entry(at + "/" + name);
@@ -131,7 +131,7 @@ public final class SafeProgram {
             }
             if (next.target().startsWith("/")) {
                 at = "";
-                return host.entry("/").orElse(Entry.FOLDER_OF_ROOT);
+                return host.entry("/").orElse(Entry.ROOT_DIRECTORY);
             }
             return folder;
         }
@@ -157,7 +157,7 @@ public final class SafeProgram {
         if (!trusted(entry)) {
             errors.add(owned(where, entry));
         }
-        boolean sticky = entry.isFolder() && (entry.mode() & STICKY) != 0;
+        boolean sticky = entry.isDirectory() && (entry.mode() & STICKY) != 0;
         // A group named after the user is assumed to be a private group, as on most systems.
         boolean ownGroup = entry.groupId() == 0 || entry.group().equals(userName);
         boolean group = !sticky && !ownGroup && (entry.mode() & GROUP_WRITES) != 0;

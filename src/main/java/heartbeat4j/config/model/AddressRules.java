@@ -34,7 +34,7 @@ public record AddressRules(
     }
 
     /** The default probe duration, which fits into the second half of deadtime. */
-    public static Duration usualProbe(Duration deadtime) {
+    public static Duration defaultProbe(Duration deadtime) {
         Duration part = deadtime.multipliedBy(2).dividedBy(5);
         return part.compareTo(PROBE_DEFAULT) < 0 ? part : PROBE_DEFAULT;
     }

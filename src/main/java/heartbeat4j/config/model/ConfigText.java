@@ -24,21 +24,21 @@ public final class ConfigText {
      *
      * @param line number of the physical line it belongs to, from 1
      * @param text up to and including the newline, but not beyond a NUL
-     * @param torn whether this is the remainder of a physical line that is too long
+     * @param overflow whether this is the remainder of a physical line that is too long
      */
-    public record Piece(int line, String text, boolean torn) {}
+    public record Piece(int line, String text, boolean overflow) {}
 
     public static List<Piece> pieces(String text) {
         List<Piece> pieces = new ArrayList<>();
         int line = 1;
-        boolean torn = false;
+        boolean overflow = false;
         for (int from = 0; from < text.length(); ) {
             int newline = text.indexOf('\n', from);
             int end = newline < 0 ? text.length() : newline + 1;
             end = Math.min(end, from + PIECE_BYTES_MAX);
-            pieces.add(new Piece(line, untilFirst("\0", text.substring(from, end)), torn));
-            torn = text.charAt(end - 1) != '\n';
-            line += torn ? 0 : 1;
+            pieces.add(new Piece(line, untilFirst("\0", text.substring(from, end)), overflow));
+            overflow = text.charAt(end - 1) != '\n';
+            line += overflow ? 0 : 1;
             from = end;
         }
         return pieces;

@@ -12,21 +12,21 @@ import java.util.Optional;
  *
  * @param delay as in {@link FenceDevice}
  */
-public record FenceConfig(Optional<FenceMethod> means, Duration delay, StopFailure stopFailure) {
+public record FenceConfig(Optional<FenceMethod> method, Duration delay, StopFailure stopFailure) {
     /** A longer delay would prolong the outage too much. */
     public static final Duration DELAY_MAX = Duration.ofMinutes(10);
 
     /** The default for fence_command and fence_agent; stonith has no delay, as in Heartbeat. */
     private static final Duration DELAY_OF_COMMAND = Duration.ofSeconds(5);
 
-    public static Duration usualDelay(Optional<FenceMethod> means) {
-        return means.filter(it -> !(it instanceof FenceMethod.Stonith)).isPresent()
+    public static Duration defaultDelay(Optional<FenceMethod> method) {
+        return method.filter(it -> !(it instanceof FenceMethod.Stonith)).isPresent()
                 ? DELAY_OF_COMMAND
                 : Duration.ZERO;
     }
 
     FenceRules rules() {
         return new FenceRules(
-                means.map(by -> new FenceDevice(by.device(), by.limit(), delay)), stopFailure);
+                method.map(by -> new FenceDevice(by.device(), by.limit(), delay)), stopFailure);
     }
 }

@@ -33,7 +33,7 @@ public sealed interface FenceMethod {
         private static final Duration DEVICE_LIMIT = Duration.ofMinutes(3);
 
         /** The timeout for meatware, which waits for an operator's confirmation. */
-        private static final Duration PERSON_LIMIT = Duration.ofHours(1);
+        private static final Duration MEATWARE_LIMIT = Duration.ofHours(1);
 
         @Override
         public String device() {
@@ -47,7 +47,7 @@ public sealed interface FenceMethod {
 
         @Override
         public Duration limit() {
-            return type.equals("meatware") ? PERSON_LIMIT : DEVICE_LIMIT;
+            return type.equals("meatware") ? MEATWARE_LIMIT : DEVICE_LIMIT;
         }
 
         @Override

@@ -41,7 +41,7 @@ public record HealthConfig(
     /** A daily period in local time; it may span midnight, but never the whole day. */
     public record Window(LocalTime from, LocalTime to) {
         /** The text that follows "between", such as "02:00 and 04:00". */
-        public String words() {
+        public String description() {
             return from + " and " + to;
         }
 
@@ -73,6 +73,6 @@ public record HealthConfig(
                 watches.stream().map(Watch::check).toList(),
                 monitors,
                 preemptDelay,
-                failbackWindow.map(Window::words));
+                failbackWindow.map(Window::description));
     }
 }

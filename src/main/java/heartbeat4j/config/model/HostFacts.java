@@ -60,7 +60,7 @@ public interface HostFacts {
     Optional<Entry> authkeys();
 
     /** The configuration directory. */
-    default String folder() {
+    default String directory() {
         return "/etc/ha.d";
     }
 
@@ -80,7 +80,7 @@ public interface HostFacts {
     }
 
     /** The absolute paths of a directory's entries; empty if there is no such directory. */
-    default List<String> filesIn(String folder) {
+    default List<String> filesIn(String directory) {
         return List.of();
     }
 
@@ -108,11 +108,11 @@ public interface HostFacts {
      * @param target the target of a symbolic link; otherwise empty
      */
     record Entry(int mode, int userId, String owner, int groupId, String group, String target) {
-        public static final Entry FOLDER_OF_ROOT = new Entry(040755, 0, "root", 0, "root", "");
+        public static final Entry ROOT_DIRECTORY = new Entry(040755, 0, "root", 0, "root", "");
 
         private static final int TYPE = 0170000;
 
-        public boolean isFolder() {
+        public boolean isDirectory() {
             return (mode & TYPE) == 0040000;
         }
 
@@ -134,7 +134,7 @@ public interface HostFacts {
         /** Whether the user may execute a file or search a directory. */
         public boolean mayExecute(Entry entry) {
             if (id == 0) {
-                return entry.isFolder() || (entry.mode() & 0111) != 0;
+                return entry.isDirectory() || (entry.mode() & 0111) != 0;
             }
             int shift = entry.userId() == id ? 6 : groups.contains(entry.groupId()) ? 3 : 0;
             return (entry.mode() >> shift & 1) != 0;

@@ -18,10 +18,10 @@ public final class IpParser {
     private IpParser() {}
 
     /** A name or an address, the classic short and octal forms included. */
-    public static Optional<Inet4Address> v4(String host, HostFacts surroundings) {
+    public static Optional<Inet4Address> v4(String host, HostFacts hostFacts) {
         Optional<Inet4Address> literal = classic(host);
         boolean name = host.matches("[A-Za-z0-9_.\\-]*[A-Za-z][A-Za-z0-9_.\\-]*");
-        return literal.isPresent() || !name ? literal : surroundings.resolve(host);
+        return literal.isPresent() || !name ? literal : hostFacts.resolve(host);
     }
 
     /** Four decimal parts and nothing else. */

@@ -94,7 +94,7 @@ public final class ValueParser {
         return number.equals(".") ? 0 : Double.parseDouble(number);
     }
 
-    public static Optional<Boolean> truth(String text) {
+    public static Optional<Boolean> bool(String text) {
         return switch (ConfigText.lowerCase(text)) {
             case "true", "on", "yes", "y", "1" -> Optional.of(true);
             case "false", "off", "no", "n", "0" -> Optional.of(false);

@@ -17,7 +17,7 @@ public final class ApiPermissions {
      * Heartbeat's cl_status gets this group from its setgid bit, which a shell script cannot have.
      * A query-only client therefore counts as a member.
      */
-    private static final String ASKERS = "haclient";
+    private static final String QUERY_GROUP = "haclient";
 
     private final Map<String, Permission> permissions;
 
@@ -42,13 +42,13 @@ public final class ApiPermissions {
     }
 
     /** Heartbeat's refusal text for an anonymous client; empty if it is authorized. */
-    Optional<String> refuseAnonymous(ClientCredentials client, boolean onlyAsks) {
+    Optional<String> refuseAnonymous(ClientCredentials client, boolean queryOnly) {
         Permission permission = permissions.get(ANONYMOUS);
         if (permission == null) {
             return Optional.of("apiauth anon missing");
         }
-        boolean asker = onlyAsks && permission.groups().contains(ASKERS);
-        return asker ? Optional.empty() : judge(permission, client);
+        boolean asker = queryOnly && permission.groups().contains(QUERY_GROUP);
+        return asker ? Optional.empty() : authorize(permission, client);
     }
 
     /** Heartbeat's refusal text for a named client; empty if it is authorized. */
@@ -56,10 +56,10 @@ public final class ApiPermissions {
         Permission permission = permissions.getOrDefault(name, permissions.get(OTHERS));
         return permission == null
                 ? Optional.of("no default client auth")
-                : judge(permission, client);
+                : authorize(permission, client);
     }
 
-    private static Optional<String> judge(Permission permission, ClientCredentials client) {
+    private static Optional<String> authorize(Permission permission, ClientCredentials client) {
         return permission.includes(client)
                 ? Optional.empty()
                 : Optional.of("client failed authorization");

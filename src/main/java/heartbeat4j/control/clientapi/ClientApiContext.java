@@ -45,7 +45,7 @@ public interface ClientApiContext {
     void send(List<Message.Text> texts);
 
     /** Asks another node whether that client is signed on there. */
-    void wanted(NodeName node, String client, String asker);
+    void queryClientStatus(NodeName node, String client, String asker);
 
     /** Publishes the names of the clients that are signed on. */
     void signedOn(List<String> names);

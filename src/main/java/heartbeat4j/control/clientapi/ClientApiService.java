@@ -32,38 +32,38 @@ public final class ClientApiService {
     private final ClientApiContext daemon;
     private final ClientAnswers answers;
     private final Map<ClientChannel, ClientProgram> clients = new LinkedHashMap<>();
-    private final Deque<Said> waiting = new ArrayDeque<>();
+    private final Deque<Deferred> waiting = new ArrayDeque<>();
     private int generations;
 
     /** A deferred client message. The client's next message waits until this one is handled. */
-    private record Said(ClientProgram client, ClientMessage message, Runnable heard) {}
+    private record Deferred(ClientProgram client, ClientMessage message, Runnable done) {}
 
     public ClientApiService(ClientApiContext daemon) {
         this.daemon = daemon;
         this.answers = new ClientAnswers(daemon);
     }
 
-    public void connected(ClientChannel line) {
-        clients.put(line, new ClientProgram(line, generations++));
+    public void connected(ClientChannel channel) {
+        clients.put(channel, new ClientProgram(channel, generations++));
     }
 
     /**
      * Handles a client's message, or defers it while the cluster links are congested.
      *
-     * @param heard called when the client's next message may be delivered
+     * @param done called when the client's next message may be delivered
      */
-    public void said(ClientChannel line, ClientMessage message, Runnable heard) {
-        ClientProgram client = clients.get(line);
+    public void received(ClientChannel channel, ClientMessage message, Runnable done) {
+        ClientProgram client = clients.get(channel);
         if (client == null) {
-            heard.run(); // It was disconnected meanwhile.
+            done.run(); // It was disconnected meanwhile.
             return;
         }
         boolean forCluster = client.signedOn() && !isRequest(message);
         if (forCluster && client.named() && daemon.congested()) {
-            waiting.add(new Said(client, message, heard));
+            waiting.add(new Deferred(client, message, done));
             return;
         }
-        tell(message.fields(), ClientProgram.REQUESTS);
+        publish(message.fields(), ClientProgram.REQUESTS);
         if (!client.signedOn()) {
             signOn(client, message);
         } else if (forCluster) {
@@ -71,7 +71,7 @@ public final class ClientApiService {
         } else {
             request(client, message);
         }
-        heard.run();
+        done.run();
     }
 
     private static boolean isRequest(ClientMessage message) {
@@ -81,8 +81,8 @@ public final class ClientApiService {
     /** Handles deferred messages once the other nodes have caught up. */
     public void resume() {
         while (!waiting.isEmpty() && !daemon.congested()) {
-            Said said = waiting.remove();
-            said(said.client().line(), said.message(), said.heard());
+            Deferred received = waiting.remove();
+            received(received.client().channel(), received.message(), received.done());
         }
     }
 
@@ -98,7 +98,7 @@ public final class ClientApiService {
             return;
         }
         Optional<String> refusal =
-                ClientSignOn.judge(client, request, this::isOnline, daemon.permissions());
+                ClientSignOn.authorize(client, request, this::isOnline, daemon.permissions());
         if (refusal.isEmpty()) {
             client.admit();
             if (client.named()) {
@@ -116,8 +116,8 @@ public final class ClientApiService {
         if (client.named()) {
             deliver(client, clientStatus(client, "leave", refusal.get()));
         }
-        clients.remove(client.line());
-        client.line().finish();
+        clients.remove(client.channel());
+        client.channel().finish();
     }
 
     private String remedy(String name) {
@@ -183,7 +183,7 @@ public final class ClientApiService {
             warn("message [%s] of %s not sent: %s".formatted(message.type(), client, why));
             return;
         }
-        if (client.line().credentials().uid() != 0 && reservedForRoot(message)) {
+        if (client.channel().credentials().uid() != 0 && reservedForRoot(message)) {
             warn(
                     "message [%s] of %s not sent: only root may send it"
                             .formatted(message.type(), client));
@@ -219,11 +219,11 @@ public final class ClientApiService {
         if (replies.isPresent()) {
             replies.get().forEach(reply -> deliver(client, reply));
         } else {
-            order(client, kind, request);
+            handleCommand(client, kind, request);
         }
     }
 
-    private void order(ClientProgram client, String kind, ClientMessage request) {
+    private void handleCommand(ClientProgram client, String kind, ClientMessage request) {
         switch (kind) {
             case "signoff" -> remove(client, "signoff");
             case "clientstatus" -> clientStatusWanted(client, request);
@@ -256,7 +256,7 @@ public final class ClientApiService {
                             online ? "online" : "offline"));
         } else {
             // The other node's answer is passed on to the client of this name.
-            daemon.wanted(NodeName.of(node.get().name()), wanted.get(), client.id());
+            daemon.queryClientStatus(NodeName.of(node.get().name()), wanted.get(), client.id());
         }
     }
 
@@ -271,8 +271,8 @@ public final class ClientApiService {
         if ((bits & ClientProgram.EVERYTHING) == 0) {
             return ClientAnswers.bad("setfilter", ClientAnswers.INVALID);
         }
-        boolean more = (bits & ~ClientProgram.NEWS) != 0;
-        if (more && client.filter() == ClientProgram.NEWS && !client.mayOverhear()) {
+        boolean more = (bits & ~ClientProgram.EVENTS) != 0;
+        if (more && client.filter() == ClientProgram.EVENTS && !client.mayMonitor()) {
             return ClientAnswers.bad("setfilter", "EPERM");
         }
         client.setFilter(bits);
@@ -300,21 +300,21 @@ public final class ClientApiService {
     }
 
     /** Delivers a message to its addressee, or to all subscribed clients if it has none. */
-    public void tell(Supplier<List<Field>> message, boolean news) {
+    public void publish(Supplier<List<Field>> message, boolean news) {
         if (clients.isEmpty()) {
             return;
         }
-        tell(message.get(), news ? ClientProgram.NEWS : ClientProgram.UNCHANGED);
+        publish(message.get(), news ? ClientProgram.EVENTS : ClientProgram.UNCHANGED);
     }
 
-    private void tell(List<Field> message, int kind) {
+    private void publish(List<Field> message, int kind) {
         ClientMessage told = new ClientMessage(message);
         Optional<String> to = told.text("to_id");
         for (ClientProgram client : List.copyOf(clients.values())) {
             // A reply reaches its addressee even without a subscription to events.
             boolean addressed = to.isPresent() && to.get().equals(client.id());
-            boolean answered = addressed && client.signedOn() && kind == ClientProgram.NEWS;
-            if (answered || ((addressed || to.isEmpty()) && client.hears(kind))) {
+            boolean answered = addressed && client.signedOn() && kind == ClientProgram.EVENTS;
+            if (answered || ((addressed || to.isEmpty()) && client.subscribesTo(kind))) {
                 deliver(client, told);
             }
         }
@@ -324,44 +324,46 @@ public final class ClientApiService {
         Optional<byte[]> body = message.body(daemon.encoding());
         if (body.isEmpty()) {
             warn("message [%s] cannot be encoded for %s".formatted(message.type(), client));
-        } else if (client.line().send(body.get())) {
+        } else if (client.channel().send(body.get())) {
             if (client.signal() > 0) {
                 daemon.signal(client.pid(), client.signal());
             }
-        } else if (clients.remove(client.line()) != null) {
+        } else if (clients.remove(client.channel()) != null) {
             warn("%s was disconnected: it is not reading its messages".formatted(client));
-            client.line().cut();
+            client.channel().abort();
             // Deferred, so as not to re-enter the step that is delivering this message.
-            daemon.later(() -> farewell(client, "sendfail"));
+            daemon.later(() -> signOff(client, "sendfail"));
         }
     }
 
     /** Handles a client that has disconnected, or was disconnected for a protocol error. */
-    public void gone(ClientChannel line, String why) {
-        ClientProgram client = clients.get(line);
+    public void disconnected(ClientChannel channel, String why) {
+        ClientProgram client = clients.get(channel);
         if (client == null) {
             return;
         }
         if (!why.equals(ClientListener.END)) {
             warn("%s was disconnected: %s".formatted(client, why));
         }
-        clients.remove(line);
+        clients.remove(channel);
         boolean lives = ProcessHandle.of(client.pid()).isPresent();
-        farewell(client, lives ? ClientListener.END : "died");
+        signOff(client, lives ? ClientListener.END : "died");
     }
 
     private void remove(ClientProgram client, String reason) {
-        clients.remove(client.line());
+        clients.remove(client.channel());
         if (client.signedOn() && client.named()) {
             deliver(client, clientStatus(client, "leave", reason));
         }
-        client.line().finish();
-        farewell(client, reason);
+        client.channel().finish();
+        signOff(client, reason);
     }
 
-    private void farewell(ClientProgram client, String reason) {
-        waiting.stream().filter(said -> said.client() == client).forEach(s -> s.heard().run());
-        waiting.removeIf(said -> said.client() == client);
+    private void signOff(ClientProgram client, String reason) {
+        waiting.stream()
+                .filter(received -> received.client() == client)
+                .forEach(s -> s.done().run());
+        waiting.removeIf(received -> received.client() == client);
         if (client.signedOn() && client.named()) {
             announce(client, "leave", reason);
             daemon.signedOn(names());
@@ -369,7 +371,7 @@ public final class ClientApiService {
     }
 
     /** Publishes the clients again after this node has started a new generation. */
-    public void introduceAll() {
+    public void republishClients() {
         daemon.signedOn(names());
     }
 

@@ -30,7 +30,7 @@ public final class ClientChannel implements ConnectionSlot {
     private final BlockingQueue<ByteBuffer> outgoing = new LinkedBlockingQueue<>();
     private final AtomicLong bytesWaiting = new AtomicLong();
     private final CountDownLatch decided = new CountDownLatch(1);
-    private volatile long lastHeard = System.nanoTime();
+    private volatile long lastActive = System.nanoTime();
 
     ClientChannel(WritableByteChannel channel, ClientCredentials credentials) {
         this.channel = channel;
@@ -47,13 +47,13 @@ public final class ClientChannel implements ConnectionSlot {
     }
 
     @Override
-    public long lastHeardNanos() {
-        return lastHeard;
+    public long lastActiveNanos() {
+        return lastActive;
     }
 
     /** Records that a message was received. */
-    void heard() {
-        lastHeard = System.nanoTime();
+    void markActive() {
+        lastActive = System.nanoTime();
     }
 
     /** Cancels the sign-on timeout. */
@@ -87,7 +87,7 @@ public final class ClientChannel implements ConnectionSlot {
     }
 
     /** Disconnects at once. */
-    void cut() {
+    void abort() {
         decided.countDown();
         outgoing.clear();
         outgoing.add(END);

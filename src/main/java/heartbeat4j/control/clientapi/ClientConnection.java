@@ -65,7 +65,11 @@ public final class ClientConnection implements AutoCloseable {
     }
 
     private SignOn signOn(String uid, String gid) throws IOException {
-        send(request("signon").with("uid", uid).with("gid", gid).with(ClientSignOn.ONLY_ASKS, "1"));
+        send(
+                request("signon")
+                        .with("uid", uid)
+                        .with("gid", gid)
+                        .with(ClientSignOn.QUERY_ONLY, "1"));
         Optional<ClientMessage> greeting = reply("signon");
         if (greeting.isEmpty()) {
             close();

@@ -3,32 +3,32 @@ package heartbeat4j.control.clientapi;
 /** A signed-on client program: its name and the messages that it subscribes to. */
 final class ClientProgram {
     /** Bits of the filter, as Heartbeat's clients know them. */
-    static final int NEWS = 0x01;
+    static final int EVENTS = 0x01;
 
     static final int UNCHANGED = 0x02;
     static final int REQUESTS = 0x10;
     static final int EVERYTHING = 0x3f;
 
-    private final ClientChannel line;
+    private final ClientChannel channel;
     private final int generation;
     private String id = "";
     private boolean named;
-    private boolean onlyAsks;
+    private boolean queryOnly;
     private boolean signedOn;
-    private int filter = NEWS;
+    private int filter = EVENTS;
     private int signal;
 
-    ClientProgram(ClientChannel line, int generation) {
-        this.line = line;
+    ClientProgram(ClientChannel channel, int generation) {
+        this.channel = channel;
         this.generation = generation;
     }
 
-    ClientChannel line() {
-        return line;
+    ClientChannel channel() {
+        return channel;
     }
 
     long pid() {
-        return line.credentials().pid();
+        return channel.credentials().pid();
     }
 
     /** The connection's sequence number since the daemon started. */
@@ -39,7 +39,7 @@ final class ClientProgram {
     void identify(String as, boolean hasName, boolean asksOnly) {
         id = as;
         named = hasName;
-        onlyAsks = asksOnly;
+        queryOnly = asksOnly;
     }
 
     String id() {
@@ -53,20 +53,20 @@ final class ClientProgram {
 
     void admit() {
         signedOn = true;
-        line.admit();
+        channel.admit();
     }
 
     boolean signedOn() {
         return signedOn;
     }
 
-    boolean hears(int kind) {
-        return signedOn && !onlyAsks && (filter & kind) != 0;
+    boolean subscribesTo(int kind) {
+        return signedOn && !queryOnly && (filter & kind) != 0;
     }
 
     /** Whether it may subscribe to more than the default events. */
-    boolean mayOverhear() {
-        return line.credentials().uid() == 0 && !onlyAsks;
+    boolean mayMonitor() {
+        return channel.credentials().uid() == 0 && !queryOnly;
     }
 
     void setFilter(int bits) {

@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 /** Authorises a sign-on, with Heartbeat's order of checks and its refusal texts. */
 final class ClientSignOn {
     /** A heartbeat4j extension: marks a client that only sends queries and receives no events. */
-    static final String ONLY_ASKS = "h4j_asks";
+    static final String QUERY_ONLY = "h4j_asks";
 
     /** A longer name would overflow a buffer in Heartbeat 3. */
     private static final int NAME_CHARACTERS_MAX = 31;
@@ -19,7 +19,7 @@ final class ClientSignOn {
      *
      * @param taken whether a name is already in use
      */
-    static Optional<String> judge(
+    static Optional<String> authorize(
             ClientProgram client,
             ClientMessage request,
             Predicate<String> taken,
@@ -36,9 +36,9 @@ final class ClientSignOn {
             return Optional.of("invalid id info");
         }
         boolean named = !id.equals(Long.toString(pid.getAsLong()));
-        boolean onlyAsks = !named && request.text(ONLY_ASKS).isPresent();
-        client.identify(id, named, onlyAsks);
-        ClientCredentials credentials = client.line().credentials();
+        boolean queryOnly = !named && request.text(QUERY_ONLY).isPresent();
+        client.identify(id, named, queryOnly);
+        ClientCredentials credentials = client.channel().credentials();
         OptionalLong uid = number(request.text("uid"));
         OptionalLong gid = number(request.text("gid"));
         if (uid.isEmpty() || gid.isEmpty()) {
@@ -50,7 +50,7 @@ final class ClientSignOn {
         Optional<String> refusal =
                 named
                         ? permissions.refuse(id, credentials)
-                        : permissions.refuseAnonymous(credentials, onlyAsks);
+                        : permissions.refuseAnonymous(credentials, queryOnly);
         if (refusal.isEmpty() && pid.getAsLong() != credentials.pid()) {
             return Optional.of("pid mismatch");
         }

@@ -33,7 +33,7 @@ public final class ClientSocket implements AutoCloseable {
     private final ClientListener clients;
     private final ClientCredentials.Reader credentials;
     private final Duration signOnLimit;
-    private final Set<ClientChannel> lines = ConcurrentHashMap.newKeySet();
+    private final Set<ClientChannel> connections = ConcurrentHashMap.newKeySet();
 
     private ClientSocket(
             UnixListener listener,
@@ -94,27 +94,27 @@ public final class ClientSocket implements AutoCloseable {
             serve(channel, credentials.of(channel));
         } catch (IOException e) {
             channel.close();
-            clients.complain("a client program was disconnected: " + IoErrorText.of(e));
+            clients.warn("a client program was disconnected: " + IoErrorText.of(e));
         }
     }
 
     private boolean hasRoom() {
-        if (lines.size() < CLIENTS_MAX) {
+        if (connections.size() < CLIENTS_MAX) {
             return true;
         }
-        Optional<ClientChannel> leaves = ConnectionSlot.toLeave(lines);
-        clients.complain("more than " + CLIENTS_MAX + " client programs: one was disconnected");
+        Optional<ClientChannel> leaves = ConnectionSlot.toEvict(connections);
+        clients.warn("more than " + CLIENTS_MAX + " client programs: one was disconnected");
         leaves.ifPresent(
                 line -> {
-                    lines.remove(line);
-                    line.cut();
+                    connections.remove(line);
+                    line.abort();
                 });
         return leaves.isPresent();
     }
 
     private void serve(ByteChannel channel, ClientCredentials program) {
         ClientChannel line = new ClientChannel(channel, program);
-        lines.add(line);
+        connections.add(line);
         Thread.ofPlatform().daemon().name("client write").start(line::write);
         Thread.ofPlatform().daemon().name("client read").start(() -> read(channel, line));
         Thread.ofPlatform().daemon().name("client sign-on").start(() -> awaitSignOn(line));
@@ -122,7 +122,7 @@ public final class ClientSocket implements AutoCloseable {
 
     private void awaitSignOn(ClientChannel line) {
         if (!line.decidedWithin(signOnLimit)) {
-            line.cut();
+            line.abort();
         }
     }
 
@@ -134,11 +134,11 @@ public final class ClientSocket implements AutoCloseable {
         try {
             Optional<byte[]> body = ClientFrames.read(channel);
             while (body.isPresent()) {
-                line.heard();
+                line.markActive();
                 switch (ClientMessage.read(body.get())) {
                     case Decoded.Accepted<ClientMessage>(ClientMessage message) -> {
                         turn.acquire();
-                        clients.said(line, message, turn::release);
+                        clients.received(line, message, turn::release);
                     }
                     case Decoded.Rejected<ClientMessage>(String reason) ->
                             throw new ProtocolException("malformed message: " + reason);
@@ -153,9 +153,9 @@ public final class ClientSocket implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            line.cut();
-            lines.remove(line);
-            clients.gone(line, why);
+            line.abort();
+            connections.remove(line);
+            clients.disconnected(line, why);
         }
     }
 
@@ -163,6 +163,6 @@ public final class ClientSocket implements AutoCloseable {
     @Override
     public void close() throws IOException {
         listener.close();
-        lines.forEach(ClientChannel::cut);
+        connections.forEach(ClientChannel::abort);
     }
 }

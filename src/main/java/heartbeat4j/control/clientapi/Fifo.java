@@ -39,26 +39,25 @@ public final class Fifo implements AutoCloseable {
 
     private final FileChannel pipe;
     private final Consumer<List<Message.Text>> messages;
-    private final Consumer<String> complaints;
+    private final Consumer<String> errors;
     private final BlockingQueue<ByteBuffer> chunks = new ArrayBlockingQueue<>(CHUNKS_MAX);
     private final FifoParser parser = new FifoParser();
     private LineBuffer lines = newLines();
 
-    private Fifo(
-            FileChannel pipe, Consumer<List<Message.Text>> messages, Consumer<String> complaints) {
+    private Fifo(FileChannel pipe, Consumer<List<Message.Text>> messages, Consumer<String> errors) {
         this.pipe = pipe;
         this.messages = messages;
-        this.complaints = complaints;
+        this.errors = errors;
     }
 
     /**
      * Creates the pipe if necessary and starts reading.
      *
      * @param messages gets the fields of each message, in order and repeats included
-     * @param complaints gets the reason of each discarded message
+     * @param errors gets the reason of each discarded message
      */
     public static OpenResult<Fifo> open(
-            Path path, Consumer<List<Message.Text>> messages, Consumer<String> complaints) {
+            Path path, Consumer<List<Message.Text>> messages, Consumer<String> errors) {
         try {
             createPipe(path);
             // Opened read-write, so that the pipe always has a writer and never reports EOF.
@@ -68,9 +67,9 @@ public final class Fifo implements AutoCloseable {
                             StandardOpenOption.READ,
                             StandardOpenOption.WRITE,
                             LinkOption.NOFOLLOW_LINKS);
-            Fifo fifo = new Fifo(pipe, messages, complaints);
+            Fifo fifo = new Fifo(pipe, messages, errors);
             Thread.ofPlatform().daemon().name("fifo reader").start(fifo::readPipe);
-            Thread.ofPlatform().daemon().name("fifo parser").start(fifo::cutMessages);
+            Thread.ofPlatform().daemon().name("fifo parser").start(fifo::parseMessages);
             return new OpenResult.Ready<>(fifo);
         } catch (IOException | UnsupportedOperationException e) {
             return new OpenResult.Failed<>("cannot open fifo " + path + ": " + IoErrorText.of(e));
@@ -126,7 +125,7 @@ public final class Fifo implements AutoCloseable {
             }
         } catch (IOException e) {
             if (pipe.isOpen()) {
-                complaints.accept("fifo can no longer be read: " + IoErrorText.of(e));
+                errors.accept("fifo can no longer be read: " + IoErrorText.of(e));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -141,7 +140,7 @@ public final class Fifo implements AutoCloseable {
         }
     }
 
-    private void cutMessages() {
+    private void parseMessages() {
         try {
             while (true) {
                 ByteBuffer chunk =
@@ -153,7 +152,7 @@ public final class Fifo implements AutoCloseable {
                 } else if (!chunk.hasRemaining()) {
                     return;
                 } else {
-                    cut(chunk);
+                    parse(chunk);
                 }
             }
         } catch (InterruptedException e) {
@@ -161,7 +160,7 @@ public final class Fifo implements AutoCloseable {
         }
     }
 
-    private void cut(ByteBuffer chunk) {
+    private void parse(ByteBuffer chunk) {
         while (chunk.hasRemaining()) {
             lines.add(chunk);
             for (String line = lines.next(); line != null; line = lines.next()) {
@@ -185,7 +184,7 @@ public final class Fifo implements AutoCloseable {
     private void pass(FifoParser.Parsed parsed) {
         switch (parsed) {
             case FifoParser.Parsed.Taken(List<Message.Text> fields) -> messages.accept(fields);
-            case FifoParser.Parsed.Discarded(String reason) -> complaints.accept(reason);
+            case FifoParser.Parsed.Discarded(String reason) -> errors.accept(reason);
         }
     }
 

@@ -23,7 +23,7 @@ final class ConditionJson {
         condition.waits().forEach(waits::add);
         json.add("waits", waits);
         JsonObject unheard = new JsonObject();
-        condition.unheard().forEach(unheard::addProperty);
+        condition.diagnoses().forEach(unheard::addProperty);
         json.add("unheard", unheard);
         return json;
     }
@@ -31,7 +31,7 @@ final class ConditionJson {
     /** Older daemons omit the object or some of its keys. */
     static Status.Condition read(JsonObject json) {
         if (json == null) {
-            return Status.Condition.WELL;
+            return Status.Condition.HEALTHY;
         }
         List<String> waits = new ArrayList<>();
         if (json.has("waits")) {

@@ -15,11 +15,11 @@ import java.util.OptionalLong;
  *
  * @param good whether the check is passing; absent before the first result
  * @param sinceMillis how long it has been in that state
- * @param row the number of consecutive results that contradict the state, which changes at {@code
- *     fall} or {@code rise}
+ * @param streak the number of consecutive results that contradict the state, which changes at
+ *     {@code fall} or {@code rise}
  * @param weight the node's penalty while the check fails; if absent, the node is unhealthy then
  * @param groups the groups that depend on the check; empty means all
- * @param words the last result as text; may be empty
+ * @param lastResult the last result as text; may be empty
  * @param answeredMillis the age of the last result
  * @param nextMillis the time until the next run; absent while it is running or if unknown
  */
@@ -27,12 +27,12 @@ public record HealthCheckStatus(
         String name,
         Optional<Boolean> good,
         OptionalLong sinceMillis,
-        int row,
+        int streak,
         int fall,
         int rise,
         OptionalInt weight,
         List<String> groups,
-        String words,
+        String lastResult,
         OptionalLong answeredMillis,
         OptionalLong nextMillis) {
     public HealthCheckStatus {
@@ -45,7 +45,7 @@ public record HealthCheckStatus(
                 check.name().text(),
                 view.good(),
                 millis(view.since()),
-                view.row(),
+                view.streak(),
                 check.fall(),
                 check.rise(),
                 check.weight(),
@@ -63,7 +63,7 @@ public record HealthCheckStatus(
         return groups.isEmpty() || groups.contains(group);
     }
 
-    public boolean bad() {
+    public boolean failing() {
         return good.equals(Optional.of(false));
     }
 
@@ -74,11 +74,16 @@ public record HealthCheckStatus(
 
     /** The last result, and the progress towards a state change. */
     public String answer() {
-        String said = words.isEmpty() ? (answeredMillis.isEmpty() ? "none yet" : "-") : words;
-        boolean turns = row > 0 && good.isPresent();
+        String said =
+                lastResult.isEmpty() ? (answeredMillis.isEmpty() ? "none yet" : "-") : lastResult;
+        boolean turns = streak > 0 && good.isPresent();
         return turns
                 ? "%s (%s %d of %d times)"
-                        .formatted(said, bad() ? "passed" : "failed", row, bad() ? rise : fall)
+                        .formatted(
+                                said,
+                                failing() ? "passed" : "failed",
+                                streak,
+                                failing() ? rise : fall)
                 : said;
     }
 }

@@ -19,14 +19,14 @@ final class HealthJson {
         json.addProperty("name", check.name());
         check.good().ifPresent(good -> json.addProperty("good", good));
         check.sinceMillis().ifPresent(millis -> json.addProperty("sinceMillis", millis));
-        json.addProperty("row", check.row());
+        json.addProperty("row", check.streak());
         json.addProperty("fall", check.fall());
         json.addProperty("rise", check.rise());
         check.weight().ifPresent(weight -> json.addProperty("weight", weight));
         JsonArray groups = new JsonArray();
         check.groups().forEach(groups::add);
         json.add("groups", groups);
-        json.addProperty("words", check.words());
+        json.addProperty("words", check.lastResult());
         check.answeredMillis().ifPresent(millis -> json.addProperty("answeredMillis", millis));
         check.nextMillis().ifPresent(millis -> json.addProperty("nextMillis", millis));
         return json;

@@ -31,7 +31,7 @@ public record PendingFence(
     }
 
     /** Describes the progress, without a final full stop. */
-    public String words() {
+    public String describe() {
         String stands =
                 nextMillis.isPresent()
                         ? "attempt %d in %d.%d s"

@@ -139,7 +139,7 @@ public record StatusDocument(
     }
 
     /** A group's owners by majority vote, and what this node is about to do with the group. */
-    public record Standing(List<String> owners, String words) {
+    public record Standing(List<String> owners, String summary) {
         public Standing {
             owners = List.copyOf(owners);
         }
@@ -149,7 +149,7 @@ public record StatusDocument(
     public record Wanted(String node, String because) {}
 
     /** Whether this node has quorum, and the vote counts as text. */
-    public record Quorum(boolean present, String words) {}
+    public record Quorum(boolean present, String summary) {}
 
     /** A resource and the result of the last run of its script. */
     public record ResourceView(String text, String lastRun) {
@@ -245,9 +245,9 @@ public record StatusDocument(
     /**
      * The status values that come from the daemon rather than the core.
      *
-     * @param nextLooks the milliseconds until a health check runs again
+     * @param nextChecks the milliseconds until a health check runs again
      */
-    public record Surroundings(
+    public record DaemonState(
             String version,
             long pid,
             SortedMap<String, String> parameters,
@@ -255,12 +255,12 @@ public record StatusDocument(
             List<Helper> helpers,
             Optional<Balancer> balancer,
             List<Address> addresses,
-            Function<CheckName, OptionalLong> nextLooks,
+            Function<CheckName, OptionalLong> nextChecks,
             List<NotifyStatus> notified,
             SortedMap<String, Long> dropped,
             SortedMap<String, Long> ignored) {}
 
-    public static StatusDocument of(Status status, Moment now, Surroundings daemon) {
+    public static StatusDocument of(Status status, Moment now, DaemonState daemon) {
         return new StatusDocument(
                 daemon.version(),
                 daemon.pid(),
@@ -288,7 +288,7 @@ public record StatusDocument(
                         .map(
                                 it ->
                                         HealthCheckStatus.of(
-                                                it, daemon.nextLooks().apply(it.check().name())))
+                                                it, daemon.nextChecks().apply(it.check().name())))
                         .toList(),
                 daemon.notified(),
                 AdminView.of(status.admin()),
@@ -298,8 +298,7 @@ public record StatusDocument(
     }
 
     /** The status of an observer on that host; no node is marked as self. */
-    public static StatusDocument of(
-            String host, Observation seen, Moment now, Surroundings daemon) {
+    public static StatusDocument of(String host, Observation seen, Moment now, DaemonState daemon) {
         SortedMap<String, String> wanted = new TreeMap<>();
         for (Observation.GroupView group : seen.groups()) {
             group.wanted().ifPresent(node -> wanted.put(group.name().text(), node.text()));
@@ -325,7 +324,7 @@ public record StatusDocument(
                 daemon.balancer(),
                 daemon.addresses(),
                 List.of(),
-                Status.Condition.WELL,
+                Status.Condition.HEALTHY,
                 List.of(),
                 List.of(),
                 List.of(),
@@ -367,7 +366,7 @@ public record StatusDocument(
                 group.claimed(),
                 word(group.state()),
                 group.reason(),
-                group.standing().map(StatusDocument::of),
+                group.ownership().map(StatusDocument::of),
                 group.wanted().map(it -> new Wanted(it.node().text(), it.because())),
                 group.resources().stream()
                         .map(r -> new ResourceView(r.text(), r.lastRun()))
@@ -380,7 +379,7 @@ public record StatusDocument(
         return new Overlap(overlap.when(), millis, overlap.because());
     }
 
-    private static Standing of(Status.Standing standing) {
+    private static Standing of(Status.Ownership standing) {
         return new Standing(
                 standing.owners().stream().map(NodeName::text).toList(), standing.words());
     }

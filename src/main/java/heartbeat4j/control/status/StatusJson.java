@@ -28,9 +28,9 @@ public final class StatusJson {
 
     /** A parsed status, or the reason why the text is invalid. */
     public sealed interface Read {
-        record Understood(StatusDocument document) implements Read {}
+        record Valid(StatusDocument document) implements Read {}
 
-        record Misunderstood(String reason) implements Read {}
+        record Invalid(String reason) implements Read {}
     }
 
     public static String write(StatusDocument document) {
@@ -61,7 +61,7 @@ public final class StatusJson {
         json.add("fences", array(document.fences(), FenceJson::write));
         json.add("addresses", array(document.addresses(), AddressJson::write));
         // Kept for scripts that read this key from before the two lists were merged.
-        json.add("leases", array(kept(document), AddressJson::write));
+        json.add("leases", array(leased(document), AddressJson::write));
         json.add("checks", array(document.checks(), HealthJson::write));
         json.add("notified", array(document.notified(), HealthJson::write));
         json.add("admin", AdminJson.write(document.admin()));
@@ -108,7 +108,7 @@ public final class StatusJson {
     private static JsonObject quorum(StatusDocument.Quorum quorum) {
         JsonObject json = new JsonObject();
         json.addProperty("present", quorum.present());
-        json.addProperty("words", quorum.words());
+        json.addProperty("words", quorum.summary());
         return json;
     }
 
@@ -156,7 +156,7 @@ public final class StatusJson {
         JsonArray owners = new JsonArray();
         standing.owners().forEach(owners::add);
         json.add("owners", owners);
-        json.addProperty("words", standing.words());
+        json.addProperty("words", standing.summary());
         return json;
     }
 
@@ -184,7 +184,7 @@ public final class StatusJson {
         return json;
     }
 
-    private static List<StatusDocument.Address> kept(StatusDocument document) {
+    private static List<StatusDocument.Address> leased(StatusDocument document) {
         return document.addresses().stream().filter(a -> a.lease().isPresent()).toList();
     }
 
@@ -223,8 +223,8 @@ public final class StatusJson {
             JsonObject json = JsonParser.parseString(text).getAsJsonObject();
             int schema = json.get("schema").getAsInt();
             return schema == SCHEMA
-                    ? new Read.Understood(document(json))
-                    : new Read.Misunderstood(
+                    ? new Read.Valid(document(json))
+                    : new Read.Invalid(
                             "the daemon uses status schema "
                                     + schema
                                     + ", this command "
@@ -235,7 +235,7 @@ public final class StatusJson {
                 | NullPointerException
                 | UnsupportedOperationException
                 | NumberFormatException e) {
-            return new Read.Misunderstood("invalid status from the daemon: " + e.getMessage());
+            return new Read.Invalid("invalid status from the daemon: " + e.getMessage());
         }
     }
 

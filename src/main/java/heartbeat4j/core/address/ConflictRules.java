@@ -109,7 +109,8 @@ final class ConflictRules {
         // A peer that never sent a heartbeat may be serving clients behind a firewall.
         return context.rules.takeOnConflict()
                 ? usedByOtherHost(it)
-                : leave(it.describe("used", who + ", from which no heartbeat was ever received,"));
+                : refuseWhileUsed(
+                        it.describe("used", who + ", from which no heartbeat was ever received,"));
     }
 
     /** Of the silent peers that the MAC address does not rule out, the last to lose its lease. */
@@ -130,7 +131,7 @@ final class ConflictRules {
         // Only a running daemon keeps an address beyond its lease.
         boolean renewed = !expiry.equals(Moment.LONG_AGO) && context.host.supportsLease(it.vip());
         if (renewed && !context.rules.takeOnConflict()) {
-            return leave(
+            return refuseWhileUsed(
                     used
                             + " after its lease should have expired: the peer is"
                             + " probably running, check the heartbeat links");
@@ -173,7 +174,7 @@ final class ConflictRules {
         return new AddressVerdict.Take(Optional.of(new Notice(level, line, "")));
     }
 
-    private static AddressVerdict leave(String line) {
+    private static AddressVerdict refuseWhileUsed(String line) {
         return new AddressVerdict.Refuse(
                 line + "; not acquiring it while that host answers",
                 AddressVerdict.Retry.WHEN_UNUSED);

@@ -76,9 +76,9 @@ final class UnavailableAddresses {
         }
         Skipped it = skipped.computeIfAbsent(vip.id(), _ -> new Skipped(vip, group));
         it.reason =
-                result.complaint().isEmpty()
+                result.errorLine().isEmpty()
                         ? "its script exited with code " + result.exitCode()
-                        : result.complaint();
+                        : result.errorLine();
         it.nextProbe = now.plus(PAUSE.multipliedBy(1L << it.failures));
         it.failures = Math.min(it.failures + 1, DOUBLINGS_MAX);
         it.available = false;
@@ -160,7 +160,7 @@ final class UnavailableAddresses {
                                         ? "no other host answers for its address %s any more"
                                                 .formatted(vip)
                                         : "an interface is now available for its address " + vip;
-                        context.report(new Event.ObstacleGone(group, because));
+                        context.report(new Event.StartUnblocked(group, because));
                     }
                 });
         Skipped it = skipped.get(vip.id());

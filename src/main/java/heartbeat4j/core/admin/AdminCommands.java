@@ -8,7 +8,7 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupFinder;
-import heartbeat4j.core.step.Event.Order.Administer;
+import heartbeat4j.core.step.Event.OperatorCommand.Administer;
 
 import java.util.List;
 import java.util.Optional;

@@ -115,7 +115,7 @@ public final class Administration {
     }
 
     /** Merges the settings from a peer's newest heartbeat. */
-    public void heard(Moment now, AdminReport report) {
+    public void receive(Moment now, AdminReport report) {
         report.settings().forEach(it -> merge(now, it));
     }
 
@@ -140,7 +140,7 @@ public final class Administration {
         String time =
                 setting.left()
                         .map(it -> Duration.ofSeconds(Math.round(it.toMillis() / 1000.0)))
-                        .map(it -> " for " + Formats.round(it))
+                        .map(it -> " for " + Formats.minutesOrSeconds(it))
                         .orElse("");
         return "requested by %s on %s%s".formatted(setting.user(), setting.node(), time);
     }
@@ -218,11 +218,11 @@ public final class Administration {
     }
 
     private List<PeerReport> reports(Moment now, Predicate<Peer> gone) {
-        Duration deaf = policy.timing().keepalives(Peer.DEAF_BEATS);
+        Duration deaf = policy.timing().keepalives(Peer.RECONNECT_BEATS);
         List<PeerReport> reports = new ArrayList<>();
         for (Peer peer : peers) {
             if (peer.admin().isPresent() && !gone.test(peer)) {
-                boolean behind = differs(peer) && peer.alive() && !peer.deafFor(now, deaf);
+                boolean behind = differs(peer) && peer.alive() && !peer.oneWayFor(now, deaf);
                 reports.add(new PeerReport(peer.name(), peer.admin().get(), behind));
             }
         }
@@ -330,7 +330,7 @@ public final class Administration {
 
     private List<NodeName> live(Predicate<Peer> rule) {
         return peers.stream()
-                .filter(it -> it.alive() && !it.leaves() && rule.test(it))
+                .filter(it -> it.alive() && !it.shuttingDown() && rule.test(it))
                 .map(Peer::name)
                 .toList();
     }
@@ -345,7 +345,7 @@ public final class Administration {
                                         new AdminStatus.Transition(group, policy.self(), state)));
         boolean complete = true;
         for (Peer peer : peers) {
-            if (peer.alive() && !peer.leaves() && peer.admin().isPresent()) {
+            if (peer.alive() && !peer.shuttingDown() && peer.admin().isPresent()) {
                 SortedMap<String, GroupState> reported = peer.admin().get().transitions();
                 complete &=
                         reported.size() < AdminReport.TRANSITIONS_MAX

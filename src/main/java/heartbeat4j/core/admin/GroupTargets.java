@@ -1,7 +1,7 @@
 package heartbeat4j.core.admin;
 
 import heartbeat4j.core.AdminSetting;
-import heartbeat4j.core.groups.FileSums;
+import heartbeat4j.core.groups.ConfigChecksums;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.ResourceIdentity;
@@ -51,7 +51,7 @@ final class GroupTargets {
     }
 
     static String id(String target) {
-        return FileSums.sum(target);
+        return ConfigChecksums.sum(target);
     }
 
     Optional<Group> group(String id) {

@@ -4,7 +4,7 @@ import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.AdminSetting.SettingKey;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Moment;
-import heartbeat4j.core.groups.FileSums;
+import heartbeat4j.core.groups.ConfigChecksums;
 import heartbeat4j.core.message.AdminReport;
 
 import java.time.Duration;
@@ -31,7 +31,7 @@ final class SettingStore {
     private record Entry(AdminSetting setting, Moment end) {}
 
     private final Map<SettingKey, Entry> entries = new TreeMap<>();
-    private String digest = FileSums.sum("");
+    private String digest = ConfigChecksums.sum("");
 
     /** Equal on two nodes if their settings are. */
     String digest() {
@@ -66,7 +66,7 @@ final class SettingStore {
         keepNewest(true, AdminReport.ENTRIES_MAX - OFF_MAX);
         String before = digest;
         digest =
-                FileSums.sum(
+                ConfigChecksums.sum(
                         entries.values().stream()
                                 .map(it -> it.setting().row())
                                 .collect(Collectors.joining(" ")));

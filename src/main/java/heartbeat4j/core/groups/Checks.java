@@ -30,11 +30,11 @@ import java.util.stream.Stream;
 /** Tracks the results of this node's health checks and derives its health for each group. */
 public final class Checks {
     /** How long the first result of a check is awaited; after that it may never come. */
-    private static final Duration ANSWER_MAX = Duration.ofMinutes(1);
+    private static final Duration FIRST_RESULT_TIMEOUT = Duration.ofMinutes(1);
 
     private final ResourceTable resources;
     private final Outbox outbox;
-    private final Map<CheckName, Found> board = new LinkedHashMap<>();
+    private final Map<CheckName, CheckState> states = new LinkedHashMap<>();
     private List<Check> ordered = List.of();
     private List<Check> interfaces = List.of();
     private final Map<CheckName, Check> builtIn = new TreeMap<>();
@@ -42,25 +42,25 @@ public final class Checks {
     private List<GroupName> failedStarts = List.of();
 
     /** The state of one check; before its first result it carries no penalty. */
-    private static final class Found {
+    private static final class CheckState {
         Check check;
         Optional<Boolean> good = Optional.empty();
-        int row;
-        String words = "";
+        int streak;
+        String detail = "";
         Moment at = Moment.NEVER;
         Moment since;
 
-        Found(Check check, Moment since) {
+        CheckState(Check check, Moment since) {
             this.check = check;
             this.since = since;
         }
 
-        boolean bad() {
+        boolean failing() {
             return good.equals(Optional.of(false));
         }
 
-        boolean badFor(GroupName group) {
-            return bad() && check.concerns(group);
+        boolean failingFor(GroupName group) {
+            return failing() && check.concerns(group);
         }
     }
 
@@ -87,7 +87,7 @@ public final class Checks {
         CheckName name = result.check().name();
         builtIn.put(name, result.check());
         arrange(now);
-        answered(now, new Event.CheckAnswered(name, result.good(), result.reason()));
+        record(now, new Event.CheckFinished(name, result.good(), result.reason()));
         if (result.good()) {
             builtIn.remove(name);
             arrange(now);
@@ -95,50 +95,52 @@ public final class Checks {
     }
 
     private void arrange(Moment now) {
-        Map<CheckName, Found> before = new TreeMap<>(board);
-        board.clear();
+        Map<CheckName, CheckState> before = new TreeMap<>(states);
+        states.clear();
         for (Check check :
                 Stream.of(ordered, interfaces, builtIn.values())
                         .flatMap(Collection::stream)
                         .toList()) {
-            if (!board.containsKey(check.name())) {
-                Found found = before.getOrDefault(check.name(), new Found(check, now));
-                found.check = check;
-                board.put(check.name(), found);
+            if (!states.containsKey(check.name())) {
+                CheckState state = before.getOrDefault(check.name(), new CheckState(check, now));
+                state.check = check;
+                states.put(check.name(), state);
             }
         }
     }
 
     /** Records a result. The first sets the state; later changes need fall or rise in a row. */
-    public void answered(Moment now, Event.CheckAnswered answer) {
-        Found found = board.get(answer.name());
-        if (found == null) {
+    public void record(Moment now, Event.CheckFinished answer) {
+        CheckState state = states.get(answer.name());
+        if (state == null) {
             // A reload removed the check while it was running.
             return;
         }
-        found.words = answer.words();
-        found.at = now;
-        if (found.good.equals(Optional.of(answer.good()))) {
-            found.row = 0;
+        state.detail = answer.words();
+        state.at = now;
+        if (state.good.equals(Optional.of(answer.good()))) {
+            state.streak = 0;
             return;
         }
-        found.row++;
-        int needed = answer.good() ? found.check.rise() : found.check.fall();
-        boolean first = found.good.isEmpty();
-        if (first || found.row >= needed) {
-            tell(found, answer, first);
-            found.good = Optional.of(answer.good());
-            found.since = now;
-            found.row = 0;
+        state.streak++;
+        int needed = answer.good() ? state.check.rise() : state.check.fall();
+        boolean first = state.good.isEmpty();
+        if (first || state.streak >= needed) {
+            logChange(state, answer, first);
+            state.good = Optional.of(answer.good());
+            state.since = now;
+            state.streak = 0;
         }
     }
 
-    private void tell(Found found, Event.CheckAnswered answer, boolean first) {
+    private void logChange(CheckState state, Event.CheckFinished answer, boolean first) {
         if (first && answer.good()) {
             return;
         }
         String times =
-                first ? "on its first run" : found.row == 1 ? "" : found.row + " times in a row";
+                first
+                        ? "on its first run"
+                        : state.streak == 1 ? "" : state.streak + " times in a row";
         outbox.decide(
                 answer.good() ? INFO : WARN,
                 "Health check %s %s"
@@ -153,9 +155,10 @@ public final class Checks {
      * fault slightly before the others, so no group is moved to a node that is still undecided.
      */
     public boolean undecided(Moment now) {
-        for (Found found : board.values()) {
-            boolean due = found.good.isEmpty() && !now.reached(found.since.plus(ANSWER_MAX));
-            if (due || (found.good.equals(Optional.of(true)) && found.row > 0)) {
+        for (CheckState state : states.values()) {
+            boolean due =
+                    state.good.isEmpty() && !now.reached(state.since.plus(FIRST_RESULT_TIMEOUT));
+            if (due || (state.good.equals(Optional.of(true)) && state.streak > 0)) {
                 return true;
             }
         }
@@ -165,7 +168,7 @@ public final class Checks {
     /** Whether the group has virtual IPs and the checks of all their interfaces fail. */
     boolean unreachable(GroupName group) {
         List<Check> its = interfaces.stream().filter(check -> check.concerns(group)).toList();
-        return !its.isEmpty() && its.stream().allMatch(check -> board.get(check.name()).bad());
+        return !its.isEmpty() && its.stream().allMatch(check -> states.get(check.name()).failing());
     }
 
     /** Sets which groups fail over together. */
@@ -179,13 +182,13 @@ public final class Checks {
     }
 
     /** Maps the groups that leave this node together to the one whose failure is the cause. */
-    private Map<GroupName, GroupName> colocatedFailures(Set<GroupName> ailing) {
-        List<GroupName> failed = new ArrayList<>(ailing);
+    private Map<GroupName, GroupName> colocatedFailures(Set<GroupName> failedGroups) {
+        List<GroupName> failed = new ArrayList<>(failedGroups);
         failed.addAll(failedStarts);
         for (Check link : interfaces) {
-            Found found = board.get(link.name());
+            CheckState state = states.get(link.name());
             // With a track_interface line the operator has chosen the groups and the weight.
-            if (found.bad() && !ordered.contains(found.check)) {
+            if (state.failing() && !ordered.contains(state.check)) {
                 failed.addAll(link.groups());
             }
         }
@@ -194,18 +197,18 @@ public final class Checks {
 
     /** This node's penalty from the checks and monitors that are failing now. */
     public HealthPenalty points() {
-        Set<GroupName> unfit = new TreeSet<>(resources.ailing().keySet());
-        unfit.addAll(colocatedFailures(unfit).keySet());
-        return points(unfit);
+        Set<GroupName> unhealthy = new TreeSet<>(resources.monitorFailures().keySet());
+        unhealthy.addAll(colocatedFailures(unhealthy).keySet());
+        return points(unhealthy);
     }
 
-    private HealthPenalty points(Set<GroupName> unfit) {
-        TreeSet<GroupName> apart = new TreeSet<>(unfit);
+    private HealthPenalty points(Set<GroupName> unhealthy) {
+        TreeSet<GroupName> apart = new TreeSet<>(unhealthy);
         int others = 0;
-        for (Found found : board.values()) {
-            if (found.bad()) {
-                apart.addAll(found.check.groups());
-                others = found.check.groups().isEmpty() ? with(others, found.check) : others;
+        for (CheckState state : states.values()) {
+            if (state.failing()) {
+                apart.addAll(state.check.groups());
+                others = state.check.groups().isEmpty() ? with(others, state.check) : others;
             }
         }
         if (others == 0 && apart.isEmpty()) {
@@ -213,7 +216,7 @@ public final class Checks {
         }
         TreeMap<GroupName, Integer> named = new TreeMap<>();
         for (GroupName group : apart) {
-            int points = unfit.contains(group) ? HealthPenalty.UNFIT : ofChecks(group);
+            int points = unhealthy.contains(group) ? HealthPenalty.UNHEALTHY : ofChecks(group);
             if (points > others && named.size() < HealthPenalty.NAMED_MAX) {
                 named.put(group, points);
             }
@@ -223,38 +226,38 @@ public final class Checks {
 
     private int ofChecks(GroupName group) {
         int points = 0;
-        for (Found found : board.values()) {
-            points = found.badFor(group) ? with(points, found.check) : points;
+        for (CheckState state : states.values()) {
+            points = state.failingFor(group) ? with(points, state.check) : points;
         }
         return points;
     }
 
     private static int with(int points, Check check) {
         return check.weight().isEmpty()
-                ? HealthPenalty.UNFIT
+                ? HealthPenalty.UNHEALTHY
                 : HealthPenalty.sum(points, check.weight().getAsInt());
     }
 
     /** For each group, why this node is currently unhealthy for it, as a clause. */
-    public Function<GroupName, Optional<String>> unfit() {
-        HealthPenalty now = points(resources.ailing().keySet());
+    public Function<GroupName, Optional<String>> unhealthy() {
+        HealthPenalty now = points(resources.monitorFailures().keySet());
         return group ->
-                now.of(group) == HealthPenalty.UNFIT
-                        ? Optional.of(against(group))
+                now.of(group) == HealthPenalty.UNHEALTHY
+                        ? Optional.of(failures(group))
                         : Optional.empty();
     }
 
     /** The failures that count against this node for a group, as a clause; empty if none. */
-    public String against(GroupName group) {
+    public String failures(GroupName group) {
         List<String> reasons = new ArrayList<>();
-        for (Found found : board.values()) {
-            if (found.badFor(group)) {
-                reasons.add("health check %s is failing".formatted(found.check.name()));
+        for (CheckState state : states.values()) {
+            if (state.failingFor(group)) {
+                reasons.add("health check %s is failing".formatted(state.check.name()));
             }
         }
-        resources.ailing(group).ifPresent(reasons::add);
+        resources.monitorFailures(group).ifPresent(reasons::add);
         if (reasons.isEmpty() && colocation.includes(group)) {
-            GroupName cause = colocatedFailures(resources.ailing().keySet()).get(group);
+            GroupName cause = colocatedFailures(resources.monitorFailures().keySet()).get(group);
             if (cause != null) {
                 reasons.add("group %s has failed here".formatted(cause));
             }
@@ -263,16 +266,16 @@ public final class Checks {
     }
 
     public List<Status.CheckView> views(Moment now) {
-        return board.values().stream().map(found -> view(now, found)).toList();
+        return states.values().stream().map(state -> view(now, state)).toList();
     }
 
-    private static Status.CheckView view(Moment now, Found found) {
+    private static Status.CheckView view(Moment now, CheckState state) {
         return new Status.CheckView(
-                found.check,
-                found.good,
-                found.good.map(_ -> now.since(found.since)),
-                found.row,
-                found.words,
-                found.good.map(_ -> now.since(found.at)));
+                state.check,
+                state.good,
+                state.good.map(_ -> now.since(state.since)),
+                state.streak,
+                state.detail,
+                state.good.map(_ -> now.since(state.at)));
     }
 }

@@ -44,21 +44,21 @@ public final class ConfigConsistency {
     /**
      * The relevant part of a peer's last heartbeat.
      *
-     * @param alike its checksums equal this node's; cached, because every step needs it
+     * @param identical its checksums equal this node's; cached, because every step needs it
      */
-    private record Heard(
-            Generation life,
+    private record PeerDigest(
+            Generation generation,
             ConfigDigest files,
             long ourBeat,
-            Optional<OwnershipReport> voice,
-            boolean alike) {
-        Heard comparedWith(SortedMap<String, String> sums) {
-            return new Heard(life, files, ourBeat, voice, files.sums().equals(sums));
+            Optional<OwnershipReport> report,
+            boolean identical) {
+        PeerDigest comparedWith(SortedMap<String, String> sums) {
+            return new PeerDigest(generation, files, ourBeat, report, files.sums().equals(sums));
         }
     }
 
     /** The format of a mismatch warning. */
-    private static final String NORMAL =
+    private static final String MISMATCH =
             "%s; this is expected only while a change is being rolled out";
 
     /** The modes by checksum; precomputed, because every step needs them. */
@@ -69,33 +69,33 @@ public final class ConfigConsistency {
 
     private final Collection<Peer> peers;
     private List<Peer> members = List.of();
-    private final Generation ours;
-    private final Map<NodeName, Heard> heard = new TreeMap<>();
+    private final Generation ownGeneration;
+    private final Map<NodeName, PeerDigest> received = new TreeMap<>();
     private final Map<NodeName, Generation> before = new TreeMap<>();
-    private final Set<String> theirs = new TreeSet<>();
-    private final Map<String, Long> toldFrom = new LinkedHashMap<>();
+    private final Set<String> formerlyForeign = new TreeSet<>();
+    private final Map<String, Long> advertisedSince = new LinkedHashMap<>();
     private final Map<GroupName, String> lines = new LinkedHashMap<>();
     private final Map<String, List<String>> known = new LinkedHashMap<>();
-    private List<String> told = List.of();
+    private List<String> logged = List.of();
     private long lastBeat;
     private long changedAfter;
     private Policy policy;
     private SortedMap<String, String> sums;
 
-    public ConfigConsistency(Policy policy, Collection<Peer> peers, Generation ours) {
+    public ConfigConsistency(Policy policy, Collection<Peer> peers, Generation ownGeneration) {
         this.policy = policy;
         this.peers = peers;
-        this.ours = ours;
+        this.ownGeneration = ownGeneration;
         read(policy);
     }
 
     /** Applies a reload. A peer without checksums may still run resources that were its own. */
     public void setPolicy(Policy changed) {
         Set<String> ownNow = sums(changed, true);
-        theirs.retainAll(ownNow);
+        formerlyForeign.retainAll(ownNow);
         sums(policy, false).stream()
                 .filter(sum -> changed.nodes().size() <= 2 && ownNow.contains(sum))
-                .forEach(theirs::add);
+                .forEach(formerlyForeign::add);
         changedAfter = lastBeat;
         before.clear();
         peers.forEach(peer -> before.put(peer.name(), peer.generation()));
@@ -106,10 +106,11 @@ public final class ConfigConsistency {
 
     private void read(Policy changed) {
         members = peers.stream().filter(peer -> changed.nodes().contains(peer.name())).toList();
-        sums = FileSums.of(changed);
-        heard.replaceAll((_, word) -> word.comparedWith(sums));
+        sums = ConfigChecksums.of(changed);
+        received.replaceAll((_, digest) -> digest.comparedWith(sums));
         lines.clear();
-        changed.groups().forEach(line -> lines.put(line.name(), FileSums.line(changed, line)));
+        changed.groups()
+                .forEach(line -> lines.put(line.name(), ConfigChecksums.line(changed, line)));
     }
 
     private SortedSet<String> sums(Policy policy, boolean own) {
@@ -123,16 +124,16 @@ public final class ConfigConsistency {
     // ---- peers' reports ----
 
     /** Records a message if it is the peer's newest heartbeat. */
-    public void heard(Peer peer, Message message) {
+    public void received(Peer peer, Message message) {
         if (message.body() instanceof Body.Status status
                 && message.header().sequence() == peer.lastStatusSequence()) {
-            heard.put(
+            received.put(
                     peer.name(),
-                    new Heard(
+                    new PeerDigest(
                                     peer.generation(),
                                     status.files(),
                                     echo(status),
-                                    status.voice(),
+                                    status.ownership(),
                                     false)
                             .comparedWith(sums));
         }
@@ -140,63 +141,64 @@ public final class ConfigConsistency {
 
     private long echo(Body.Status status) {
         return status.claim()
-                .filter(claim -> claim.heard().equals(ours))
-                .map(Body.Claim::heardBeat)
+                .filter(claim -> claim.heard().equals(ownGeneration))
+                .map(Body.Claim::acknowledged)
                 .or(
                         () ->
-                                status.voice()
-                                        .flatMap(voice -> voice.echo(policy.self()))
-                                        .filter(echo -> echo.generation().equals(ours))
+                                status.ownership()
+                                        .flatMap(report -> report.echo(policy.self()))
+                                        .filter(echo -> echo.generation().equals(ownGeneration))
                                         .map(OwnershipReport.Echo::beat))
                 .orElse(0L);
     }
 
     private List<Peer> others() {
         List<Peer> others = new ArrayList<>(members);
-        others.removeIf(peer -> peer.dead() || peer.leaves());
+        others.removeIf(peer -> peer.dead() || peer.shuttingDown());
         return others;
     }
 
     /** Whether any live peer matches; called several times per step. */
     private boolean any(Predicate<Peer> rule) {
         for (Peer peer : members) {
-            if (!peer.dead() && !peer.leaves() && rule.test(peer)) {
+            if (!peer.dead() && !peer.shuttingDown() && rule.test(peer)) {
                 return true;
             }
         }
         return false;
     }
 
-    private Optional<Heard> said(Peer peer) {
-        return Optional.ofNullable(heard.get(peer.name()))
-                .filter(word -> word.life().equals(peer.generation()));
+    private Optional<PeerDigest> lastDigest(Peer peer) {
+        return Optional.ofNullable(received.get(peer.name()))
+                .filter(digest -> digest.generation().equals(peer.generation()));
     }
 
     /** Whether the peer's last heartbeat reports a different haresources. */
     public boolean differs(Peer peer) {
-        return said(peer)
-                .filter(word -> !word.alike())
-                .map(word -> word.files().sums())
-                .filter(said -> !said.isEmpty())
+        return lastDigest(peer)
+                .filter(digest -> !digest.identical())
+                .map(digest -> digest.files().sums())
+                .filter(lastDigest -> !lastDigest.isEmpty())
                 .filter(
-                        said ->
-                                !said.get(ConfigDigest.GROUPS)
+                        lastDigest ->
+                                !lastDigest
+                                        .get(ConfigDigest.GROUPS)
                                         .equals(sums.get(ConfigDigest.GROUPS)))
                 .isPresent();
     }
 
-    private boolean differs(Map<String, String> said, String kind) {
-        return said.containsKey(kind)
+    private boolean differs(Map<String, String> lastDigest, String kind) {
+        return lastDigest.containsKey(kind)
                 && sums.containsKey(kind)
-                && !said.get(kind).equals(sums.get(kind));
+                && !lastDigest.get(kind).equals(sums.get(kind));
     }
 
     /** The peer's mode of moving groups; absent before the first heartbeat of its generation. */
     public Optional<GroupMoves> moves(Peer peer) {
-        return said(peer)
+        return lastDigest(peer)
                 .map(
-                        word ->
-                                Optional.ofNullable(word.files().sums().get(ConfigDigest.MOVES))
+                        digest ->
+                                Optional.ofNullable(digest.files().sums().get(ConfigDigest.MOVES))
                                         .map(MOVES::get)
                                         .orElse(GroupMoves.AS_HEARTBEAT));
     }
@@ -204,28 +206,29 @@ public final class ConfigConsistency {
     private static NavigableMap<String, GroupMoves> movesBySum() {
         NavigableMap<String, GroupMoves> moves = new TreeMap<>();
         for (GroupMoves each : GroupMoves.values()) {
-            moves.put(FileSums.sum(each.name()), each);
+            moves.put(ConfigChecksums.sum(each.name()), each);
         }
         return moves;
     }
 
     /** Whether the peer advertises no checksums and has not restarted since the last reload. */
-    private boolean keepsSilent(Peer peer) {
-        boolean silent = said(peer).filter(word -> !word.files().sums().isEmpty()).isEmpty();
+    private boolean lacksChecksums(Peer peer) {
+        boolean silent =
+                lastDigest(peer).filter(digest -> !digest.files().sums().isEmpty()).isEmpty();
         return silent && peer.generation().equals(before.get(peer.name()));
     }
 
     /** Whether any live peer advertises no checksums and has not restarted since the reload. */
-    boolean silence() {
-        return any(this::keepsSilent);
+    boolean anyLacksChecksums() {
+        return any(this::lacksChecksums);
     }
 
     /** Whether a live peer reports that it may run the group. */
     boolean occupied(GroupName group) {
         return others().stream()
-                .flatMap(peer -> said(peer).stream())
-                .flatMap(word -> word.voice().flatMap(voice -> voice.word(group)).stream())
-                .anyMatch(word -> word.stance().occupies());
+                .flatMap(peer -> lastDigest(peer).stream())
+                .flatMap(digest -> digest.report().flatMap(report -> report.entry(group)).stream())
+                .anyMatch(digest -> digest.stance().occupies());
     }
 
     /** The checksum of this node's haresources. */
@@ -235,20 +238,24 @@ public final class ConfigConsistency {
 
     /** Whether all live peers have read the same haresources. */
     public boolean agreed() {
-        return !any(peer -> differs(peer) || keepsSilent(peer));
+        return !any(peer -> differs(peer) || lacksChecksums(peer));
     }
 
     /** Whether there are live peers, and all are heartbeat4j nodes with identical checksums. */
-    public boolean alike() {
+    public boolean identical() {
         return sums.containsKey(ConfigDigest.MOVES)
                 && any(_ -> true)
-                && !any(peer -> said(peer).filter(Heard::alike).isEmpty());
+                && !any(peer -> lastDigest(peer).filter(PeerDigest::identical).isEmpty());
     }
 
     /** Whether all nodes have read and applied the same haresources, so that no start must wait. */
     boolean complete() {
         return agreed()
-                && !any(peer -> said(peer).flatMap(word -> word.files().held()).isPresent());
+                && !any(
+                        peer ->
+                                lastDigest(peer)
+                                        .flatMap(digest -> digest.files().held())
+                                        .isPresent());
     }
 
     /**
@@ -263,7 +270,7 @@ public final class ConfigConsistency {
                             identity.kind() == ResourceIdentity.Kind.STORAGE
                                     ? identity.name()
                                     : what;
-                    return Stream.of(what, device).distinct().map(FileSums::sum).toList();
+                    return Stream.of(what, device).distinct().map(ConfigChecksums::sum).toList();
                 });
     }
 
@@ -281,39 +288,40 @@ public final class ConfigConsistency {
     }
 
     private Optional<String> elsewhere(Peer peer, String sum) {
-        if (keepsSilent(peer)) {
-            return theirs.contains(sum)
+        if (lacksChecksums(peer)) {
+            return formerlyForeign.contains(sum)
                     ? Optional.of(
                             "it belonged to %s before the reload; restart heartbeat there"
                                     .formatted(peer.name()))
                     : Optional.empty();
         }
-        Optional<Heard> last = said(peer).filter(word -> !word.files().sums().isEmpty());
+        Optional<PeerDigest> last =
+                lastDigest(peer).filter(digest -> !digest.files().sums().isEmpty());
         if (last.isEmpty()) {
             return Optional.empty();
         }
-        Heard word = last.get();
-        if (word.ourBeat() == 0 && word.voice().isPresent()) {
+        PeerDigest digest = last.get();
+        if (digest.ourBeat() == 0 && digest.report().isPresent()) {
             // The peer receives nothing from this node, so it cannot acknowledge. The ownership
             // rules hold back all starts while such a peer may run anything under another file.
             return Optional.empty();
         }
-        if (word.ourBeat() <= changedAfter && changedAfter > 0) {
+        if (digest.ourBeat() <= changedAfter && changedAfter > 0) {
             return Optional.of(peer.name() + " has not yet acknowledged the changed haresources");
         }
         if (!differs(peer)) {
             // The peer may still have to stop a resource that the new file has taken from it.
-            return word.files().held().filter(held -> Held.names(held.runs(), sum)).isPresent()
+            return digest.files().held().filter(held -> Held.names(held.runs(), sum)).isPresent()
                     ? Optional.of(peer.name() + " must stop it first")
                     : Optional.empty();
         }
-        if (word.files().held().isEmpty()
-                || word.ourBeat() < toldFrom.getOrDefault(sum, Long.MAX_VALUE)) {
+        if (digest.files().held().isEmpty()
+                || digest.ourBeat() < advertisedSince.getOrDefault(sum, Long.MAX_VALUE)) {
             return Optional.of(
                     "%s has a different haresources and has not yet acknowledged the start"
                             .formatted(peer.name()));
         }
-        Held held = word.files().held().get();
+        Held held = digest.files().held().get();
         boolean theirTurn = peer.name().compareTo(policy.self()) < 0;
         boolean busy = Held.names(held.runs(), sum) || (theirTurn && Held.names(held.wants(), sum));
         return busy
@@ -323,12 +331,12 @@ public final class ConfigConsistency {
 
     /** Whether the peer's haresources differs and it has not yet listed its resources. */
     public boolean owesResources(Peer peer) {
-        return differs(peer) && said(peer).orElseThrow().files().held().isEmpty();
+        return differs(peer) && lastDigest(peer).orElseThrow().files().held().isEmpty();
     }
 
     /** Selects the resources that are meant for one node and that the peer runs and keeps. */
     public List<Resource> alsoActiveOn(Peer peer, List<Resource> resources) {
-        Optional<Held> held = said(peer).flatMap(word -> word.files().held());
+        Optional<Held> held = lastDigest(peer).flatMap(digest -> digest.files().held());
         return resources.stream()
                 .filter(it -> held.isPresent() && keeps(held.get(), it) && exclusive(it))
                 .toList();
@@ -338,7 +346,12 @@ public final class ConfigConsistency {
     boolean activeOnPeer(Resource resource) {
         Predicate<Held> runs =
                 held -> checksums(resource).stream().anyMatch(sum -> Held.names(held.runs(), sum));
-        return any(peer -> said(peer).flatMap(it -> it.files().held()).filter(runs).isPresent())
+        return any(
+                        peer ->
+                                lastDigest(peer)
+                                        .flatMap(it -> it.files().held())
+                                        .filter(runs)
+                                        .isPresent())
                 && exclusive(resource);
     }
 
@@ -364,7 +377,7 @@ public final class ConfigConsistency {
 
     // ---- this node's report ----
 
-    public ConfigDigest words(ResourceTable resources) {
+    public ConfigDigest report(ResourceTable resources) {
         if (resources.changing() || any(this::differs)) {
             return files(resources.running(), resources.wanted());
         }
@@ -388,37 +401,37 @@ public final class ConfigConsistency {
     /** Records that a heartbeat with this digest was sent. */
     public void sent(ConfigDigest files, long beat) {
         lastBeat = beat;
-        SortedSet<String> told = new TreeSet<>();
-        files.held().ifPresent(held -> told.addAll(held.runs()));
-        files.held().ifPresent(held -> told.addAll(held.wants()));
-        toldFrom.keySet().retainAll(told);
-        told.forEach(sum -> toldFrom.putIfAbsent(sum, beat));
+        SortedSet<String> logged = new TreeSet<>();
+        files.held().ifPresent(held -> logged.addAll(held.runs()));
+        files.held().ifPresent(held -> logged.addAll(held.wants()));
+        advertisedSince.keySet().retainAll(logged);
+        logged.forEach(sum -> advertisedSince.putIfAbsent(sum, beat));
     }
 
     // ---- messages for operators ----
 
     /** Logs each mismatch once, and logs when none is left. */
-    public void news(Outbox outbox) {
+    public void logMismatches(Outbox outbox) {
         List<String> now = differences();
-        if (now.equals(told)) {
+        if (now.equals(logged)) {
             return;
         }
         now.stream()
-                .filter(line -> !told.contains(line))
+                .filter(line -> !logged.contains(line))
                 .forEach(line -> outbox.announce(WARN, line));
         if (now.isEmpty()) {
             outbox.announce(INFO, "The configuration now matches on all live nodes.");
         }
-        told = now;
+        logged = now;
     }
 
     /** The mismatches with peers' files, one sentence each. */
     public List<String> differences() {
         List<String> all = new ArrayList<>();
         for (Peer peer : others()) {
-            said(peer)
-                    .filter(word -> !word.alike())
-                    .ifPresent(word -> compare(peer.name(), word.files(), all));
+            lastDigest(peer)
+                    .filter(digest -> !digest.identical())
+                    .ifPresent(digest -> compare(peer.name(), digest.files(), all));
         }
         return all;
     }
@@ -436,12 +449,14 @@ public final class ConfigConsistency {
         if (kinds.remove(ConfigDigest.GROUPS) && files.held().isPresent()) {
             String lines = lines(files.held().get());
             all.add(
-                    NORMAL.formatted(
+                    MISMATCH.formatted(
                             "haresources differs from that of %s: %s".formatted(node, lines)));
         }
         if (!kinds.isEmpty()) {
-            String words = String.join(", ", kinds);
-            all.add(NORMAL.formatted("ha.cf differs from that of %s: %s".formatted(node, words)));
+            String report = String.join(", ", kinds);
+            all.add(
+                    MISMATCH.formatted(
+                            "ha.cf differs from that of %s: %s".formatted(node, report)));
         }
     }
 

@@ -33,24 +33,27 @@ public final class FailbackSchedule {
     /**
      * Why failback is deferred now; empty if it is allowed.
      *
-     * @param wellSince since when the preferred node has been at least as healthy as the owner
+     * @param healthySince since when the preferred node has been at least as healthy as the owner
      */
-    public Optional<String> held(Moment now, NodeName home, Moment wellSince) {
+    public Optional<String> held(Moment now, NodeName preferred, Moment healthySince) {
         if (rules.failbackHours().isPresent() && !open) {
             return rules.failbackHours().map(hours -> "failback is allowed only between " + hours);
         }
-        Moment from = wellSince.plus(rules.preemptDelay());
+        Moment from = healthySince.plus(rules.preemptDelay());
         if (now.reached(from)) {
             return Optional.empty();
         }
         Duration left = from.since(now).plusMillis(999);
         return Optional.of(
                 "failback is delayed for another %d s, until %s has been healthy for %s"
-                        .formatted(left.toSeconds(), home, Formats.round(rules.preemptDelay())));
+                        .formatted(
+                                left.toSeconds(),
+                                preferred,
+                                Formats.minutesOrSeconds(rules.preemptDelay())));
     }
 
-    public Moment wakeAt(Moment now, Moment wellSince) {
-        Moment from = wellSince.plus(rules.preemptDelay());
+    public Moment wakeAt(Moment now, Moment healthySince) {
+        Moment from = healthySince.plus(rules.preemptDelay());
         return now.reached(from) ? Moment.NEVER : from;
     }
 }

@@ -44,14 +44,14 @@ public final class FlapDamping {
         if (penalty == 0) {
             return 0;
         }
-        double lives = now.since(penaltyAt).toNanos() / (double) limit.halfLife().toNanos();
+        double halfLives = now.since(penaltyAt).toNanos() / (double) limit.halfLife().toNanos();
         // StrictMath gives the same result on every machine and in every simulation run.
-        return penalty * StrictMath.pow(0.5, lives);
+        return penalty * StrictMath.pow(0.5, halfLives);
     }
 
     private Duration untilReuse(FlapLimit limit) {
-        double lives = StrictMath.log(Math.max(penalty / REUSE, 1)) / StrictMath.log(2);
-        return Duration.ofNanos((long) (limit.halfLife().toNanos() * lives));
+        double halfLives = StrictMath.log(Math.max(penalty / REUSE, 1)) / StrictMath.log(2);
+        return Duration.ofNanos((long) (limit.halfLife().toNanos() * halfLives));
     }
 
     public boolean held(Moment now, FlapLimit limit) {
@@ -63,12 +63,12 @@ public final class FlapDamping {
     }
 
     /** The explanation for operators; empty while the group is not held. */
-    public String words(Moment now, FlapLimit limit) {
+    public String describe(Moment now, FlapLimit limit) {
         if (!held(now, limit)) {
             return "";
         }
         long seconds = heldUntil.since(now).plusMillis(999).toSeconds();
         return "flap damping holds it for another %d s, after %d moves in %s"
-                .formatted(seconds, counted, Formats.round(limit.period()));
+                .formatted(seconds, counted, Formats.minutesOrSeconds(limit.period()));
     }
 }

@@ -14,22 +14,22 @@ import java.util.List;
 final class GroupChange {
     private final boolean leftRunning;
     private final GroupLine line;
-    private final GroupStanding standing;
+    private final GroupRunState runState;
     private final GroupScripts scripts;
-    private final ServiceWatch services;
+    private final ResourceMonitors services;
     private final Outbox outbox;
     private List<Monitor> monitors = List.of();
 
     GroupChange(
             boolean leftRunning,
             GroupLine line,
-            GroupStanding standing,
+            GroupRunState runState,
             GroupScripts scripts,
-            ServiceWatch services,
+            ResourceMonitors services,
             Outbox outbox) {
         this.leftRunning = leftRunning;
         this.line = line;
-        this.standing = standing;
+        this.runState = runState;
         this.scripts = scripts;
         this.services = services;
         this.outbox = outbox;
@@ -39,7 +39,7 @@ final class GroupChange {
     void want(Group changed, List<Monitor> changedMonitors) {
         monitors = changedMonitors;
         if (!changed.equals(line.wanted())) {
-            standing.retryNow();
+            runState.retryNow();
         }
         line.want(changed, !holds() && !scripts.busy());
         alignMonitors();
@@ -47,14 +47,14 @@ final class GroupChange {
 
     /** Updates the monitors' indexes, which change when the group adopts its wanted line. */
     void alignMonitors() {
-        services.setRules(line.here().resources(), monitors);
+        services.setRules(line.current().resources(), monitors);
     }
 
     /** Adopts the wanted line if that is due; returns whether a resource has to be started. */
     boolean grow(Moment now) {
-        List<Resource> before = line.here().resources();
+        List<Resource> before = line.current().resources();
         boolean more = line.grow(now, scripts.states().unproven());
-        if (!line.here().resources().equals(before)) {
+        if (!line.current().resources().equals(before)) {
             alignMonitors();
         }
         return more;
@@ -62,12 +62,12 @@ final class GroupChange {
 
     /** Whether a resource may be running here; before the first probe, the marker decides. */
     boolean holds() {
-        return standing.mayRun() || (leftRunning && standing.is(GroupState.UNKNOWN));
+        return runState.mayRun() || (leftRunning && runState.is(GroupState.UNKNOWN));
     }
 
     /** Whether no operation is in progress, so that a resource may move to another group. */
-    boolean atRest() {
-        return switch (standing.state()) {
+    boolean idle() {
+        return switch (runState.state()) {
             case RUNNING, STOPPED, FAILED, BLOCKED -> !scripts.busy();
             case UNKNOWN -> !scripts.busy() && !leftRunning;
             case STARTING, STOPPING -> false;
@@ -76,7 +76,7 @@ final class GroupChange {
 
     /** Whether the group is fully started, or is in a state other than running. */
     boolean sure() {
-        return standing.complete() || !standing.is(GroupState.RUNNING);
+        return runState.complete() || !runState.is(GroupState.RUNNING);
     }
 
     /** Removes running resources that now belong to another group. */
@@ -93,13 +93,13 @@ final class GroupChange {
 
     /** Adopts a running resource from another group. */
     void receive(Resource resource, GroupChange from) {
-        boolean alone = !standing.mayRun();
+        boolean alone = !runState.mayRun();
         scripts.states().assumeActive(resource);
-        line.receive(resource, from.line.here().order(), alone);
-        boolean started = from.standing.complete() && !from.line.unstarted(resource);
-        standing.complete(started && (standing.complete() || alone));
+        line.receive(resource, from.line.current().order(), alone);
+        boolean started = from.runState.complete() && !from.line.unstarted(resource);
+        runState.complete(started && (runState.complete() || alone));
         if (alone) {
-            standing.enter(
+            runState.enter(
                     GroupState.RUNNING, "its resources were already running here in another group");
         }
         remain(true, "");
@@ -107,11 +107,11 @@ final class GroupChange {
 
     private void remain(boolean something, String because) {
         if (something) {
-            outbox.add(new Action.GroupHeld(line.here()));
+            outbox.add(new Action.GroupHeld(line.current()));
         } else {
-            standing.enter(GroupState.STOPPED, because);
+            runState.enter(GroupState.STOPPED, because);
         }
-        scripts.keep(line.here().resources());
+        scripts.keep(line.current().resources());
         alignMonitors();
     }
 }

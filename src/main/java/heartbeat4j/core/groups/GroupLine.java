@@ -23,12 +23,12 @@ import java.util.stream.Stream;
  * </pre>
  */
 final class GroupLine {
-    private Group here;
+    private Group current;
     private Group wanted;
     private List<Resource> added = List.of();
     private boolean changed;
 
-    /** Members of {@link #here} whose start failed or was held back while the rest runs on. */
+    /** Members of {@link #current} whose start failed or was held back while the rest runs on. */
     private final Set<Resource> unstarted = new LinkedHashSet<>();
 
     /** Running resources may have lost an address, and with it their routes. */
@@ -38,13 +38,13 @@ final class GroupLine {
     private Moment startFrom = Moment.LONG_AGO;
 
     GroupLine(Group line) {
-        here = line;
+        current = line;
         wanted = line;
     }
 
     /** The current line, for which the scripts are run. */
-    Group here() {
-        return here;
+    Group current() {
+        return current;
     }
 
     /** The line that haresources now specifies. */
@@ -64,18 +64,18 @@ final class GroupLine {
         }
         wanted = line;
         if (free) {
-            here = line;
+            current = line;
             added = List.of();
             unstarted.clear();
-        } else if (!here.order().equals(line.order())) {
+        } else if (!current.order().equals(line.order())) {
             // The group's nodes may change while it runs.
-            here = new Group(here.name(), line.order(), here.resources());
+            current = new Group(current.name(), line.order(), current.resources());
         }
         compare();
     }
 
     private void compare() {
-        List<Resource> now = here.resources();
+        List<Resource> now = current.resources();
         List<Resource> then = wanted.resources();
         boolean same = now.equals(then) || now.size() == then.size();
         for (int i = 0; same && i < now.size(); i++) {
@@ -126,8 +126,8 @@ final class GroupLine {
     /** The members that have been started, now or before. */
     List<Resource> started(List<Resource> before) {
         return unstarted.isEmpty()
-                ? here.resources()
-                : here.resources().stream()
+                ? current.resources()
+                : current.resources().stream()
                         .filter(it -> !unstarted.contains(it) || before.contains(it))
                         .toList();
     }
@@ -145,23 +145,23 @@ final class GroupLine {
 
     /** The indexes from the last resource down to the given one. */
     List<Integer> downTo(int at) {
-        int last = here.resources().size() - 1;
+        int last = current.resources().size() - 1;
         return IntStream.rangeClosed(at, last).mapToObj(i -> last - (i - at)).toList();
     }
 
     /** The indexes of the addresses, right to left. */
     List<Integer> addresses() {
-        return downTo(0).stream().filter(i -> isAddress(here.resources().get(i))).toList();
+        return downTo(0).stream().filter(i -> isAddress(current.resources().get(i))).toList();
     }
 
     /** The indexes of the resources that the wanted line no longer has, right to left. */
     private List<Integer> surplus() {
-        return downTo(0).stream().filter(i -> !names(wanted, here.resources().get(i))).toList();
+        return downTo(0).stream().filter(i -> !names(wanted, current.resources().get(i))).toList();
     }
 
     private List<Resource> missing() {
         return Stream.concat(
-                        wanted.resources().stream().filter(it -> !names(here, it)),
+                        wanted.resources().stream().filter(it -> !names(current, it)),
                         unstarted.stream().filter(it -> names(wanted, it)))
                 .toList();
     }
@@ -183,11 +183,15 @@ final class GroupLine {
         unstarted.removeAll(added);
         List<Resource> next = new ArrayList<>();
         for (Resource resource : wanted.resources()) {
-            next.add(here.resources().stream().filter(resource::same).findFirst().orElse(resource));
+            next.add(
+                    current.resources().stream()
+                            .filter(resource::same)
+                            .findFirst()
+                            .orElse(resource));
         }
         // A resource that failed to stop stays in the line.
-        here.resources().stream().filter(r -> !names(wanted, r)).forEach(next::add);
-        here = new Group(here.name(), here.order(), next);
+        current.resources().stream().filter(r -> !names(wanted, r)).forEach(next::add);
+        current = new Group(current.name(), current.order(), next);
         compare();
         return growing();
     }
@@ -206,7 +210,7 @@ final class GroupLine {
     /** The next index to check, starting at the given one; the line's size if there is none. */
     int next(int from) {
         int at = from;
-        while (at < here.resources().size() && unchanged(at) && !followsReplacedAddress(at)) {
+        while (at < current.resources().size() && unchanged(at) && !followsReplacedAddress(at)) {
             at++;
         }
         return at;
@@ -214,13 +218,13 @@ final class GroupLine {
 
     /** Resources are being added to the running group, and this is not one of them. */
     boolean unchanged(int at) {
-        return growing() && !added.contains(here.resources().get(at));
+        return growing() && !added.contains(current.resources().get(at));
     }
 
     private boolean followsReplacedAddress(int at) {
         return addressRemoved
-                && !isAddress(here.resources().get(at))
-                && here.resources().subList(0, at).stream()
+                && !isAddress(current.resources().get(at))
+                && current.resources().subList(0, at).stream()
                         .anyMatch(it -> added.contains(it) && isAddress(it));
     }
 
@@ -232,7 +236,7 @@ final class GroupLine {
     List<Integer> addedDownFrom(int at) {
         return IntStream.rangeClosed(0, at)
                 .map(i -> at - i)
-                .filter(i -> added.contains(here.resources().get(i)))
+                .filter(i -> added.contains(current.resources().get(i)))
                 .boxed()
                 .toList();
     }
@@ -244,27 +248,27 @@ final class GroupLine {
      * @param stuck the resources that failed to stop
      */
     boolean drop(List<Resource> gone, List<Resource> stuck) {
-        List<Resource> rest = new ArrayList<>(here.resources());
+        List<Resource> rest = new ArrayList<>(current.resources());
         rest.removeAll(gone);
         addressRemoved |= gone.stream().anyMatch(GroupLine::isAddress);
         rest.removeIf(resource -> added.contains(resource) && !stuck.contains(resource));
         unstarted.addAll(added);
         unstarted.retainAll(rest);
         added = List.of();
-        here = rest.isEmpty() ? wanted : new Group(here.name(), here.order(), rest);
+        current = rest.isEmpty() ? wanted : new Group(current.name(), current.order(), rest);
         compare();
         return !rest.isEmpty();
     }
 
     /** Adopts a running resource from another line, as the only member or as a further one. */
     void receive(Resource resource, List<NodeName> order, boolean alone) {
-        List<Resource> all = new ArrayList<>(alone ? List.of() : here.resources());
+        List<Resource> all = new ArrayList<>(alone ? List.of() : current.resources());
         if (all.stream().noneMatch(resource::same)) {
             all.add(resource);
         }
         // A changed address in first position renames the group, and stops with the old one.
         addressRemoved = true;
-        here = new Group(here.name(), alone ? order : here.order(), all);
+        current = new Group(current.name(), alone ? order : current.order(), all);
         compare();
     }
 }

@@ -62,9 +62,9 @@ public final class GroupRunner {
     private final Outbox outbox;
     private final boolean leftRunning;
     private final GroupScripts scripts;
-    private final ServiceWatch services;
+    private final ResourceMonitors services;
     private final GroupLine line;
-    private final GroupStanding standing;
+    private final GroupRunState runState;
     private final GroupStarts starts;
     private final GroupStops stops;
     private final GroupChange change;
@@ -72,9 +72,9 @@ public final class GroupRunner {
     private final WithdrawnAddresses withdrawn;
     private boolean discovered;
     private ScriptLimits limits;
-    private Wish wish = Wish.UNDECIDED;
+    private TargetState target = TargetState.UNDECIDED;
     private boolean lost;
-    private boolean unaddressed;
+    private boolean addressesWithdrawn;
 
     /** Part of the line is held back, because a node with another haresources may run it. */
     private boolean truncated;
@@ -103,49 +103,51 @@ public final class GroupRunner {
         this.limits = limits;
         this.outbox = outbox;
         this.scripts = new GroupScripts(outbox, jobIds, calls, builtIn);
-        this.standing = new GroupStanding(line, outbox);
+        this.runState = new GroupRunState(line, outbox);
         this.starts = new GroupStarts(scripts, outbox, line, limits);
         this.stops = new GroupStops(scripts, outbox, group, limits);
         this.withdrawn = new WithdrawnAddresses(line);
         this.probe = new GroupProbe(scripts);
-        this.services = new ServiceWatch(group.name(), outbox);
-        this.change = new GroupChange(leftRunning, line, standing, scripts, services, outbox);
+        this.services = new ResourceMonitors(group.name(), outbox);
+        this.change = new GroupChange(leftRunning, line, runState, scripts, services, outbox);
         if (leftRunning) {
             group.resources().forEach(scripts.states()::assumeActive);
         }
     }
 
     Group group() {
-        return line.here();
+        return line.current();
     }
 
     GroupState state() {
-        return standing.state();
+        return runState.state();
     }
 
     /** As {@link #state}, but a group of which a resource is gone does not count as running. */
     GroupState progress() {
-        return lost && wanted() && standing.is(GroupState.RUNNING) ? GroupState.STOPPED : state();
+        return lost && wanted() && runState.is(GroupState.RUNNING) ? GroupState.STOPPED : state();
     }
 
     String reason() {
-        return standing.reason();
+        return runState.reason();
     }
 
     boolean mayRun() {
-        return standing.mayRun();
+        return runState.mayRun();
     }
 
     /** It may run here, or the first status call has yet to show that it does not. */
     boolean present() {
-        return mayRun() || (busy() && standing.is(GroupState.UNKNOWN));
+        return mayRun() || (busy() && runState.is(GroupState.UNKNOWN));
     }
 
     /** Whether the target state is reached, or nothing can be done before a retry. */
     boolean settled() {
-        return switch (standing.state()) {
-            case RUNNING -> wish != Wish.UNWANTED && (whole() || wish != Wish.WANTED);
-            case STOPPED -> wish != Wish.WANTED && wish != Wish.UNDECIDED && !busy();
+        return switch (runState.state()) {
+            case RUNNING ->
+                    target != TargetState.UNWANTED && (whole() || target != TargetState.WANTED);
+            case STOPPED ->
+                    target != TargetState.WANTED && target != TargetState.UNDECIDED && !busy();
             case FAILED, BLOCKED -> !busy();
             case UNKNOWN, STARTING, STOPPING -> false;
         };
@@ -153,7 +155,7 @@ public final class GroupRunner {
 
     /** Whether all resources were started or found running, and none has been lost since. */
     boolean whole() {
-        return standing.complete() && !lost && !line.pending();
+        return runState.complete() && !lost && !line.pending();
     }
 
     /** Schedules a lost address to be restored, with any other resource that has stopped. */
@@ -168,12 +170,12 @@ public final class GroupRunner {
     }
 
     private void restore(String kind, String name, String how) {
-        boolean staysUp = standing.is(GroupState.STOPPING) && stops.kind() == GroupStops.Kind.PART;
-        if (staysUp || standing.is(GroupState.STARTING) || standing.is(GroupState.RUNNING)) {
+        boolean staysUp = runState.is(GroupState.STOPPING) && stops.kind() == GroupStops.Kind.PART;
+        if (staysUp || runState.is(GroupState.STARTING) || runState.is(GroupState.RUNNING)) {
             lost = true;
-            standing.complete(false);
+            runState.complete(false);
             starts.again();
-            standing.because(
+            runState.because(
                     "its %s %s was lost: %s".formatted(kind.toLowerCase(Locale.ROOT), name, how));
             outbox.decide(WARN, "%s %s was lost".formatted(kind, name), how);
         }
@@ -201,28 +203,28 @@ public final class GroupRunner {
 
     /** Retries a failed start immediately if the group is still wanted. */
     void tryAgain(String because) {
-        if (standing.is(GroupState.FAILED) && wish == Wish.WANTED && !busy()) {
+        if (runState.is(GroupState.FAILED) && target == TargetState.WANTED && !busy()) {
             outbox.decide(
                     INFO, "Retrying the start of group %s".formatted(group().name()), because);
-            standing.retryNow();
+            runState.retryNow();
         }
     }
 
     /** Whether the group has not been given up; its start may still be held back. */
     boolean wanted() {
-        return wish != Wish.UNWANTED;
+        return target != TargetState.UNWANTED;
     }
 
-    void wish(Wish next) {
-        if (wish != next) {
-            standing.retryNow();
+    void target(TargetState next) {
+        if (target != next) {
+            runState.retryNow();
         }
-        wish = next;
+        target = next;
     }
 
-    /** Starts nothing more until the next {@link #wish}. */
+    /** Starts nothing more until the next {@link #target}. */
     void holdBack() {
-        wish = wish == Wish.WANTED ? Wish.UNDECIDED : wish;
+        target = target == TargetState.WANTED ? TargetState.UNDECIDED : target;
     }
 
     /** Aborts a call that delays the stop; the whole group is stopped when the call has ended. */
@@ -265,7 +267,7 @@ public final class GroupRunner {
         return change;
     }
 
-    ServiceWatch services() {
+    ResourceMonitors services() {
         return services;
     }
 
@@ -290,9 +292,9 @@ public final class GroupRunner {
     /** Starts the next script, if one is due. */
     void settle(Moment now) {
         services.settle(now, mayRun());
-        if (!wanted() || standing.is(GroupState.FAILED) || (truncated && !mayRun())) {
+        if (!wanted() || runState.is(GroupState.FAILED) || (truncated && !mayRun())) {
             ran = List.of();
-        } else if (standing.is(GroupState.RUNNING) && standing.complete()) {
+        } else if (runState.is(GroupState.RUNNING) && runState.complete()) {
             ran = line.started(ran);
         }
         if (!busy() && probe.pending()) {
@@ -301,21 +303,21 @@ public final class GroupRunner {
         if (busy()) {
             return;
         }
-        switch (standing.state()) {
+        switch (runState.state()) {
             case UNKNOWN -> scripts.run(group(), Work.PROBE, 0, limits.of(Verb.STATUS));
             case STOPPED -> {
-                if (wish == Wish.WANTED) {
-                    beginStarting(GroupStanding.OWNED);
+                if (target == TargetState.WANTED) {
+                    beginStarting(GroupRunState.OWNED);
                 }
             }
             case RUNNING -> {
-                if (wish == Wish.UNWANTED) {
-                    beginStopping(GroupState.STOPPED, GroupStanding.RELEASED);
-                } else if (wish == Wish.WANTED) {
+                if (target == TargetState.UNWANTED) {
+                    beginStopping(GroupState.STOPPED, GroupRunState.RELEASED);
+                } else if (target == TargetState.WANTED) {
                     settleWanted(now);
-                } else if (wish == Wish.CUT_OFF && !unaddressed) {
-                    giveUpAddresses();
-                } else if (wish == Wish.UNMANAGED) {
+                } else if (target == TargetState.ISOLATED && !addressesWithdrawn) {
+                    withdrawAddresses();
+                } else if (target == TargetState.UNMANAGED) {
                     withdrawn.take().ifPresent(this::restoreAddress);
                 }
             }
@@ -329,8 +331,8 @@ public final class GroupRunner {
 
     /** A stop comes first, and leaves nothing to find. */
     private void beginProbe() {
-        boolean stopping = standing.is(GroupState.STOPPING) || (mayRun() && !wanted());
-        if (standing.is(GroupState.UNKNOWN) || (stopping && wanted())) {
+        boolean stopping = runState.is(GroupState.STOPPING) || (mayRun() && !wanted());
+        if (runState.is(GroupState.UNKNOWN) || (stopping && wanted())) {
             return;
         }
         if (stopping || !probe.begin(group(), limits.status())) {
@@ -338,19 +340,19 @@ public final class GroupRunner {
         }
     }
 
-    private void surveyed() {
+    private void probeStepEnded() {
         if (!probe.begun() || (mayRun() && !wanted()) || probe.next(group(), limits.status())) {
             return;
         }
         probe.end();
         if (!mayRun()) {
-            surveyedElsewhere();
+            probedWhileStopped();
         } else if (probe.allStopped()) {
             // The stop scripts still run, since a status may be wrong.
             beginStopping(GroupState.STOPPED, "it was stopped during maintenance");
         } else if (probe.missing().isPresent()) {
             restore("Resource", probe.missing().get().text(), "it stopped during maintenance");
-        } else if (services.unfit().isPresent()) {
+        } else if (services.unhealthy().isPresent()) {
             services.clear();
         } else {
             services.started();
@@ -358,16 +360,16 @@ public final class GroupRunner {
     }
 
     /** The cluster did not start the group here, but an operator may have. */
-    private void surveyedElsewhere() {
+    private void probedWhileStopped() {
         if (probe.found()) {
             group().resources().forEach(scripts.states()::assumeActive);
-            standing.complete(false);
-            standing.enter(GroupState.RUNNING, "it was found running after maintenance");
+            runState.complete(false);
+            runState.enter(GroupState.RUNNING, "it was found running after maintenance");
         } else if (probe.inconclusive()) {
             probe.doubtfulStorage().forEach(scripts.states()::assumeActive);
             beginStopping(GroupState.STOPPED, "its status after maintenance is inconclusive");
         } else {
-            standing.enter(GroupState.STOPPED, "it was not running after maintenance");
+            runState.enter(GroupState.STOPPED, "it was not running after maintenance");
         }
         discovered = mayRun();
         if (discovered) {
@@ -376,7 +378,7 @@ public final class GroupRunner {
     }
 
     private void restoreAddress(int at) {
-        unaddressed = false;
+        addressesWithdrawn = false;
         scripts.run(group(), Work.RESTORE, List.of(at), limits);
     }
 
@@ -394,28 +396,28 @@ public final class GroupRunner {
         List<Integer> surplus = line.toStop(now);
         if (!surplus.isEmpty()) {
             beginStops(GroupStops.Kind.PART, GroupState.RUNNING, surplus, CHANGED);
-        } else if (!standing.complete() || lost) {
+        } else if (!runState.complete() || lost) {
             line.whole();
-            beginStarting(lost ? standing.reason() : "its first resource was found running");
+            beginStarting(lost ? runState.reason() : "its first resource was found running");
         } else if (change.grow(now)) {
             beginStarting(CHANGED);
         } else {
-            watch(now);
+            monitor(now);
         }
     }
 
     /** Removes the addresses; they are restored like lost ones when the isolation ends. */
-    private void giveUpAddresses() {
-        unaddressed = true;
-        List<Integer> places = line.addresses();
+    private void withdrawAddresses() {
+        addressesWithdrawn = true;
+        List<Integer> indexes = line.addresses();
         withdrawn.addAll();
-        if (!places.isEmpty()) {
+        if (!indexes.isEmpty()) {
             outbox.decide(WARN, "Removing the virtual IPs of group " + group().name(), CUT_OFF);
-            beginStops(GroupStops.Kind.AGAIN, GroupState.RUNNING, places, CUT_OFF);
+            beginStops(GroupStops.Kind.RESTART, GroupState.RUNNING, indexes, CUT_OFF);
         }
     }
 
-    private void watch(Moment now) {
+    private void monitor(Moment now) {
         services.broken(now).ifPresent(it -> restartFrom(it.index(), it.restart(now)));
         if (!busy()) {
             services.due(now)
@@ -441,41 +443,41 @@ public final class GroupRunner {
         Resource died = group().resources().get(at);
         outbox.decide(WARN, "Restarting %s in group %s".formatted(died, group().name()), because);
         GroupState after = at == 0 ? GroupState.STOPPED : GroupState.RUNNING;
-        beginStops(GroupStops.Kind.AGAIN, after, line.downTo(at), died + " had to be restarted");
+        beginStops(GroupStops.Kind.RESTART, after, line.downTo(at), died + " had to be restarted");
     }
 
     private void settleFailed(Moment now) {
-        if (wish == Wish.UNWANTED) {
-            standing.enter(GroupState.STOPPED, "this node released it after a failed start");
-        } else if (wish == Wish.WANTED && standing.dueAgain(now)) {
+        if (target == TargetState.UNWANTED) {
+            runState.enter(GroupState.STOPPED, "this node released it after a failed start");
+        } else if (target == TargetState.WANTED && runState.dueAgain(now)) {
             beginStarting("its failed start is being retried");
         }
     }
 
     private void settleBlocked(Moment now) {
-        if (wish == Wish.WANTED) {
+        if (target == TargetState.WANTED) {
             beginStarting("this node owns it after a failed stop");
-        } else if (wish == Wish.UNWANTED && standing.dueAgain(now)) {
+        } else if (target == TargetState.UNWANTED && runState.dueAgain(now)) {
             beginStopping(GroupState.STOPPED, "its failed stop is being retried");
         }
     }
 
     private void beginStarting(String because) {
-        standing.announce("Acquiring resource group: ", because);
-        standing.complete(false);
+        runState.announce("Acquiring resource group: ", because);
+        runState.complete(false);
         lost = false;
         established &= mayRun();
-        unaddressed = false;
+        addressesWithdrawn = false;
         withdrawn.clear();
         change.alignMonitors();
         services.started();
-        standing.enter(GroupState.STARTING, because);
+        runState.enter(GroupState.STARTING, because);
         starts.begin(limits);
     }
 
     private void beginStopping(GroupState after, String because) {
-        if (after == GroupState.STOPPED && wish == Wish.UNWANTED) {
-            standing.announce("Releasing resource group: ", because);
+        if (after == GroupState.STOPPED && target == TargetState.UNWANTED) {
+            runState.announce("Releasing resource group: ", because);
         }
         line.whole();
         withdrawn.clear();
@@ -484,10 +486,10 @@ public final class GroupRunner {
     }
 
     private void beginStops(
-            GroupStops.Kind kind, GroupState after, List<Integer> places, String because) {
-        standing.complete(standing.complete() && kind == GroupStops.Kind.PART);
-        standing.enter(GroupState.STOPPING, because);
-        stops.begin(kind, after, group(), places, limits);
+            GroupStops.Kind kind, GroupState after, List<Integer> indexes, String because) {
+        runState.complete(runState.complete() && kind == GroupStops.Kind.PART);
+        runState.enter(GroupState.STOPPING, because);
+        stops.begin(kind, after, group(), indexes, limits);
     }
 
     /** Returns false when the job is not this group's. */
@@ -507,13 +509,13 @@ public final class GroupRunner {
         switch (done) {
             case PROBE -> probed();
             case RECHECK -> rechecked(now);
-            case SURVEY -> surveyed();
+            case SURVEY -> probeStepEnded();
             case RESTORE -> restored();
             case CHECK -> checked();
             case START -> started(now);
             case STOP -> stopped(now, stops.stopped(now));
             case CHECK_STOPPED -> stopped(now, stops.checked());
-            case MONITOR -> services.answered(now, only().getKey(), only().getValue());
+            case MONITOR -> services.record(now, only().getKey(), only().getValue());
         }
     }
 
@@ -530,14 +532,14 @@ public final class GroupRunner {
         if (failed && ResourceIdentity.of(first).kind() == ResourceIdentity.Kind.STORAGE) {
             scripts.states().assumeActive(first);
         }
-        standing.probed(leftRunning, running || failed);
+        runState.probed(leftRunning, running || failed);
     }
 
     /** Triggers a start that was skipped while the status was unknown. */
     private void rechecked(Moment now) {
         recheckAt = now.plus(RECHECK);
         switch (scripts.status(only().getKey())) {
-            case STOPPED, FAILED -> standing.complete(false);
+            case STOPPED, FAILED -> runState.complete(false);
             case RUNNING, UNKNOWN -> {}
         }
     }
@@ -547,35 +549,35 @@ public final class GroupRunner {
     }
 
     private void checked() {
-        if (wish == Wish.UNWANTED) {
+        if (target == TargetState.UNWANTED) {
             beginStopping(GroupState.STOPPED, "it was released while it was starting");
         } else {
-            started(starts.checked(wish == Wish.WANTED));
+            started(starts.checked(target == TargetState.WANTED));
         }
     }
 
     private void started(GroupStarts.Progress progress) {
         lost &= progress == GroupStarts.Progress.HELD_BACK;
         switch (progress) {
-            case GOING_ON -> {}
+            case IN_PROGRESS -> {}
             case HELD_BACK -> {
-                standing.complete(line.postpone());
+                runState.complete(line.postpone());
                 // A status may be wrong, so it does not prove that a started resource stopped.
                 boolean active =
-                        standing.knownToRun()
+                        runState.knownToRun()
                                 || group().resources().stream()
                                         .anyMatch(scripts.states()::possiblyActive);
-                standing.enter(
+                runState.enter(
                         active ? GroupState.RUNNING : GroupState.STOPPED,
-                        (wish == Wish.UNMANAGED
+                        (target == TargetState.UNMANAGED
                                         ? "it is in maintenance"
                                         : "another node may run it")
                                 + "; no further resource is started here");
             }
             case DONE -> {
-                standing.complete(true);
+                runState.complete(true);
                 established |= !truncated && !line.pending();
-                standing.enter(GroupState.RUNNING, standing.reason());
+                runState.enter(GroupState.RUNNING, runState.reason());
             }
         }
     }
@@ -602,10 +604,10 @@ public final class GroupRunner {
             line.notStarted(resource);
             line.startAgain(now.plus(RETRY));
         }
-        if (wish == Wish.UNWANTED) {
+        if (target == TargetState.UNWANTED) {
             beginStopping(GroupState.STOPPED, "it was released while it was starting");
         } else {
-            standing.started();
+            runState.started();
             started(starts.next());
         }
     }
@@ -613,10 +615,10 @@ public final class GroupRunner {
     /** An error in a changed line must not stop running resources: only additions are undone. */
     private void giveUp(Moment now, String because) {
         if (line.growing() && established) {
-            standing.complete(!lost);
+            runState.complete(!lost);
             line.startAgain(now.plus(RETRY));
-            List<Integer> places = line.addedDownFrom(scripts.results().lastKey());
-            beginStops(GroupStops.Kind.PART, GroupState.RUNNING, places, because);
+            List<Integer> indexes = line.addedDownFrom(scripts.results().lastKey());
+            beginStops(GroupStops.Kind.PART, GroupState.RUNNING, indexes, because);
         } else {
             beginStopping(GroupState.FAILED, because);
         }
@@ -624,10 +626,10 @@ public final class GroupRunner {
 
     private void stopped(Moment now, GroupStops.Progress progress) {
         switch (progress) {
-            case GOING_ON -> {}
+            case IN_PROGRESS -> {}
             case BLOCKED -> {
-                standing.enter(GroupState.BLOCKED, stops.member() + " failed to stop");
-                standing.retry(now.plus(RETRY));
+                runState.enter(GroupState.BLOCKED, stops.member() + " failed to stop");
+                runState.retry(now.plus(RETRY));
             }
             case DONE -> {
                 if (stops.kind() == GroupStops.Kind.PART) {
@@ -642,11 +644,11 @@ public final class GroupRunner {
     private void stopped(Moment now, GroupState after) {
         // The resources to the left keep running; the rest must be started again.
         lost |= after == GroupState.RUNNING;
-        standing.enter(
+        runState.enter(
                 after,
-                after == GroupState.STOPPED ? "all its resources have stopped" : standing.reason());
+                after == GroupState.STOPPED ? "all its resources have stopped" : runState.reason());
         if (after == GroupState.FAILED) {
-            standing.retry(now.plus(RETRY));
+            runState.retry(now.plus(RETRY));
         }
     }
 
@@ -654,7 +656,7 @@ public final class GroupRunner {
         if (!stops.stuck().isEmpty()) {
             line.stopAgain(now.plus(RETRY));
         }
-        standing.enter(GroupState.RUNNING, standing.reason());
+        runState.enter(GroupState.RUNNING, runState.reason());
         change.stopped(stops.stopped(), stops.stuck());
     }
 
@@ -662,15 +664,17 @@ public final class GroupRunner {
         if (busy()) {
             return Moment.NEVER;
         }
-        boolean wanted = standing.is(GroupState.RUNNING) && wish == Wish.WANTED;
+        boolean wanted = runState.is(GroupState.RUNNING) && target == TargetState.WANTED;
         Moment change = wanted ? line.wakeAt() : Moment.NEVER;
         if (wanted && toRecheck().isPresent()) {
             change = Moment.earlier(change, recheckAt);
         }
         // There is no retry while the target state is undecided.
         Moment again =
-                wish == Wish.WANTED || wish == Wish.UNWANTED ? standing.retryAt() : Moment.NEVER;
-        Moment retry = standing.is(GroupState.STOPPING) ? stops.wakeAt() : again;
+                target == TargetState.WANTED || target == TargetState.UNWANTED
+                        ? runState.retryAt()
+                        : Moment.NEVER;
+        Moment retry = runState.is(GroupState.STOPPING) ? stops.wakeAt() : again;
         return Moment.earlier(Moment.earlier(retry, change), services.wakeAt(wanted));
     }
 
@@ -682,11 +686,11 @@ public final class GroupRunner {
         return new Status.GroupView(
                 group().name(),
                 group().preferred(),
-                wish == Wish.WANTED || (wish == Wish.UNMANAGED && mayRun()),
-                standing.state(),
-                wish == Wish.CUT_OFF
+                target == TargetState.WANTED || (target == TargetState.UNMANAGED && mayRun()),
+                runState.state(),
+                target == TargetState.ISOLATED
                         ? CUT_OFF
-                        : services.unfit().filter(_ -> mayRun()).orElse(standing.reason()),
+                        : services.unhealthy().filter(_ -> mayRun()).orElse(runState.reason()),
                 Optional.empty(),
                 Optional.empty(),
                 scripts.views(group()));

@@ -61,7 +61,7 @@ final class GroupScripts {
     private final Supplier<JobId> jobIds;
     private final Consumer<Action.RunScript> calls;
     private final Predicate<Resource> builtIn;
-    private final Map<Resource, String> said = new LinkedHashMap<>();
+    private final Map<Resource, String> lastRun = new LinkedHashMap<>();
     private final ResourceStates states;
     private Optional<Work> work = Optional.empty();
     private List<Resource> resources = List.of();
@@ -104,10 +104,10 @@ final class GroupScripts {
     }
 
     /** The size of the next batch: the leading built-in addresses with no script between, or 1. */
-    int together(Group group, List<Integer> places) {
+    int batchSize(Group group, List<Integer> indexes) {
         int count = 1;
-        while (count < places.size()
-                && allBuiltIn(group, places.get(count - 1), places.get(count))) {
+        while (count < indexes.size()
+                && allBuiltIn(group, indexes.get(count - 1), indexes.get(count))) {
             count++;
         }
         return count;
@@ -125,20 +125,20 @@ final class GroupScripts {
     /**
      * Runs the scripts concurrently.
      *
-     * @param places one index, or several that may run {@link #together}
+     * @param indexes one index, or several that may run {@link #batchSize}
      */
-    void run(Group group, Work next, List<Integer> places, ScriptLimits limits) {
-        run(group, next, places, resource -> limits.of(resource, next.verb()));
+    void run(Group group, Work next, List<Integer> indexes, ScriptLimits limits) {
+        run(group, next, indexes, resource -> limits.of(resource, next.verb()));
     }
 
     private void run(
-            Group group, Work next, List<Integer> places, Function<Resource, Duration> limit) {
+            Group group, Work next, List<Integer> indexes, Function<Resource, Duration> limit) {
         work = Optional.of(next);
         resources = group.resources();
         aborted = false;
         open.clear();
         results.clear();
-        for (int at : places) {
+        for (int at : indexes) {
             JobId job = jobIds.get();
             open.put(job, at);
             Resource resource = resources.get(at);
@@ -176,7 +176,7 @@ final class GroupScripts {
         results.put(at, result);
         Optional<Work> done = work;
         Verb verb = done.orElseThrow().verb();
-        said.put(resources.get(at), summary(verb, at));
+        lastRun.put(resources.get(at), summary(verb, at));
         if (!aborted || verb != Verb.STATUS) {
             states.record(resources.get(at), verb, result);
         }
@@ -208,20 +208,20 @@ final class GroupScripts {
     }
 
     /** The operation and result of the resource's last script; empty before the first. */
-    String said(Resource resource) {
-        return said.getOrDefault(resource, "");
+    String lastRun(Resource resource) {
+        return lastRun.getOrDefault(resource, "");
     }
 
     /** Forgets the resources that have left the line. */
     void keep(List<Resource> resources) {
-        said.keySet().retainAll(resources);
+        lastRun.keySet().retainAll(resources);
         states.retain(resources);
     }
 
     List<Status.ResourceView> views(Group group) {
         List<Status.ResourceView> views = new ArrayList<>();
         for (Resource resource : group.resources()) {
-            views.add(new Status.ResourceView(resource.text(), said(resource)));
+            views.add(new Status.ResourceView(resource.text(), lastRun(resource)));
         }
         return views;
     }

@@ -21,7 +21,7 @@ import java.util.OptionalInt;
 final class GroupStarts {
     /** The progress of the start sequence. */
     enum Progress {
-        GOING_ON,
+        IN_PROGRESS,
         /** All resources are running. */
         DONE,
         /** The next resource is not running and must not be started now. */
@@ -58,22 +58,22 @@ final class GroupStarts {
 
     /** Checks the status of the resource at that index and of the rest of its batch. */
     private void check(int at) {
-        List<Integer> places = new ArrayList<>();
-        for (int i = at; i < line.here().resources().size(); i = line.next(i + 1)) {
-            places.add(i);
+        List<Integer> indexes = new ArrayList<>();
+        for (int i = at; i < line.current().resources().size(); i = line.next(i + 1)) {
+            indexes.add(i);
         }
-        run(Work.CHECK, places.subList(0, scripts.together(line.here(), places)));
+        run(Work.CHECK, indexes.subList(0, scripts.batchSize(line.current(), indexes)));
     }
 
-    private void run(Work next, List<Integer> places) {
+    private void run(Work next, List<Integer> indexes) {
         if (next == Work.START) {
             mark();
         }
-        scripts.run(line.here(), next, places, limits);
+        scripts.run(line.current(), next, indexes, limits);
     }
 
     private void mark() {
-        Group here = line.here();
+        Group here = line.current();
         if (!marked.equals(Optional.of(here))) {
             marked = Optional.of(here);
             outbox.add(new Action.GroupHeld(here));
@@ -110,12 +110,12 @@ final class GroupStarts {
         } else {
             run(Work.START, missing);
         }
-        return Progress.GOING_ON;
+        return Progress.IN_PROGRESS;
     }
 
     /** The cause of an unknown status would fail the start too, and so stop a working group. */
     private boolean skipAsUnknown(int at) {
-        Resource resource = line.here().resources().get(at);
+        Resource resource = line.current().resources().get(at);
         if (!scripts.states().unknown().contains(resource)) {
             return false;
         }
@@ -133,9 +133,9 @@ final class GroupStarts {
             line.whole();
         }
         again = false;
-        if (at < line.here().resources().size()) {
+        if (at < line.current().resources().size()) {
             check(at);
-            return Progress.GOING_ON;
+            return Progress.IN_PROGRESS;
         }
         line.whole();
         mark();

@@ -29,14 +29,14 @@ final class GroupStops {
         /** The group is released, or failed to start. */
         WHOLE,
         /** A resource has failed or is unusable for now; the resources will be started again. */
-        AGAIN,
+        RESTART,
         /** The resources were removed from the line, or could not be added to it. */
         PART
     }
 
     /** The progress of the stop sequence. */
     enum Progress {
-        GOING_ON,
+        IN_PROGRESS,
         /** All resources have stopped; in a partial stop, some may have failed to. */
         DONE,
         /** A resource still runs, so those to its left are not stopped. */
@@ -54,7 +54,7 @@ final class GroupStops {
     private final List<Resource> stuck = new ArrayList<>();
 
     /** The size of the current batch, at the head of the remaining indexes. */
-    private int turn;
+    private int batchSize;
 
     private int failures;
     private Moment retryAt = Moment.NEVER;
@@ -70,15 +70,15 @@ final class GroupStops {
      * Begins the sequence with the first batch.
      *
      * @param next the group's state afterwards
-     * @param places the indexes in the line, right to left
+     * @param indexes the indexes in the line, right to left
      */
-    void begin(Kind why, GroupState next, Group of, List<Integer> places, ScriptLimits rules) {
+    void begin(Kind why, GroupState next, Group of, List<Integer> indexes, ScriptLimits rules) {
         kind = why;
         after = next;
         line = of;
         limits = rules;
         left.clear();
-        left.addAll(places);
+        left.addAll(indexes);
         stopped.clear();
         stuck.clear();
         run();
@@ -86,13 +86,13 @@ final class GroupStops {
 
     private void run() {
         failures = 0;
-        turn = scripts.together(line, left);
+        batchSize = scripts.batchSize(line, left);
         run(Work.STOP);
     }
 
     private void run(Work work) {
         retryAt = Moment.NEVER;
-        scripts.run(line, work, List.copyOf(left.subList(0, turn)), limits);
+        scripts.run(line, work, List.copyOf(left.subList(0, batchSize)), limits);
     }
 
     Kind kind() {
@@ -129,20 +129,20 @@ final class GroupStops {
                 end(each.getKey(), stopped);
             }
         }
-        if (turn == 0) {
+        if (batchSize == 0) {
             return next();
         }
         if (failures < limits.stopRetries()) {
             failures++;
             retryAt = now.plus(limits.stopRetryDelay());
-            left.subList(0, turn).forEach(this::tellRetry);
+            left.subList(0, batchSize).forEach(this::logRetry);
         } else {
             run(Work.CHECK_STOPPED);
         }
-        return Progress.GOING_ON;
+        return Progress.IN_PROGRESS;
     }
 
-    private void tellRetry(int at) {
+    private void logRetry(int at) {
         outbox.announce(
                 WARN,
                 "Retrying failed stop operation [%s]: %s"
@@ -161,7 +161,7 @@ final class GroupStops {
     private void end(Integer at, List<Resource> how) {
         how.add(member(at));
         left.remove(at);
-        turn--;
+        batchSize--;
     }
 
     private Progress next() {
@@ -169,12 +169,12 @@ final class GroupStops {
             return Progress.DONE;
         }
         run();
-        return Progress.GOING_ON;
+        return Progress.IN_PROGRESS;
     }
 
     /** Handles the status calls that follow the last failed retry. */
     Progress checked() {
-        for (int at : List.copyOf(left.subList(0, turn))) {
+        for (int at : List.copyOf(left.subList(0, batchSize))) {
             if (inactive(at)) {
                 scripts.states().stopped(member(at));
                 outbox.announce(
@@ -194,12 +194,12 @@ final class GroupStops {
                                             ? "still runs"
                                             : "may still run",
                                     line.name()),
-                    scripts.said(member(at)));
+                    scripts.lastRun(member(at)));
             if (kind == Kind.PART) {
                 end(at, stuck);
             }
         }
-        return turn == 0 ? next() : Progress.BLOCKED;
+        return batchSize == 0 ? next() : Progress.BLOCKED;
     }
 
     /**

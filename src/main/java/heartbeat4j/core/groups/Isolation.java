@@ -39,8 +39,8 @@ public final class Isolation {
      * @param bySides the only peer knows only local and foreign resource sets
      */
     public Predicate<GroupName> at(Moment now, Policy policy, boolean bySides) {
-        boolean told = !bySides || policy.failback() != Failback.LEGACY;
-        return told && alone(now, policy.timing()) ? unreachable(policy) : _ -> false;
+        boolean reported = !bySides || policy.failback() != Failback.LEGACY;
+        return reported && alone(now, policy.timing()) ? unreachable(policy) : _ -> false;
     }
 
     /** A line that shares an address with an unreachable one would add that address again. */

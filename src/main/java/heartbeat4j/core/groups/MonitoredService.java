@@ -23,16 +23,16 @@ import java.util.OptionalInt;
  * HEALTHY --fall failures--> DOWN --restart, while restarts are left--> HEALTHY
  *                             |
  *                             +--none left--> node is UNHEALTHY --rise successes--> HEALTHY
- * UNHEALTHY: restarted every RETRY while the group stays; expires {@link #PAST} after it has left
+ * UNHEALTHY: restarted every RETRY while the group stays; ends FAILURE_EXPIRY after it has left
  * after each start: failures do not count until a success, or the end of the grace period
  * </pre>
  */
 final class MonitoredService {
     /** Restarts and failures are forgotten after this long without a failure. */
-    static final Duration PAST = HealthReport.UNFIT_FOR;
+    static final Duration FAILURE_EXPIRY = HealthReport.FAILED_START_TIMEOUT;
 
     /** The maximum length of the status output that is shown. */
-    private static final int WORDS_MAX = 120;
+    private static final int DETAIL_MAX = 120;
 
     private static final int NAME_MAX = 64;
 
@@ -40,15 +40,15 @@ final class MonitoredService {
     private final Resource resource;
     private final Monitor monitor;
     private Moment due = Moment.NEVER;
-    private boolean well = true;
-    private int row;
+    private boolean healthy = true;
+    private int streak;
     private boolean down;
     private int restarts;
     private Moment retryAt = Moment.NEVER;
-    private Moment troubleAt = Moment.LONG_AGO;
-    private Optional<Moment> answeredAt = Optional.empty();
-    private Moment turnedAt = Moment.NEVER;
-    private String words = "";
+    private Moment failedAt = Moment.LONG_AGO;
+    private Optional<Moment> checkedAt = Optional.empty();
+    private Moment changedAt = Moment.NEVER;
+    private String detail = "";
     private String failure = "";
 
     /** Its last check failed within the grace period. */
@@ -105,12 +105,12 @@ final class MonitoredService {
      *
      * @param inGrace a failure does not count
      */
-    void answered(Moment now, ScriptResult result, boolean inGrace) {
+    void record(Moment now, ScriptResult result, boolean inGrace) {
         ResourceStatus status = ResourceStatus.of(resource, result);
         due = now.plus(monitor.interval());
-        turnedAt = Moment.earlier(turnedAt, now);
-        answeredAt = Optional.of(now);
-        words = words(result);
+        changedAt = Moment.earlier(changedAt, now);
+        checkedAt = Optional.of(now);
+        detail = detail(result);
         starting &= inGrace;
         if (status == ResourceStatus.UNKNOWN) {
             // Counts towards neither fall nor rise, and triggers no restart.
@@ -120,42 +120,42 @@ final class MonitoredService {
         boolean runs = status == ResourceStatus.RUNNING;
         starting = inGrace && !runs;
         if (starting) {
-            words = "in its start grace period: " + words;
+            detail = "in its start grace period: " + detail;
             // A long start must not pass for the quiet time after which restarts are forgotten.
-            troubleAt = now;
+            failedAt = now;
             return;
         }
         down = !runs;
-        row = runs == well ? 0 : row + 1;
-        if (row >= (well ? monitor.fall() : monitor.rise())) {
-            turn(now, result);
+        streak = runs == healthy ? 0 : streak + 1;
+        if (streak >= (healthy ? monitor.fall() : monitor.rise())) {
+            toggle(now, result);
         }
         if (!runs) {
-            troubleAt = now;
-        } else if (now.reached(troubleAt.plus(PAST))) {
+            failedAt = now;
+        } else if (now.reached(failedAt.plus(FAILURE_EXPIRY))) {
             restarts = 0;
         }
     }
 
-    private void turn(Moment now, ScriptResult result) {
-        well = !well;
-        turnedAt = now;
-        if (!well) {
+    private void toggle(Moment now, ScriptResult result) {
+        healthy = !healthy;
+        changedAt = now;
+        if (!healthy) {
             String what = result.timedOut() ? "does not respond" : "is not running";
-            String often = row > 1 ? ", %d times in a row".formatted(row) : "";
-            failure = "%s %s: %s%s".formatted(resource, what, words, often);
+            String often = streak > 1 ? ", %d times in a row".formatted(streak) : "";
+            failure = "%s %s: %s%s".formatted(resource, what, detail, often);
             retryAt = now.plus(GroupRunner.RETRY);
         }
-        row = 0;
+        streak = 0;
     }
 
-    private String words(ScriptResult result) {
+    private String detail(ScriptResult result) {
         if (result.timedOut()) {
             return "its status call timed out after " + Formats.seconds(monitor.timeout());
         }
-        String said = result.output().isBlank() ? result.complaint() : result.output();
-        String line = said.strip().lines().reduce("", (_, last) -> last.strip());
-        String shown = line.length() > WORDS_MAX ? line.substring(0, WORDS_MAX) + "..." : line;
+        String output = result.output().isBlank() ? result.errorLine() : result.output();
+        String line = output.strip().lines().reduce("", (_, last) -> last.strip());
+        String shown = line.length() > DETAIL_MAX ? line.substring(0, DETAIL_MAX) + "..." : line;
         if (result.exitCode() == 0) {
             return shown;
         }
@@ -165,7 +165,7 @@ final class MonitoredService {
 
     /** Whether a restart is due. */
     boolean awaitsRestart(Moment now) {
-        return !well && down && (!exhausted() || now.reached(retryAt));
+        return !healthy && down && (!exhausted() || now.reached(retryAt));
     }
 
     private boolean exhausted() {
@@ -177,11 +177,11 @@ final class MonitoredService {
         String left;
         if (exhausted()) {
             retryAt = now.plus(GroupRunner.RETRY);
-            left = "next attempt in " + Formats.round(GroupRunner.RETRY);
+            left = "next attempt in " + Formats.minutesOrSeconds(GroupRunner.RETRY);
         } else {
             restarts++;
-            well = true;
-            turnedAt = now;
+            healthy = true;
+            changedAt = now;
             left = "restart %d of %d".formatted(restarts, monitor.restarts());
         }
         interrupted();
@@ -190,10 +190,10 @@ final class MonitoredService {
 
     /** Suspends monitoring while the cluster itself starts or stops the resource. */
     void interrupted() {
-        well |= !exhausted();
+        healthy |= !exhausted();
         due = Moment.NEVER;
         starting = false;
-        row = 0;
+        streak = 0;
         down = false;
     }
 
@@ -204,22 +204,22 @@ final class MonitoredService {
      */
     void settle(Moment now, boolean here) {
         if (here) {
-            troubleAt = unfit() ? now : troubleAt;
+            failedAt = unhealthy() ? now : failedAt;
             return;
         }
         interrupted();
-        if (!unfit() || now.reached(troubleAt.plus(PAST))) {
-            well = true;
+        if (!unhealthy() || now.reached(failedAt.plus(FAILURE_EXPIRY))) {
+            healthy = true;
         }
-        if (now.reached(troubleAt.plus(PAST))) {
+        if (now.reached(failedAt.plus(FAILURE_EXPIRY))) {
             restarts = 0;
         }
     }
 
     /** Clears the recorded failures on an operator's command. */
     void clear() {
-        well = true;
-        row = 0;
+        healthy = true;
+        streak = 0;
         down = false;
         restarts = 0;
     }
@@ -227,8 +227,8 @@ final class MonitoredService {
     // ---- derived state ----
 
     /** Whether the resource has failed with no restart left, so that the group should move. */
-    boolean unfit() {
-        return !well && exhausted();
+    boolean unhealthy() {
+        return !healthy && exhausted();
     }
 
     /** The last failure, as a clause. */
@@ -239,13 +239,13 @@ final class MonitoredService {
     /**
      * The next timer deadline.
      *
-     * @param asked the group runs here and is being monitored
+     * @param monitored the group runs here and is being monitored
      */
-    Moment wakeAt(boolean asked) {
-        if (asked) {
-            return !well && down ? Moment.earlier(due, retryAt) : due;
+    Moment wakeAt(boolean monitored) {
+        if (monitored) {
+            return !healthy && down ? Moment.earlier(due, retryAt) : due;
         }
-        return unfit() ? troubleAt.plus(PAST) : Moment.NEVER;
+        return unhealthy() ? failedAt.plus(FAILURE_EXPIRY) : Moment.NEVER;
     }
 
     Status.CheckView view(Moment now) {
@@ -261,10 +261,10 @@ final class MonitoredService {
                         List.of(monitor.group()));
         return new Status.CheckView(
                 check,
-                answeredAt.filter(_ -> !(starting && well)).map(_ -> well),
-                answeredAt.map(_ -> now.since(turnedAt)),
-                row,
-                words,
-                answeredAt.map(now::since));
+                checkedAt.filter(_ -> !(starting && healthy)).map(_ -> healthy),
+                checkedAt.map(_ -> now.since(changedAt)),
+                streak,
+                detail,
+                checkedAt.map(now::since));
     }
 }

@@ -27,13 +27,13 @@ import java.util.function.Predicate;
  * different file is not started, nor are those to its right.
  */
 final class Regrouping {
-    private static final String LEAVES = "haresources now assigns the group to another node";
+    private static final String REASSIGNED = "haresources now assigns the group to another node";
 
     private final Map<GroupName, GroupRunner> runners;
     private final ConfigConsistency consistency;
     private final SharedResources shared;
     private final Map<GroupName, Group> lines = new LinkedHashMap<>();
-    private final Map<ResourceKey, GroupName> homes = new LinkedHashMap<>();
+    private final Map<ResourceKey, GroupName> groupByResource = new LinkedHashMap<>();
     private final Set<GroupName> moving = new TreeSet<>();
     private final Map<GroupName, List<Monitor>> monitors = new TreeMap<>();
     private final Map<GroupName, String> heldBack = new TreeMap<>();
@@ -64,10 +64,11 @@ final class Regrouping {
         policy = changed;
         revision++;
         lines.clear();
-        homes.clear();
+        groupByResource.clear();
         for (Group group : changed.groups()) {
             lines.put(group.name(), group);
-            group.resources().forEach(each -> homes.putIfAbsent(each.key(), group.name()));
+            group.resources()
+                    .forEach(each -> groupByResource.putIfAbsent(each.key(), group.name()));
         }
         markSharedFirstResources();
         monitors.clear();
@@ -177,18 +178,18 @@ final class Regrouping {
         boolean done = true;
         List<Resource> moved = new ArrayList<>();
         for (Resource resource : from.group().resources()) {
-            GroupName home = homeOf(from.group().name(), resource);
-            if (home.equals(from.group().name())) {
+            GroupName target = groupOf(from.group().name(), resource);
+            if (target.equals(from.group().name())) {
                 continue;
             }
-            GroupRunner to = runners.get(home);
-            if (from.change().atRest() && to.change().atRest()) {
+            GroupRunner to = runners.get(target);
+            if (from.change().idle() && to.change().idle()) {
                 to.change().receive(resource, from.change());
-                shared.addUser(resource, home);
-                inherit(home);
+                shared.addUser(resource, target);
+                inherit(target);
                 moved.add(resource);
             } else {
-                receiving.add(home);
+                receiving.add(target);
                 done = false;
             }
         }
@@ -199,14 +200,14 @@ final class Regrouping {
     }
 
     /** The group whose line names the resource; the current group if it does, or if none does. */
-    private GroupName homeOf(GroupName present, Resource resource) {
+    private GroupName groupOf(GroupName present, Resource resource) {
         Group line = lines.get(present);
         boolean stays = line != null && GroupLine.names(line, resource);
-        return stays ? present : homes.getOrDefault(resource.key(), present);
+        return stays ? present : groupByResource.getOrDefault(resource.key(), present);
     }
 
     private void redefine(GroupRunner runner, Group line) {
-        boolean stays = staysWhereItIs(runner, line);
+        boolean stays = keepsOldNodes(runner, line);
         List<Resource> now = new ArrayList<>();
         Optional<String> why = Optional.empty();
         for (Resource resource : line.resources()) {
@@ -219,7 +220,7 @@ final class Regrouping {
                 barred.add(line.name());
                 unfinished = true;
             } else if (why.isEmpty()) {
-                why = stays ? Optional.of(LEAVES) : obstacle(line.name(), resource);
+                why = stays ? Optional.of(REASSIGNED) : obstacle(line.name(), resource);
                 if (why.isEmpty()) {
                     now.add(resource);
                 }
@@ -248,9 +249,10 @@ final class Regrouping {
      * A group whose nodes have changed keeps its old ones until all nodes have read the new file;
      * otherwise they would hand it back and forth.
      */
-    private boolean staysWhereItIs(GroupRunner runner, Group line) {
+    private boolean keepsOldNodes(GroupRunner runner, Group line) {
         boolean changes = !runner.group().order().equals(line.order());
-        boolean open = runner.change().holds() ? !consistency.agreed() : consistency.silence();
+        boolean open =
+                runner.change().holds() ? !consistency.agreed() : consistency.anyLacksChecksums();
         return changes && open && (policy.nodes().size() <= 2 || runner.change().holds());
     }
 

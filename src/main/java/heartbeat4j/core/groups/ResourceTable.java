@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 public final class ResourceTable {
     private final Map<GroupName, GroupRunner> runners = new LinkedHashMap<>();
     private final Regrouping regrouping;
-    private final TreeSet<GroupName> vanished = new TreeSet<>();
+    private final TreeSet<GroupName> removedGroups = new TreeSet<>();
     private final TreeSet<GroupName> onHold = new TreeSet<>();
     private final Outbox outbox;
     private final SharedResources shared;
@@ -111,8 +111,8 @@ public final class ResourceTable {
     /** Applies a reload: removed groups are stopped, and new groups are probed. */
     public void setPolicy(Policy changed) {
         policy = changed;
-        vanished.addAll(runners.keySet());
-        changed.groups().forEach(group -> vanished.remove(group.name()));
+        removedGroups.addAll(runners.keySet());
+        changed.groups().forEach(group -> removedGroups.remove(group.name()));
         changed.groups().stream()
                 .filter(group -> !runners.containsKey(group.name()))
                 .forEach(group -> add(group, false));
@@ -174,7 +174,7 @@ public final class ResourceTable {
     // ---- target states ----
 
     private boolean configured(GroupRunner runner) {
-        return !vanished.contains(runner.group().name());
+        return !removedGroups.contains(runner.group().name());
     }
 
     private boolean local(GroupRunner runner) {
@@ -186,23 +186,24 @@ public final class ResourceTable {
     }
 
     /** Sets the target state of every configured group; removed groups are stopped. */
-    public void wantEach(Function<GroupName, Wish> wishes) {
+    public void wantEach(Function<GroupName, TargetState> targets) {
         onHold.clear();
         Predicate<GroupRunner> mustWait = regrouping.conflictsWithPeer().or(this::awaitsAddress);
         for (GroupRunner runner : runners.values()) {
             GroupName name = runner.group().name();
-            Wish wish = configured(runner) ? wishes.apply(name) : Wish.UNWANTED;
-            if ((wish == Wish.WANTED || wish == Wish.UNMANAGED) && mustWait.test(runner)) {
-                wish = Wish.UNDECIDED;
+            TargetState target = configured(runner) ? targets.apply(name) : TargetState.UNWANTED;
+            if ((target == TargetState.WANTED || target == TargetState.UNMANAGED)
+                    && mustWait.test(runner)) {
+                target = TargetState.UNDECIDED;
             }
-            if (wish == Wish.UNDECIDED) {
+            if (target == TargetState.UNDECIDED) {
                 onHold.add(name);
             }
-            if (wish != Wish.UNWANTED && cutOff.test(name)) {
-                wish = Wish.CUT_OFF;
+            if (target != TargetState.UNWANTED && cutOff.test(name)) {
+                target = TargetState.ISOLATED;
             }
-            boolean barred = wish == Wish.WANTED && regrouping.barred(name);
-            runner.wish(barred || regrouping.moving(name) ? Wish.UNDECIDED : wish);
+            boolean barred = target == TargetState.WANTED && regrouping.barred(name);
+            runner.target(barred || regrouping.moving(name) ? TargetState.UNDECIDED : target);
         }
     }
 
@@ -215,7 +216,7 @@ public final class ResourceTable {
 
     /** Stops one group before {@link #wantEach} has decided on the others. */
     public void release(GroupName name) {
-        find(name).ifPresent(runner -> runner.wish(Wish.UNWANTED));
+        find(name).ifPresent(runner -> runner.target(TargetState.UNWANTED));
     }
 
     /**
@@ -234,7 +235,7 @@ public final class ResourceTable {
      */
     public void abort(GroupName name, String because) {
         find(name).ifPresent(runner -> runner.abort(because));
-        for (GroupName removed : vanished) {
+        for (GroupName removed : removedGroups) {
             GroupRunner runner = runners.get(removed);
             if (policy.groups().stream()
                     .anyMatch(line -> line.name().equals(name) && movesWith(runner, line))) {
@@ -267,9 +268,9 @@ public final class ResourceTable {
         if (shared.stopping()) {
             runners.values().stream().filter(this::awaitsAddress).forEach(GroupRunner::holdBack);
         }
-        if (!vanished.isEmpty()) {
+        if (!removedGroups.isEmpty()) {
             runners.values().removeIf(r -> !configured(r) && !r.mayRun() && !r.busy());
-            vanished.retainAll(runners.keySet());
+            removedGroups.retainAll(runners.keySet());
         }
     }
 
@@ -310,7 +311,7 @@ public final class ResourceTable {
                 .ifPresent(runner -> runner.lost(lost.address(), lost.how(), lost.expired()));
     }
 
-    public void tryAgain(Event.ObstacleGone gone) {
+    public void tryAgain(Event.StartUnblocked gone) {
         find(gone.group()).ifPresent(runner -> runner.tryAgain(gone.because()));
     }
 
@@ -319,7 +320,7 @@ public final class ResourceTable {
         find(name).ifPresent(GroupRunner::clear);
         return runners.containsKey(name)
                 ? Optional.empty()
-                : Optional.of(name.notAmong(runners.keySet()));
+                : Optional.of(name.notFoundMessage(runners.keySet()));
     }
 
     /** Whether an operator has cleared the group since its last start here. */
@@ -524,16 +525,18 @@ public final class ResourceTable {
     }
 
     /** The groups for which failed monitors make this node unhealthy, each with the reason. */
-    SortedMap<GroupName, String> ailing() {
-        SortedMap<GroupName, String> ailing = new TreeMap<>();
+    SortedMap<GroupName, String> monitorFailures() {
+        SortedMap<GroupName, String> monitorFailures = new TreeMap<>();
         runners.forEach(
                 (name, runner) ->
-                        runner.services().unfit().ifPresent(why -> ailing.put(name, why)));
-        return ailing;
+                        runner.services()
+                                .unhealthy()
+                                .ifPresent(why -> monitorFailures.put(name, why)));
+        return monitorFailures;
     }
 
-    Optional<String> ailing(GroupName name) {
-        return find(name).flatMap(runner -> runner.services().unfit());
+    Optional<String> monitorFailures(GroupName name) {
+        return find(name).flatMap(runner -> runner.services().unhealthy());
     }
 
     /** Each monitored resource, in the order of haresources. */

@@ -131,13 +131,13 @@ final class SharedResources {
             skipped.add(call.job());
             return true;
         }
-        Optional<GroupName> heir =
+        Optional<GroupName> successor =
                 usage.starter.filter(it -> call.verb() == Verb.STOP && !groups.aborted(it));
-        if (heir.isPresent()) {
+        if (successor.isPresent()) {
             usage.users.remove(call.group());
-            leave(call, new TreeSet<>(List.of(heir.get())));
+            leave(call, new TreeSet<>(List.of(successor.get())));
         }
-        return heir.isPresent();
+        return successor.isPresent();
     }
 
     /**

@@ -71,7 +71,7 @@ public final class StopFailures {
                             ERROR,
                             "This node requests to be fenced",
                             "group %s failed to stop, and on_stop_failure is fence-me; %s"
-                                    .formatted(group, byWhom()));
+                                    .formatted(group, describeFencer()));
         }
     }
 
@@ -84,9 +84,9 @@ public final class StopFailures {
         return rule() == StopFailure.FENCE_ME && !stuck.isEmpty();
     }
 
-    private String byWhom() {
+    private String describeFencer() {
         Optional<Peer> able =
-                peers.stream().filter(peer -> peer.alive() && peer.fence().able()).findFirst();
+                peers.stream().filter(peer -> peer.alive() && peer.fence().hasDevice()).findFirst();
         return able.map(peer -> "%s can fence it".formatted(peer.name()))
                 .orElse("no live peer has a fence device, so the group stays blocked");
     }
@@ -101,7 +101,9 @@ public final class StopFailures {
                     case BLOCK -> view.reason();
                     case REBOOT -> view.reason() + "; a reboot of this machine was initiated";
                     case FENCE_ME ->
-                            view.reason() + "; this node requests to be fenced: " + byWhom();
+                            view.reason()
+                                    + "; this node requests to be fenced: "
+                                    + describeFencer();
                 });
     }
 }

@@ -24,7 +24,7 @@ final class WithdrawnAddresses {
     }
 
     void addAll() {
-        line.addresses().forEach(at -> withdrawn.add(line.here().resources().get(at)));
+        line.addresses().forEach(at -> withdrawn.add(line.current().resources().get(at)));
     }
 
     void clear() {
@@ -33,8 +33,8 @@ final class WithdrawnAddresses {
 
     /** The index of the leftmost one; each is returned once. */
     Optional<Integer> take() {
-        for (int at = 0; !withdrawn.isEmpty() && at < line.here().resources().size(); at++) {
-            if (withdrawn.remove(line.here().resources().get(at))) {
+        for (int at = 0; !withdrawn.isEmpty() && at < line.current().resources().size(); at++) {
+            if (withdrawn.remove(line.current().resources().get(at))) {
                 return Optional.of(at);
             }
         }

@@ -38,13 +38,13 @@ final class GroupRequests {
     /**
      * A request, with the last sequence number received before it; older messages are no response.
      */
-    private record Question(Moment askAgainAt, long after) {
-        static final Question NOT_ASKED = new Question(Moment.NEVER, Long.MAX_VALUE);
+    private record PendingRequest(Moment askAgainAt, long after) {
+        static final PendingRequest NOT_ASKED = new PendingRequest(Moment.NEVER, Long.MAX_VALUE);
     }
 
-    private final TreeMap<GroupName, Question> awaited = new TreeMap<>();
+    private final TreeMap<GroupName, PendingRequest> awaited = new TreeMap<>();
     private final TreeMap<GroupName, Boolean> owed = new TreeMap<>();
-    private boolean spoken;
+    private boolean peerHasRequested;
     private Moment wake = Moment.NEVER;
 
     GroupRequests(Transmitter transmitter, ResourceTable resources, Outbox outbox) {
@@ -57,19 +57,19 @@ final class GroupRequests {
     void forget() {
         awaited.clear();
         owed.clear();
-        spoken = false;
+        peerHasRequested = false;
     }
 
     /** The peer has restarted, so all requests must be repeated. */
     void askAgain() {
-        awaited.replaceAll((_, _) -> Question.NOT_ASKED);
+        awaited.replaceAll((_, _) -> PendingRequest.NOT_ASKED);
         owed.clear();
-        spoken = false;
+        peerHasRequested = false;
     }
 
     /** Whether the peer has requested a group in its current generation. */
-    boolean spoken() {
-        return spoken;
+    boolean peerHasRequested() {
+        return peerHasRequested;
     }
 
     /** Whether the peer is waiting for one of its groups. */
@@ -86,16 +86,16 @@ final class GroupRequests {
      * Requests every local group, including any that a previous daemon left running here, since the
      * peer may have taken it over meanwhile.
      */
-    void askForLocal() {
+    void requestLocal() {
         awaited.clear();
         for (GroupName group : resources.names(Holdings.LOCAL)) {
-            awaited.put(group, Question.NOT_ASKED);
+            awaited.put(group, PendingRequest.NOT_ASKED);
         }
     }
 
     /** Handles the peer's request for one of its groups. */
-    void asked(PeerSides other, String key) {
-        spoken = true;
+    void requested(LegacyPeerState other, String key) {
+        peerHasRequested = true;
         GroupName group = new GroupName(key);
         if (resources.within(group, Holdings.LOCAL)) {
             outbox.announce(
@@ -113,10 +113,10 @@ final class GroupRequests {
     }
 
     /** The other node has stopped a group, or does not run it. */
-    void answered(PeerSides other, long sequence, Body.GroupRequestAnswer answer) {
+    void answered(LegacyPeerState other, long sequence, Body.GroupRequestAnswer answer) {
         GroupName group = new GroupName(answer.group());
-        Question question = awaited.getOrDefault(group, Question.NOT_ASKED);
-        if (sequence > question.after()) {
+        PendingRequest request = awaited.getOrDefault(group, PendingRequest.NOT_ASKED);
+        if (sequence > request.after()) {
             awaited.remove(group);
             outbox.decide(
                     INFO,
@@ -127,21 +127,21 @@ final class GroupRequests {
     }
 
     /** A rejoining node sends no requests or responses. */
-    void rest() {
+    void suspend() {
         wake = Moment.NEVER;
     }
 
     /** Sends the requests and responses that are due. */
-    void settle(Moment now, PeerSides other) {
+    void settle(Moment now, LegacyPeerState other) {
         wake = Moment.NEVER;
         if (awaited.isEmpty() && owed.isEmpty()) {
             return;
         }
         if (other.peer().state().equals(Peer.ACTIVE)) {
-            awaited.replaceAll((group, question) -> ask(now, other.peer(), group, question));
+            awaited.replaceAll((group, request) -> ask(now, other.peer(), group, request));
             wake =
                     awaited.values().stream()
-                            .map(Question::askAgainAt)
+                            .map(PendingRequest::askAgainAt)
                             .min(Moment::compareTo)
                             .orElse(Moment.NEVER);
         }
@@ -159,14 +159,14 @@ final class GroupRequests {
                         });
     }
 
-    private Question ask(Moment now, Peer peer, GroupName group, Question question) {
-        boolean first = question.equals(Question.NOT_ASKED);
-        if (!first && !now.reached(question.askAgainAt())) {
-            return question;
+    private PendingRequest ask(Moment now, Peer peer, GroupName group, PendingRequest request) {
+        boolean first = request.equals(PendingRequest.NOT_ASKED);
+        if (!first && !now.reached(request.askAgainAt())) {
+            return request;
         }
         transmitter.send(new Body.GroupRequest(group.text()));
-        long after = first ? peer.window().highest() : question.after();
-        return new Question(now.plus(PAUSE), after);
+        long after = first ? peer.window().highest() : request.after();
+        return new PendingRequest(now.plus(PAUSE), after);
     }
 
     Moment wakeAt() {

@@ -21,24 +21,24 @@ final class HoldingsQuery {
     static final Duration PAUSE = Duration.ofSeconds(3);
 
     /** The wait for the peer's restart: two seconds, plus its latency and its scripts. */
-    static final Duration PATIENCE = Duration.ofSeconds(10);
+    static final Duration RESTART_WAIT = Duration.ofSeconds(10);
 
     /** In legacy mode the peer reports only the end of its shutdown, not the start. */
-    static final Duration LEGACY_PATIENCE = Duration.ofSeconds(60);
+    static final Duration LEGACY_RESTART_WAIT = Duration.ofSeconds(60);
 
     /** An active peer that acknowledges this many queries without responding is in legacy mode. */
-    static final int QUESTIONS_MAX = 3;
+    static final int QUERIES_MAX = 3;
 
     private final Transmitter transmitter;
     private final Reports reports;
     private Moment askAt = Moment.NEVER;
     private Moment doubtUntil = Moment.NEVER;
-    private Moment rivalSince = Moment.NEVER;
+    private Moment conflictSince = Moment.NEVER;
     private Moment wake = Moment.NEVER;
     private boolean takenForDead;
     private boolean undisturbed;
     private int unanswered;
-    private long lastQuestion;
+    private long lastQuery;
 
     HoldingsQuery(Transmitter transmitter, Reports reports) {
         this.transmitter = transmitter;
@@ -49,30 +49,30 @@ final class HoldingsQuery {
     void forget() {
         askAt = Moment.NEVER;
         doubtUntil = Moment.NEVER;
-        rivalSince = Moment.NEVER;
+        conflictSince = Moment.NEVER;
         takenForDead = false;
         undisturbed = false;
         unanswered = 0;
-        lastQuestion = 0;
+        lastQuery = 0;
     }
 
     /** The peer is back from the dead; if it had declared this node dead too, it will restart. */
-    void returned(Moment now, PeerSides other) {
+    void returned(Moment now, LegacyPeerState other) {
         forget();
-        doubt(now, other, PATIENCE);
+        doubt(now, other, RESTART_WAIT);
     }
 
     /** The peer has reported that it declared this node dead. */
-    void takenForDead(Moment now, PeerSides other, boolean legacy) {
+    void takenForDead(Moment now, LegacyPeerState other, boolean legacy) {
         takenForDead = true;
         if (legacy || doubtUntil.equals(Moment.NEVER)) {
-            doubt(now, other, legacy ? LEGACY_PATIENCE : PATIENCE);
+            doubt(now, other, legacy ? LEGACY_RESTART_WAIT : RESTART_WAIT);
         }
     }
 
-    private void doubt(Moment now, PeerSides other, Duration patience) {
-        if (other.plain()) {
-            doubtUntil = now.plus(patience);
+    private void doubt(Moment now, LegacyPeerState other, Duration timeout) {
+        if (other.isHeartbeat3()) {
+            doubtUntil = now.plus(timeout);
             other.doubt(true);
         }
     }
@@ -89,11 +89,11 @@ final class HoldingsQuery {
 
     /** Whether the peer ignores the queries, and so negotiates only single groups. */
     boolean unanswered() {
-        return unanswered >= QUESTIONS_MAX;
+        return unanswered >= QUERIES_MAX;
     }
 
     /** No queries are sent before this node has joined, or while it shuts down. */
-    void rest() {
+    void suspend() {
         wake = Moment.NEVER;
     }
 
@@ -103,9 +103,9 @@ final class HoldingsQuery {
      * @param asks false in legacy mode, which has no queries
      * @return the reason if this node must release everything and rejoin
      */
-    Optional<String> settle(Moment now, PeerSides other, Holdings mine, boolean asks) {
+    Optional<String> settle(Moment now, LegacyPeerState other, Holdings mine, boolean asks) {
         wake = Moment.NEVER;
-        if (!other.plain() || other.absent() || other.leaving()) {
+        if (!other.isHeartbeat3() || other.absent() || other.leaving()) {
             return Optional.empty();
         }
         if (!doubtUntil.equals(Moment.NEVER)) {
@@ -114,10 +114,10 @@ final class HoldingsQuery {
         if (asks && !other.informed() && !unanswered()) {
             ask(now, other);
         }
-        return rival(now, other, mine);
+        return conflict(now, other, mine);
     }
 
-    private Optional<String> settleDoubt(Moment now, PeerSides other) {
+    private Optional<String> settleDoubt(Moment now, LegacyPeerState other) {
         if (!now.reached(doubtUntil)) {
             wake = doubtUntil;
             return Optional.empty();
@@ -132,31 +132,31 @@ final class HoldingsQuery {
                 : Optional.empty();
     }
 
-    private void ask(Moment now, PeerSides other) {
+    private void ask(Moment now, LegacyPeerState other) {
         if (askAt.equals(Moment.NEVER)) {
             askAt = now.plus(PAUSE);
         } else if (now.reached(askAt)) {
             // Count each query separately: a returning peer also acknowledges messages that it
             // missed.
-            boolean heard = lastQuestion > 0 && other.peer().acknowledged() >= lastQuestion;
+            boolean heard = lastQuery > 0 && other.peer().acknowledged() >= lastQuery;
             unanswered += heard ? 1 : 0;
             transmitter.send(new Body.Starting());
             other.asked();
-            lastQuestion = transmitter.lastSent();
+            lastQuery = transmitter.lastSent();
             reports.again();
             askAt = now.plus(PAUSE);
         }
         wake = askAt;
     }
 
-    private Optional<String> rival(Moment now, PeerSides other, Holdings mine) {
+    private Optional<String> conflict(Moment now, LegacyPeerState other, Holdings mine) {
         if (!other.informed() || !mine.local() || !other.holdings().foreign()) {
-            rivalSince = Moment.NEVER;
+            conflictSince = Moment.NEVER;
             return Optional.empty();
         }
-        rivalSince = Moment.earlier(rivalSince, now);
-        wake = Moment.earlier(wake, rivalSince.plus(PATIENCE));
-        return now.reached(rivalSince.plus(PATIENCE))
+        conflictSince = Moment.earlier(conflictSince, now);
+        wake = Moment.earlier(wake, conflictSince.plus(RESTART_WAIT));
+        return now.reached(conflictSince.plus(RESTART_WAIT))
                 ? Optional.of(other.name() + " has taken over the groups of this node")
                 : Optional.empty();
     }

@@ -16,19 +16,19 @@ final class Reports {
      * The last report is repeated after this delay, because Heartbeat 3 treats the report that
      * arrives last as the newest.
      */
-    static final Duration SAY_AGAIN_AFTER = Duration.ofSeconds(1);
+    static final Duration REPEAT_AFTER = Duration.ofSeconds(1);
 
     private final Transmitter transmitter;
     private final ResourceTable resources;
-    private final PeerSides other;
+    private final LegacyPeerState other;
     private Optional<Body.ResourceReport> last = Optional.empty();
     private boolean wasIdle = true;
-    private boolean wasHeard;
-    private Moment sayAgainAt = Moment.NEVER;
+    private boolean wasAcknowledged;
+    private Moment repeatAt = Moment.NEVER;
     private long reports;
     private long reportsSeen;
 
-    Reports(Transmitter transmitter, ResourceTable resources, PeerSides other) {
+    Reports(Transmitter transmitter, ResourceTable resources, LegacyPeerState other) {
         this.transmitter = transmitter;
         this.resources = resources;
         this.other = other;
@@ -41,11 +41,11 @@ final class Reports {
 
     /** A report was retransmitted on request, and may arrive after newer ones. */
     void repeated(Moment now) {
-        sayAgainAt = now.plus(SAY_AGAIN_AFTER);
+        repeatAt = now.plus(REPEAT_AFTER);
     }
 
     /** Whether the last report said that this node is stable. */
-    boolean toldStable() {
+    boolean reportedStable() {
         return last.flatMap(Body.ResourceReport::stable).orElse(false);
     }
 
@@ -59,27 +59,27 @@ final class Reports {
         }
         wasIdle = idle;
         boolean early = phase instanceof Phase.Starting && (!other.informed() || other.outdated());
-        if (!toPlain()) {
+        if (!toHeartbeat3()) {
             report(mine, phase, idle, "");
-            sayAgainAt = Moment.NEVER;
+            repeatAt = Moment.NEVER;
         } else if (idle && !early) {
-            reportToPlain(now, mine, phase);
-        } else if (now.reached(sayAgainAt)) {
+            reportToHeartbeat3(now, mine, phase);
+        } else if (now.reached(repeatAt)) {
             repeated(now);
         }
     }
 
-    private void reportToPlain(Moment now, Holdings mine, Phase phase) {
+    private void reportToHeartbeat3(Moment now, Holdings mine, Phase phase) {
         // The peer never requests messages from before the first heartbeat that it received.
         boolean heard = other.peer().acknowledged() > 0;
-        if (heard && !wasHeard) {
+        if (heard && !wasAcknowledged) {
             repeated(now);
         }
-        wasHeard = heard;
-        boolean again = now.reached(sayAgainAt);
+        wasAcknowledged = heard;
+        boolean again = now.reached(repeatAt);
         if (again) {
             again();
-            sayAgainAt = Moment.NEVER;
+            repeatAt = Moment.NEVER;
         }
         report(mine, phase, true, "");
         if (reports != reportsSeen && !again) {
@@ -90,7 +90,8 @@ final class Reports {
 
     /** Reports the holdings, unless they are unchanged and {@code info} is empty. */
     void report(Holdings mine, Phase phase, boolean idle, String info) {
-        Holdings said = info.isEmpty() && toPlain() ? saidToPlain(mine, phase) : mine;
+        Holdings said =
+                info.isEmpty() && toHeartbeat3() ? holdingsForHeartbeat3(mine, phase) : mine;
         boolean stable = phase.stable() && idle;
         boolean told =
                 last.filter(r -> r.holdings() == said && r.stable().equals(Optional.of(stable)))
@@ -106,15 +107,15 @@ final class Reports {
         transmitter.send(report);
     }
 
-    private boolean toPlain() {
-        return other.plain();
+    private boolean toHeartbeat3() {
+        return other.isHeartbeat3();
     }
 
     /**
      * Heartbeat 3 acts on the report immediately, so groups that are still stopping are reported as
      * held, unless the peer already holds them.
      */
-    private Holdings saidToPlain(Holdings mine, Phase phase) {
+    private Holdings holdingsForHeartbeat3(Holdings mine, Phase phase) {
         return phase instanceof Phase.Starting
                 ? mine.plus(resources.held()).minus(other.holdings().swapped())
                 : mine.plus(resources.held());
@@ -133,6 +134,6 @@ final class Reports {
 
     /** Valid only while {@link #settle} is being called. */
     Moment wakeAt() {
-        return sayAgainAt;
+        return repeatAt;
     }
 }

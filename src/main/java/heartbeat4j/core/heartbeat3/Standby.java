@@ -46,26 +46,26 @@ public final class Standby {
     public static final Duration STEP_LIMIT = Duration.ofHours(1);
 
     /** This node's state in the exchange. */
-    sealed interface Place {
-        record Idle() implements Place {}
+    sealed interface State {
+        record Idle() implements State {}
 
-        record Asked(Holdings scope, Moment deadline) implements Place {}
+        record Asked(Holdings scope, Moment deadline) implements State {}
 
         /** Releasing; of the scope this node held no more than {@code given}. */
         record Releasing(Holdings scope, Holdings given, Moment deadline, long since)
-                implements Place {}
+                implements State {}
 
-        record Released(Holdings scope, Moment deadline, long since) implements Place {}
+        record Released(Holdings scope, Moment deadline, long since) implements State {}
 
         /** Waiting for the peer to release, which Heartbeat 3 announces. */
         record Agreed(Holdings scope, Moment deadline, long since, boolean announced)
-                implements Place {}
+                implements State {}
 
-        record Taking(Holdings scope, long since) implements Place {}
+        record Taking(Holdings scope, long since) implements State {}
     }
 
     /** The effects of the exchange on ownership. */
-    interface Hands {
+    interface OwnershipOps {
         /** Releases these sets; returns those that were held. */
         Holdings release(Holdings ofMine);
 
@@ -82,11 +82,11 @@ public final class Standby {
         void report(String info);
     }
 
-    private final Hands hands;
-    private final Runnable calledOff;
+    private final OwnershipOps ownership;
+    private final Runnable onCancel;
     private final Transmitter transmitter;
     private final Outbox outbox;
-    private Place place = new Place.Idle();
+    private State state = new State.Idle();
 
     /** A request has gone unanswered since the last handover; the answer may have been lost. */
     private boolean unanswered;
@@ -94,82 +94,87 @@ public final class Standby {
     /**
      * Starts in the idle state.
      *
-     * @param calledOff called when this node cannot release what the peer waits for
+     * @param onCancel called when this node cannot release what the peer waits for
      */
-    Standby(Hands hands, Runnable calledOff, Transmitter transmitter, Outbox outbox) {
-        this.calledOff = calledOff;
-        this.hands = hands;
+    Standby(OwnershipOps ownership, Runnable onCancel, Transmitter transmitter, Outbox outbox) {
+        this.onCancel = onCancel;
+        this.ownership = ownership;
         this.transmitter = transmitter;
         this.outbox = outbox;
     }
 
     boolean idle() {
-        return place instanceof Place.Idle;
+        return state instanceof State.Idle;
     }
 
     /**
      * Whether a Heartbeat 3 peer is stopping or starting the groups, and would start them a second
      * time if this node shut down now.
      */
-    boolean binds(PeerSides other) {
+    boolean binds(LegacyPeerState other) {
         boolean amidst =
-                switch (place) {
-                    case Place.Idle _, Place.Asked _, Place.Releasing _ -> false;
-                    case Place.Released _, Place.Agreed _, Place.Taking _ -> true;
+                switch (state) {
+                    case State.Idle _, State.Asked _, State.Releasing _ -> false;
+                    case State.Released _, State.Agreed _, State.Taking _ -> true;
                 };
-        return amidst && other.plain();
+        return amidst && other.isHeartbeat3();
     }
 
     /**
      * Whether both nodes have agreed, so that groups are stopping or starting here, or have been.
      */
     boolean moves() {
-        return switch (place) {
-            case Place.Idle _, Place.Asked _, Place.Agreed _ -> false;
-            case Place.Releasing _, Place.Released _, Place.Taking _ -> true;
+        return switch (state) {
+            case State.Idle _, State.Asked _, State.Agreed _ -> false;
+            case State.Releasing _, State.Released _, State.Taking _ -> true;
         };
     }
 
     /** Whether the peer may be waiting for a step that this node has not sent. */
-    boolean owesAWord() {
-        return unanswered || !(idle() || place instanceof Place.Released);
+    boolean owesStep() {
+        return unanswered || !(idle() || state instanceof State.Released);
     }
 
     void delaysShutdown() {
-        outbox.decide(WARN, "Shutdown delayed until current resource activity finishes.", word());
+        outbox.decide(
+                WARN, "Shutdown delayed until current resource activity finishes.", describe());
     }
 
     /** The sets that the peer has yet to stop before this node takes them. */
     Holdings coming() {
-        return place instanceof Place.Agreed at ? at.scope().swapped() : Holdings.NONE;
+        return state instanceof State.Agreed at ? at.scope().swapped() : Holdings.NONE;
     }
 
-    String word() {
-        return switch (place) {
-            case Place.Idle _ -> "no handover";
-            case Place.Asked(Holdings scope, _) -> "asked to release " + scope.word();
-            case Place.Releasing(Holdings scope, _, _, _) -> "releasing " + scope.word();
-            case Place.Released(Holdings scope, _, _) -> "released " + scope.word();
-            case Place.Agreed(Holdings scope, _, _, _) ->
+    String describe() {
+        return switch (state) {
+            case State.Idle _ -> "no handover";
+            case State.Asked(Holdings scope, _) -> "asked to release " + scope.word();
+            case State.Releasing(Holdings scope, _, _, _) -> "releasing " + scope.word();
+            case State.Released(Holdings scope, _, _) -> "released " + scope.word();
+            case State.Agreed(Holdings scope, _, _, _) ->
                     "waiting to take " + scope.swapped().word();
-            case Place.Taking(Holdings scope, _) -> "taking " + scope.swapped().word();
+            case State.Taking(Holdings scope, _) -> "taking " + scope.swapped().word();
         };
     }
 
     /**
      * Starts as the releasing node; the caller has checked that both nodes are ready.
      *
-     * @param why the reason for a heartbeat4j peer, see {@link HandOverWord}
+     * @param why the reason for a heartbeat4j peer, see {@link HandoverReason}
      */
     void begin(
-            Moment now, Holdings scope, NodeName self, String because, Optional<HandOverWord> why) {
-        enter(new Place.Asked(scope, now.plus(ANSWER_LIMIT)));
+            Moment now,
+            Holdings scope,
+            NodeName self,
+            String because,
+            Optional<HandoverReason> why) {
+        enter(new State.Asked(scope, now.plus(ANSWER_LIMIT)));
         outbox.decide(INFO, "%s wants to go standby [%s]".formatted(self, scope.word()), because);
         transmitter.sendForScript(
                 new Body.AskResources(scope, Step.ME),
                 Optional.empty(),
                 NodeUuid.UNKNOWN,
-                why.stream().map(HandOverWord::text).toList());
+                why.stream().map(HandoverReason::text).toList());
     }
 
     /**
@@ -180,22 +185,22 @@ public final class Standby {
      * @return false if the peer's request was refused, so an earlier step of the peer may still
      *     arrive
      */
-    boolean said(
+    boolean receive(
             Moment now,
-            PeerSides other,
+            LegacyPeerState other,
             Message message,
-            Body.AskResources words,
+            Body.AskResources request,
             boolean mayAgree,
             boolean weYield) {
         long sequence = message.header().sequence();
-        switch (words.step()) {
+        switch (request.step()) {
             case ME -> {
-                return askedByOther(now, other, message, words.scope(), mayAgree, weYield);
+                return requestedByPeer(now, other, message, request.scope(), mayAgree, weYield);
             }
-            case OTHER -> otherAgreed(now, other, sequence, words, mayAgree);
-            case DONE -> otherDone(other, sequence, words, mayAgree);
+            case OTHER -> otherAgreed(now, other, sequence, request, mayAgree);
+            case DONE -> otherDone(other, sequence, request, mayAgree);
             case NOT -> {
-                if (place instanceof Place.Asked) {
+                if (state instanceof State.Asked) {
                     close(WARN, "Standby request refused", other.name() + " cannot take over now");
                 }
             }
@@ -203,14 +208,14 @@ public final class Standby {
         return true;
     }
 
-    private boolean askedByOther(
+    private boolean requestedByPeer(
             Moment now,
-            PeerSides other,
+            LegacyPeerState other,
             Message message,
             Holdings scope,
             boolean mayAgree,
             boolean weYield) {
-        boolean free = idle() ? mayAgree : place instanceof Place.Asked && weYield;
+        boolean free = idle() ? mayAgree : state instanceof State.Asked && weYield;
         if (!free) {
             outbox.decide(
                     WARN,
@@ -218,67 +223,74 @@ public final class Standby {
                             .formatted(
                                     other.name(),
                                     idle() ? "Other side is in flux." : "Standby in progress."),
-                    idle() ? "one of the two nodes is not stable" : "this node is " + word());
+                    idle() ? "one of the two nodes is not stable" : "this node is " + describe());
             refuse(other, scope);
             return false;
         }
-        Duration limit = other.plain() ? RELEASE_LIMIT : STEP_LIMIT;
+        Duration limit = other.isHeartbeat3() ? RELEASE_LIMIT : STEP_LIMIT;
         enter(
-                new Place.Agreed(
-                        scope, now.plus(limit), message.header().sequence(), !other.plain()));
+                new State.Agreed(
+                        scope,
+                        now.plus(limit),
+                        message.header().sequence(),
+                        !other.isHeartbeat3()));
         outbox.decide(
                 INFO,
                 "%s wants to go standby [%s]".formatted(other.name(), scope.word()),
-                HandOverWord.of(message)
-                        .map(HandOverWord::because)
+                HandoverReason.of(message)
+                        .map(HandoverReason::because)
                         .orElse("requested by an operator or by auto_failback on the peer"));
         transmitter.send(new Body.AskResources(scope, Step.OTHER));
         return true;
     }
 
     /** Heartbeat 3 knows no refusal; it times out after {@link #ANSWER_LIMIT}. */
-    private void refuse(PeerSides other, Holdings scope) {
+    private void refuse(LegacyPeerState other, Holdings scope) {
         if (other.claims()) {
             transmitter.sendTo(other.peer(), new Body.AskResources(scope, Step.NOT));
         }
     }
 
     /** Refuses a request that is late or for another generation, so that the peer need not wait. */
-    void unheard(PeerSides other, Body.AskResources words) {
-        if (words.step() == Step.ME) {
-            refuse(other, words.scope());
+    void rejectStale(LegacyPeerState other, Body.AskResources request) {
+        if (request.step() == Step.ME) {
+            refuse(other, request.scope());
         }
     }
 
     private void otherAgreed(
-            Moment now, PeerSides other, long sequence, Body.AskResources words, boolean mayAgree) {
+            Moment now,
+            LegacyPeerState other,
+            long sequence,
+            Body.AskResources request,
+            boolean mayAgree) {
         // A Heartbeat 3 peer that has agreed waits for an hour, however late its answer arrives.
-        boolean late = idle() && other.plain() && mayAgree;
-        boolean asked = place instanceof Place.Asked(Holdings scope, _) && scope == words.scope();
+        boolean late = idle() && other.isHeartbeat3() && mayAgree;
+        boolean asked = state instanceof State.Asked(Holdings scope, _) && scope == request.scope();
         if (asked || late) {
-            Holdings given = hands.release(words.scope());
-            enter(new Place.Releasing(words.scope(), given, now.plus(STEP_LIMIT), sequence));
-            hands.report("standby");
+            Holdings given = ownership.release(request.scope());
+            enter(new State.Releasing(request.scope(), given, now.plus(STEP_LIMIT), sequence));
+            ownership.report("standby");
         } else {
             ignored("other", other);
         }
     }
 
     private void otherDone(
-            PeerSides other, long sequence, Body.AskResources words, boolean mayAgree) {
-        Holdings scope = words.scope();
-        boolean agreed = place instanceof Place.Agreed(Holdings was, _, _, _) && was == scope;
+            LegacyPeerState other, long sequence, Body.AskResources request, boolean mayAgree) {
+        Holdings scope = request.scope();
+        boolean agreed = state instanceof State.Agreed(Holdings was, _, _, _) && was == scope;
         // A Heartbeat 3 peer that has released waits for an hour, and runs nothing meanwhile.
-        boolean late = idle() && other.plain() && other.releasing() && mayAgree;
+        boolean late = idle() && other.isHeartbeat3() && other.releasing() && mayAgree;
         if (agreed || late) {
             other.released(sequence, scope);
-            enter(new Place.Taking(scope, sequence));
+            enter(new State.Taking(scope, sequence));
             outbox.decide(
                     INFO,
                     "standby: acquire [%s] resources from %s".formatted(scope.word(), other.name()),
                     "it has stopped them");
-            hands.take(scope.swapped());
-        } else if (place instanceof Place.Released(Holdings given, _, _) && given == scope) {
+            ownership.take(scope.swapped());
+        } else if (state instanceof State.Released(Holdings given, _, _) && given == scope) {
             other.took(sequence, scope.swapped());
             completed(other, scope);
         } else if (!idle()) {
@@ -288,25 +300,25 @@ public final class Standby {
         // Heartbeat 3 repeats it after taking over from a node that shuts down.
     }
 
-    private void completed(PeerSides other, Holdings scope) {
+    private void completed(LegacyPeerState other, Holdings scope) {
         close(
                 INFO,
                 "Other node completed standby takeover of %s resources.".formatted(scope.word()),
                 other.name() + " has started them");
     }
 
-    private void ignored(String word, PeerSides other) {
+    private void ignored(String describe, LegacyPeerState other) {
         outbox.announce(
                 ERROR,
                 "Ignored standby message '%s' from %s in state %s"
-                        .formatted(word, other.name(), word()));
+                        .formatted(describe, other.name(), describe()));
     }
 
     /** Advances when scripts have finished, and closes an exchange that the peer has abandoned. */
-    void settle(Moment now, PeerSides other) {
-        switch (place) {
-            case Place.Idle _ -> {}
-            case Place.Asked(_, Moment deadline) -> {
+    void settle(Moment now, LegacyPeerState other) {
+        switch (state) {
+            case State.Idle _ -> {}
+            case State.Asked(_, Moment deadline) -> {
                 if (now.reached(deadline)) {
                     unanswered = true;
                     close(
@@ -316,30 +328,30 @@ public final class Standby {
                                     .formatted(other.name(), Formats.seconds(ANSWER_LIMIT)));
                 }
             }
-            case Place.Releasing releasing -> settleReleasing(now, other, releasing);
-            case Place.Released(Holdings scope, Moment deadline, long since) -> {
-                if (other.holdsAsToldAfter(since, scope.swapped())) {
+            case State.Releasing releasing -> settleReleasing(now, other, releasing);
+            case State.Released(Holdings scope, Moment deadline, long since) -> {
+                if (other.reportedHoldingAfter(since, scope.swapped())) {
                     completed(other, scope);
                 } else {
                     closedByOther(now, other, deadline, since);
                 }
             }
-            case Place.Agreed agreed -> settleAgreed(now, other, agreed);
-            case Place.Taking(Holdings scope, long since) -> settleTaking(other, scope, since);
+            case State.Agreed agreed -> settleAgreed(now, other, agreed);
+            case State.Taking(Holdings scope, long since) -> settleTaking(other, scope, since);
         }
     }
 
-    private void settleTaking(PeerSides other, Holdings scope, long since) {
-        if (hands.settled(scope.swapped())) {
-            enter(new Place.Idle());
-            if (other.plain()) {
+    private void settleTaking(LegacyPeerState other, Holdings scope, long since) {
+        if (ownership.settled(scope.swapped())) {
+            enter(new State.Idle());
+            if (other.isHeartbeat3()) {
                 // Keep Heartbeat 3's message order, or its audit finds groups without an owner.
-                hands.report("");
+                ownership.report("");
             }
             outbox.announce(
                     INFO, "Standby resource acquisition done [%s].".formatted(scope.word()));
             transmitter.send(new Body.AskResources(scope, Step.DONE));
-        } else if (other.holdsAsToldAfter(since, scope)) {
+        } else if (other.reportedHoldingAfter(since, scope)) {
             close(
                     WARN,
                     "Standby resource acquisition cancelled.",
@@ -347,36 +359,39 @@ public final class Standby {
         }
     }
 
-    private void settleAgreed(Moment now, PeerSides other, Place.Agreed at) {
+    private void settleAgreed(Moment now, LegacyPeerState other, State.Agreed at) {
         if (other.releasing() && !at.announced()) {
-            enter(new Place.Agreed(at.scope(), now.plus(STEP_LIMIT), at.since(), true));
+            enter(new State.Agreed(at.scope(), now.plus(STEP_LIMIT), at.since(), true));
         } else {
             closedByOther(now, other, at.deadline(), at.since());
         }
     }
 
-    private void settleReleasing(Moment now, PeerSides other, Place.Releasing at) {
+    private void settleReleasing(Moment now, LegacyPeerState other, State.Releasing at) {
         if (closedByOther(now, other, at.deadline(), at.since())) {
             return;
         }
-        if (hands.released(at.scope())) {
-            enter(new Place.Released(at.scope(), at.deadline(), at.since()));
+        if (ownership.released(at.scope())) {
+            enter(new State.Released(at.scope(), at.deadline(), at.since()));
             outbox.announce(
                     INFO, "Local standby process completed [%s].".formatted(at.scope().word()));
             transmitter.send(new Body.AskResources(at.scope(), Step.DONE));
-        } else if (hands.blocked(at.scope())) {
+        } else if (ownership.blocked(at.scope())) {
             close(ERROR, "Standby request cancelled.", "a resource failed to stop on this node");
-            hands.take(at.given());
-            calledOff.run();
+            ownership.take(at.given());
+            onCancel.run();
         }
     }
 
-    private boolean closedByOther(Moment now, PeerSides other, Moment deadline, long since) {
+    private boolean closedByOther(Moment now, LegacyPeerState other, Moment deadline, long since) {
         if (now.reached(deadline)) {
             close(WARN, "Standby request cancelled.", "timed out waiting for the peer");
             return true;
         }
-        if (other.claims() && other.informed() && other.stable() && other.toldBy() > since) {
+        if (other.claims()
+                && other.informed()
+                && other.stable()
+                && other.reportSequence() > since) {
             close(WARN, "Standby request cancelled.", other.name() + " has abandoned the handover");
             return true;
         }
@@ -392,34 +407,34 @@ public final class Standby {
     }
 
     /** The only place where the state changes; a late Heartbeat 3 step may enter it halfway. */
-    private void enter(Place next) {
+    private void enter(State next) {
         boolean follows =
                 switch (next) {
-                    case Place.Idle _ -> true;
-                    case Place.Asked _ -> idle();
-                    case Place.Releasing _ -> idle() || place instanceof Place.Asked;
-                    case Place.Released _ -> place instanceof Place.Releasing;
-                    case Place.Agreed _ ->
-                            idle() || place instanceof Place.Asked || place instanceof Place.Agreed;
-                    case Place.Taking _ -> idle() || place instanceof Place.Agreed;
+                    case State.Idle _ -> true;
+                    case State.Asked _ -> idle();
+                    case State.Releasing _ -> idle() || state instanceof State.Asked;
+                    case State.Released _ -> state instanceof State.Releasing;
+                    case State.Agreed _ ->
+                            idle() || state instanceof State.Asked || state instanceof State.Agreed;
+                    case State.Taking _ -> idle() || state instanceof State.Agreed;
                 };
-        check(follows, "illegal handover transition from %s to %s", place, next);
-        place = next;
+        check(follows, "illegal handover transition from %s to %s", state, next);
+        state = next;
         unanswered &= !moves();
     }
 
     private void close(Notice.Level level, String line, String because) {
-        enter(new Place.Idle());
+        enter(new State.Idle());
         outbox.decide(level, line, because);
     }
 
     Moment wakeAt() {
-        return switch (place) {
-            case Place.Idle _, Place.Taking _ -> Moment.NEVER;
-            case Place.Asked(_, Moment deadline) -> deadline;
-            case Place.Releasing(_, _, Moment deadline, _) -> deadline;
-            case Place.Released(_, Moment deadline, _) -> deadline;
-            case Place.Agreed(_, Moment deadline, _, _) -> deadline;
+        return switch (state) {
+            case State.Idle _, State.Taking _ -> Moment.NEVER;
+            case State.Asked(_, Moment deadline) -> deadline;
+            case State.Releasing(_, _, Moment deadline, _) -> deadline;
+            case State.Released(_, Moment deadline, _) -> deadline;
+            case State.Agreed(_, Moment deadline, _, _) -> deadline;
         };
     }
 }

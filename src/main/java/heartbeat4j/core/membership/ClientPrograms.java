@@ -17,7 +17,7 @@ public final class ClientPrograms {
     private static final String OFFLINE = "offline";
 
     private final Outbox outbox;
-    private final Map<NodeName, String> statesTold = new LinkedHashMap<>();
+    private final Map<NodeName, String> lastStates = new LinkedHashMap<>();
     private List<String> names = List.of();
 
     public ClientPrograms(Outbox outbox) {
@@ -33,21 +33,21 @@ public final class ClientPrograms {
         return new Body.ClientAnswer(query.client(), query.asker(), state);
     }
 
-    public void heard(Message message) {
+    public void received(Message message) {
         if (message.body().numbered()) {
             boolean changed =
                     !(message.body() instanceof Body.Status status)
-                            || news(message.header().source(), status.state());
-            outbox.add(new Action.TellClients(new ClientEvent.Heard(message, changed)));
+                            || stateChanged(message.header().source(), status.state());
+            outbox.add(new Action.NotifyClients(new ClientEvent.Received(message, changed)));
         }
     }
 
     public void nodeDied(NodeName node) {
-        statesTold.put(node, Peer.DEAD);
-        outbox.add(new Action.TellClients(new ClientEvent.NodeDied(node, "")));
+        lastStates.put(node, Peer.DEAD);
+        outbox.add(new Action.NotifyClients(new ClientEvent.NodeDied(node, "")));
     }
 
-    private boolean news(NodeName node, String state) {
-        return !state.equals(statesTold.put(node, state));
+    private boolean stateChanged(NodeName node, String state) {
+        return !state.equals(lastStates.put(node, state));
     }
 }

@@ -14,36 +14,36 @@ public final class CommonSilence {
     private static final int WATCHED_MIN = 2;
 
     private final Membership membership;
-    private final PingWatch pings;
-    private final StallDetector pulse;
+    private final PingMonitor pings;
+    private final StallDetector stalls;
     private boolean noticed;
 
-    public CommonSilence(Membership membership, PingWatch pings, StallDetector pulse) {
+    public CommonSilence(Membership membership, PingMonitor pings, StallDetector stalls) {
         this.membership = membership;
         this.pings = pings;
-        this.pulse = pulse;
+        this.stalls = stalls;
     }
 
     /** Called when no input is waiting. */
-    public void judge(Moment now) {
+    public void check(Moment now) {
         boolean silent = now.reached(from());
         if (silent && !noticed) {
-            pulse.health().allSilent(now);
+            stalls.health().allSilent(now);
         }
         noticed = silent;
     }
 
     /** When every live peer and ping node will have been silent for half of its timeout. */
     private Moment from() {
-        List<Moment> missedFrom = new ArrayList<>(pings.missedFrom());
+        List<Moment> missedFrom = new ArrayList<>(pings.suspectFrom());
         for (Peer peer : membership.peers()) {
             if (peer.alive()) {
-                missedFrom.add(peer.missedFrom());
+                missedFrom.add(peer.suspectFrom());
             }
         }
         return missedFrom.size() < WATCHED_MIN
                 ? Moment.NEVER
-                : Moment.later(pulse.judgeFrom(), Collections.max(missedFrom));
+                : Moment.later(stalls.detectFrom(), Collections.max(missedFrom));
     }
 
     public Moment wakeAt() {

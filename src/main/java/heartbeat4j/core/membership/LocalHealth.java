@@ -36,10 +36,10 @@ public final class LocalHealth {
     private final TreeSet<LinkName> withoutCarrier = new TreeSet<>();
     private boolean unplugged;
     private int steps;
-    private int told;
+    private int loggedScore;
     private Moment since = Moment.NEVER;
-    private Moment signAt = Moment.LONG_AGO;
-    private String sign = "";
+    private Moment lastFaultAt = Moment.LONG_AGO;
+    private String lastFault = "";
     private Optional<Moment> warmAt = Optional.empty();
 
     /** Call for a daemon's first generation only. */
@@ -67,8 +67,8 @@ public final class LocalHealth {
     private void raise(Moment now, String because) {
         steps = Math.min(steps + 1, WORST);
         since = now;
-        signAt = now;
-        sign = because;
+        lastFaultAt = now;
+        lastFault = because;
     }
 
     /** Records the carrier state of a local heartbeat link. */
@@ -114,7 +114,7 @@ public final class LocalHealth {
 
     /** Why the peer is a worse place for a group than this node, if its score is higher. */
     public Optional<String> worse(Peer other) {
-        int theirs = other.fitness().health();
+        int theirs = other.health().health();
         return theirs > score()
                 ? Optional.of(
                         "the local health of %s is degraded (level %d, here %d)"
@@ -126,16 +126,16 @@ public final class LocalHealth {
      * One link without a carrier says nothing about the other links. If none has one, that counts
      * as one step only: the peer at the other end of the only cable may have lost power.
      */
-    private int widening() {
+    private int extensionSteps() {
         return Math.min(steps + (unplugged ? 1 : 0), WORST);
     }
 
     /** The timeout for peers, extended according to local health. */
-    Duration widened(Duration limit) {
-        return widened(deadtime(limit), widening());
+    Duration extended(Duration limit) {
+        return extended(deadtime(limit), extensionSteps());
     }
 
-    private static Duration widened(Duration limit, int steps) {
+    private static Duration extended(Duration limit, int steps) {
         return Durations.part(Durations.times(limit, 2 + steps), 2);
     }
 
@@ -144,46 +144,47 @@ public final class LocalHealth {
      * the peer's timeout and score; never negative.
      */
     public Duration behind(Duration limit, Duration theirs, int score) {
-        Duration latest = widened(theirs, Math.max(score, score()));
-        return Durations.longer(latest.minus(widened(limit)), Duration.ZERO);
+        Duration latest = extended(theirs, Math.max(score, score()));
+        return Durations.longer(latest.minus(extended(limit)), Duration.ZERO);
     }
 
     /**
      * The time of the last local fault. Carrier losses are excluded, as they often affect both
      * ends.
      */
-    public Moment signAt() {
-        return signAt;
+    public Moment lastFaultAt() {
+        return lastFaultAt;
     }
 
     /** A log message if the score has changed since the last call. */
-    public Optional<String> news(Moment now, Timing timing) {
-        if (score() == told) {
+    public Optional<String> pollChange(Moment now, Timing timing) {
+        if (score() == loggedScore) {
             return Optional.empty();
         }
-        told = score();
-        return Optional.of(told == 0 ? "local health is back to normal" : words(now, timing));
+        loggedScore = score();
+        return Optional.of(
+                loggedScore == 0 ? "local health is back to normal" : describe(now, timing));
     }
 
     /** The description for operators; empty while healthy. */
-    public String words(Moment now, Timing timing) {
+    public String describe(Moment now, Timing timing) {
         if (score() == 0) {
             return "";
         }
         List<String> signs = new ArrayList<>();
         if (steps > 0) {
-            String ago = Formats.ago(now.since(signAt));
-            signs.add(sign + (ago.isEmpty() ? "" : " " + ago));
+            String ago = Formats.ago(now.since(lastFaultAt));
+            signs.add(lastFault + (ago.isEmpty() ? "" : " " + ago));
         }
         withoutCarrier.forEach(link -> signs.add(link + " has no carrier"));
-        String widened =
-                widening() == 0
+        String extended =
+                extensionSteps() == 0
                         ? ""
                         : "; deadtime %s instead of %s"
                                 .formatted(
-                                        Formats.seconds(widened(timing.deadtime())),
+                                        Formats.seconds(extended(timing.deadtime())),
                                         Formats.seconds(timing.deadtime()));
         return "local health is degraded (level %d of %d): %s%s"
-                .formatted(score(), WORST, String.join(", ", signs), widened);
+                .formatted(score(), WORST, String.join(", ", signs), extended);
     }
 }

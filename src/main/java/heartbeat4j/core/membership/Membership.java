@@ -48,14 +48,14 @@ public final class Membership {
          * @param toUs false when it is addressed to another node
          * @param change what the message reveals about the sender's generation
          */
-        record Accepted(Peer peer, boolean toUs, LifeChange change) implements Arrival {}
+        record Accepted(Peer peer, boolean toUs, PeerChange change) implements Arrival {}
     }
 
     /** What a heartbeat revealed about its sender. */
-    public enum LifeChange {
+    public enum PeerChange {
         NONE,
         /** The first heartbeat that this generation of the local node has received from it. */
-        FIRST_HEARD,
+        FIRST_SEEN,
         /** Its daemon started again. */
         RESTARTED,
         /** It was declared dead, but it had only been silent. */
@@ -66,7 +66,7 @@ public final class Membership {
     public static final String OWN_PACKET = "our own packet";
 
     /** The number of unknown node names that are logged; further ones are dropped silently. */
-    private static final int STRANGERS_MAX = 16;
+    private static final int UNKNOWN_NODES_MAX = 16;
 
     /** The number of a peer's messages per acknowledgement, as in Heartbeat 3. */
     private static final int ACK_EVERY = 10;
@@ -75,7 +75,7 @@ public final class Membership {
     private static final int ACK_EVERY_MAX = Peer.UNACKNOWLEDGED_MAX / 2;
 
     private final Map<NodeName, Peer> peers = new LinkedHashMap<>();
-    private final TreeSet<NodeName> strangers = new TreeSet<>();
+    private final TreeSet<NodeName> unknownNodes = new TreeSet<>();
     private final TreeSet<NodeName> dismissed = new TreeSet<>();
     private final TreeMap<String, Long> ignored = new TreeMap<>();
     private final Outbox outbox;
@@ -92,7 +92,7 @@ public final class Membership {
             Outbox outbox,
             Moment now,
             Duration initialLimit,
-            SortedMap<NodeName, FormerLife.Told> remembered) {
+            SortedMap<NodeName, PreviousGeneration.PeerMemory> remembered) {
         this.policy = policy;
         this.transmitter = transmitter;
         this.outbox = outbox;
@@ -112,9 +112,9 @@ public final class Membership {
     }
 
     /** What each known peer last advertised, for this node's next generation. */
-    public SortedMap<NodeName, FormerLife.Told> remember() {
-        SortedMap<NodeName, FormerLife.Told> all = new TreeMap<>();
-        peers().stream().filter(Peer::known).forEach(peer -> all.put(peer.name(), peer.told()));
+    public SortedMap<NodeName, PreviousGeneration.PeerMemory> remember() {
+        SortedMap<NodeName, PreviousGeneration.PeerMemory> all = new TreeMap<>();
+        peers().stream().filter(Peer::known).forEach(peer -> all.put(peer.name(), peer.memory()));
         return all;
     }
 
@@ -130,8 +130,8 @@ public final class Membership {
     }
 
     /** Whether all peers have advertised that they probe for addresses before acquiring them. */
-    public boolean asksForAddresses() {
-        return !peers().isEmpty() && peers().stream().allMatch(Peer::asks);
+    public boolean allPeersProbe() {
+        return !peers().isEmpty() && peers().stream().allMatch(Peer::probesAddresses);
     }
 
     public List<Peer> peers() {
@@ -177,7 +177,7 @@ public final class Membership {
     }
 
     public Arrival arrived(Moment now, Message message, LinkName link) {
-        Arrival arrival = judge(now, message, link);
+        Arrival arrival = evaluate(now, message, link);
         if (arrival instanceof Arrival.Ignored(String why)) {
             ignored.merge(why, 1L, Long::sum);
         }
@@ -189,37 +189,37 @@ public final class Membership {
         return new TreeMap<>(ignored);
     }
 
-    private Arrival judge(Moment now, Message message, LinkName link) {
+    private Arrival evaluate(Moment now, Message message, LinkName link) {
         Message.Header header = message.header();
         if (header.source().equals(policy.self())) {
             return new Arrival.Ignored(OWN_PACKET);
         }
         Peer peer = peers.get(header.source());
         if (peer == null || dismissed.contains(header.source())) {
-            return stranger(header.source());
+            return unknownNode(header.source());
         }
         boolean byName = header.destination().map(policy.self()::equals).orElse(true);
         if (header.sequence() == 0) {
-            return new Arrival.Accepted(peer, byName, LifeChange.NONE);
+            return new Arrival.Accepted(peer, byName, PeerChange.NONE);
         }
         String state = peer.state();
         Duration silence = now.since(peer.lastStatus());
-        Peer.Heard heard = peer.hear(now, message, link, policy.timing().retransmitDelay());
-        if (heard.change() == LifeChange.RESTARTED) {
+        Peer.Receipt heard = peer.receive(now, message, link, policy.timing().retransmitDelay());
+        if (heard.change() == PeerChange.RESTARTED) {
             outbox.announce(INFO, "Heartbeat restart on node " + peer.name());
             transmitter.peerRestarted(peer);
         }
         if (heard.linkCameUp()) {
             outbox.announce(INFO, "Link %s:%s up.".formatted(peer.name(), link));
-            outbox.add(new Action.TellLink(peer.name(), link, true));
+            outbox.add(new Action.NotifyLink(peer.name(), link, true));
         }
-        if (heard.worth() == Peer.Worth.HEARTBEAT) {
-            tellSilence(peer, silence, heard.change());
-            tellState(peer, state, message);
+        if (heard.classification() == Peer.Classification.HEARTBEAT) {
+            logSilence(peer, silence, heard.change());
+            reportState(peer, state, message);
         }
-        return switch (heard.worth()) {
-            case HEARTBEAT, NEWS -> accept(peer, message, toUs(header, byName), heard.change());
-            case OF_AN_OLDER_LIFE -> replayed(peer, header);
+        return switch (heard.classification()) {
+            case HEARTBEAT, MESSAGE -> accept(peer, message, toUs(header, byName), heard.change());
+            case OLD_GENERATION -> replayed(peer, header);
             case BEFORE_A_HEARTBEAT ->
                     new Arrival.Ignored("before the first heartbeat of its life");
             case ARRIVED_BEFORE -> new Arrival.Ignored("arrived before");
@@ -227,10 +227,10 @@ public final class Membership {
         };
     }
 
-    private Arrival accept(Peer peer, Message message, boolean toUs, LifeChange change) {
+    private Arrival accept(Peer peer, Message message, boolean toUs, PeerChange change) {
         acknowledge(peer, message.header().sequence());
         if (toUs && message.body() instanceof Body.ShutdownDone && peer.leave()) {
-            tellGone(peer);
+            reportGone(peer);
         }
         return new Arrival.Accepted(peer, toUs, change);
     }
@@ -243,8 +243,8 @@ public final class Membership {
         return new Arrival.Ignored("of an older life");
     }
 
-    private Arrival stranger(NodeName name) {
-        if (strangers.size() < STRANGERS_MAX && strangers.add(name)) {
+    private Arrival unknownNode(NodeName name) {
+        if (unknownNodes.size() < UNKNOWN_NODES_MAX && unknownNodes.add(name)) {
             outbox.announce(
                     ERROR,
                     "process_status_message: bad node [%s] in message: it is not among the"
@@ -269,15 +269,15 @@ public final class Membership {
         }
     }
 
-    private void tellSilence(Peer peer, Duration silence, LifeChange change) {
-        if (change == LifeChange.RETURNED) {
+    private void logSilence(Peer peer, Duration silence, PeerChange change) {
+        if (change == PeerChange.RETURNED) {
             outbox.decide(
                     CRIT,
                     "Cluster node %s returning after partition.".formatted(peer.name()),
                     "it was silent for %s but has not restarted"
                             .formatted(Formats.seconds(silence)));
-        } else if (change == LifeChange.NONE
-                && silence.compareTo(health.widened(policy.timing().warntime())) > 0) {
+        } else if (change == PeerChange.NONE
+                && silence.compareTo(health.extended(policy.timing().warntime())) > 0) {
             outbox.announce(
                     WARN,
                     "Late heartbeat: Node %s: interval %d ms"
@@ -285,7 +285,7 @@ public final class Membership {
         }
     }
 
-    private void tellState(Peer peer, String before, Message heartbeat) {
+    private void reportState(Peer peer, String before, Message heartbeat) {
         if (!peer.state().equals(before)) {
             outbox.decide(
                     INFO,
@@ -296,26 +296,26 @@ public final class Membership {
     }
 
     /** Declares peers dead whose timeout has expired; called when no input is waiting. */
-    public List<Peer> judge(Moment now, StallDetector pulse) {
+    public List<Peer> evaluate(Moment now, StallDetector stalls) {
         List<Peer> died = new ArrayList<>();
         for (Peer peer : peers.values()) {
-            if (!peer.dead() && now.reached(deathOf(peer, pulse))) {
+            if (!peer.dead() && now.reached(deathOf(peer, stalls))) {
                 die(now, peer);
                 died.add(peer);
             }
-            judgeLinks(now, peer, pulse);
+            checkLinks(now, peer, stalls);
         }
         return died;
     }
 
     /** When the peer will be declared dead if it stays silent. */
-    public Moment deathOf(Peer peer, StallDetector pulse) {
-        return Moment.later(peer.lastStatus().plus(limitFor(peer)), pulse.judgeFrom());
+    public Moment deathOf(Peer peer, StallDetector stalls) {
+        return Moment.later(peer.lastStatus().plus(limitFor(peer)), stalls.detectFrom());
     }
 
     public Duration limitFor(Peer peer) {
         boolean initial = !communicationUp && initialLimit.compareTo(peer.deadtime()) > 0;
-        return health.widened(initial ? initialLimit : peer.deadtime());
+        return health.extended(initial ? initialLimit : peer.deadtime());
     }
 
     private void die(Moment now, Peer peer) {
@@ -328,40 +328,40 @@ public final class Membership {
                                 Formats.seconds(now.since(peer.lastStatus())),
                                 Formats.seconds(limitFor(peer))));
         if (!told) {
-            tellGone(peer);
+            reportGone(peer);
         }
     }
 
     /** Runs rc.d/status once per departure; a clean shutdown is followed by a timeout too. */
-    private void tellGone(Peer peer) {
+    private void reportGone(Peer peer) {
         Body dead = new Body.Status(Peer.DEAD, OptionalLong.empty(), false, Optional.empty());
-        outbox.add(new Action.RunHandler("status", Transmitter.madeUp(peer.name(), dead)));
+        outbox.add(new Action.RunHandler("status", Transmitter.synthetic(peer.name(), dead)));
     }
 
-    private void judgeLinks(Moment now, Peer peer, StallDetector pulse) {
-        if (!now.reached(pulse.judgeFrom())) {
+    private void checkLinks(Moment now, Peer peer, StallDetector stalls) {
+        if (!now.reached(stalls.detectFrom())) {
             return;
         }
-        for (Map.Entry<LinkName, Peer.LinkHearing> link : peer.links().entrySet()) {
-            Peer.LinkHearing hearing = link.getValue();
-            if (hearing.up() && hearing.silentFor(now, limitFor(peer))) {
-                hearing.lost();
+        for (Map.Entry<LinkName, Peer.LinkState> link : peer.links().entrySet()) {
+            Peer.LinkState reception = link.getValue();
+            if (reception.up() && reception.silentFor(now, limitFor(peer))) {
+                reception.lost();
                 outbox.announce(WARN, "Link %s:%s dead.".formatted(peer.name(), link.getKey()));
-                outbox.add(new Action.TellLink(peer.name(), link.getKey(), false));
+                outbox.add(new Action.NotifyLink(peer.name(), link.getKey(), false));
             }
         }
     }
 
     /** Requests the retransmission of missing messages. */
-    public void askForMissing(Moment now) {
+    public void requestMissing(Moment now) {
         Duration delay = policy.timing().retransmitDelay();
         Duration deadtime = policy.timing().deadtime();
-        Duration patience = deadtime.plus(deadtime);
+        Duration timeout = deadtime.plus(deadtime);
         for (Peer peer : peers.values()) {
             if (peer.dead()) {
                 continue;
             }
-            for (long sequence : peer.window().requestsDue(now, delay, patience)) {
+            for (long sequence : peer.window().requestsDue(now, delay, timeout)) {
                 transmitter.sendTo(peer, new Body.Retransmit(sequence, sequence));
             }
         }
@@ -375,17 +375,17 @@ public final class Membership {
         return communicationUp;
     }
 
-    public Moment wakeAt(StallDetector pulse) {
+    public Moment wakeAt(StallDetector stalls) {
         Moment wake = Moment.NEVER;
         for (Peer peer : peers.values()) {
             if (!peer.dead()) {
-                wake = Moment.earlier(wake, deathOf(peer, pulse));
+                wake = Moment.earlier(wake, deathOf(peer, stalls));
                 wake = Moment.earlier(wake, peer.window().wakeAt());
             }
-            for (Peer.LinkHearing link : peer.links().values()) {
+            for (Peer.LinkState link : peer.links().values()) {
                 if (link.up()) {
-                    Moment lost = link.lastHeard().plus(limitFor(peer));
-                    wake = Moment.earlier(wake, Moment.later(lost, pulse.judgeFrom()));
+                    Moment lost = link.lastReceived().plus(limitFor(peer));
+                    wake = Moment.earlier(wake, Moment.later(lost, stalls.detectFrom()));
                 }
             }
         }

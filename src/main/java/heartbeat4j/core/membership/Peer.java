@@ -6,7 +6,7 @@ import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.NodeUuid;
-import heartbeat4j.core.membership.Membership.LifeChange;
+import heartbeat4j.core.membership.Membership.PeerChange;
 import heartbeat4j.core.message.AddressReport;
 import heartbeat4j.core.message.AdminReport;
 import heartbeat4j.core.message.Body;
@@ -30,31 +30,31 @@ public final class Peer {
     public static final String DEAD = "dead";
 
     /** The heartbeats that two nodes need after a partition to acknowledge each other again. */
-    public static final int DEAF_BEATS = 3;
+    public static final int RECONNECT_BEATS = 3;
 
     /** Half of the retransmission history; beyond it client programs wait, as in Heartbeat. */
     static final int UNACKNOWLEDGED_MAX = Transmitter.HISTORY_MAX / 2;
 
     /** The classification of a message; only the first two kinds are processed. */
-    public enum Worth {
+    public enum Classification {
         HEARTBEAT,
-        NEWS,
-        OF_AN_OLDER_LIFE,
+        MESSAGE,
+        OLD_GENERATION,
         BEFORE_A_HEARTBEAT,
         ARRIVED_BEFORE,
         ARRIVED_ELSEWHERE
     }
 
     /** The effect of a received message. */
-    public record Heard(Worth worth, LifeChange change, boolean linkCameUp) {}
+    public record Receipt(Classification classification, PeerChange change, boolean linkCameUp) {}
 
     /** The reception state of one link to the peer. */
-    public static final class LinkHearing {
-        private Moment lastHeard;
+    public static final class LinkState {
+        private Moment lastReceived;
         private boolean up;
 
-        LinkHearing(Moment since) {
-            lastHeard = since;
+        LinkState(Moment since) {
+            lastReceived = since;
         }
 
         public boolean up() {
@@ -63,11 +63,11 @@ public final class Peer {
 
         /** Whether nothing was received on the link for that long. */
         public boolean silentFor(Moment now, Duration limit) {
-            return now.reached(lastHeard.plus(limit));
+            return now.reached(lastReceived.plus(limit));
         }
 
-        Moment lastHeard() {
-            return lastHeard;
+        Moment lastReceived() {
+            return lastReceived;
         }
 
         void lost() {
@@ -77,7 +77,7 @@ public final class Peer {
 
     private final NodeName name;
     private final ReceiveWindow window;
-    private final Map<LinkName, LinkHearing> links = new LinkedHashMap<>();
+    private final Map<LinkName, LinkState> links = new LinkedHashMap<>();
     private NodeUuid uuid = NodeUuid.UNKNOWN;
     private Generation generation = Generation.UNKNOWN;
     private String state = INIT;
@@ -90,7 +90,7 @@ public final class Peer {
     private boolean left;
     private boolean departed;
     private boolean advertisesReception;
-    private Moment deafSince = Moment.NEVER;
+    private Moment oneWaySince = Moment.NEVER;
     private Moment lastStatus;
     private long lastStatusSequence;
     private Duration deadtime;
@@ -98,7 +98,7 @@ public final class Peer {
     private AddressReport addresses = AddressReport.NONE;
     private PeerEndpoints endpoints = PeerEndpoints.NONE;
     private FencingState fence = FencingState.NONE;
-    private HealthReport fitness = HealthReport.WELL;
+    private HealthReport health = HealthReport.HEALTHY;
     private Optional<AdminReport> admin = Optional.empty();
     private String version = "";
 
@@ -110,16 +110,16 @@ public final class Peer {
     }
 
     /** Restores what an earlier generation of this node knew about the peer. */
-    void remember(FormerLife.Told told) {
+    void remember(PreviousGeneration.PeerMemory memory) {
         remembered = true;
-        deadtime = told.deadtime();
-        addresses = told.addresses();
-        endpoints = told.endpoints();
+        deadtime = memory.deadtime();
+        addresses = memory.addresses();
+        endpoints = memory.endpoints();
     }
 
     /** What this node's next generation must know about the peer. */
-    FormerLife.Told told() {
-        return new FormerLife.Told(deadtime, addresses, endpoints);
+    PreviousGeneration.PeerMemory memory() {
+        return new PreviousGeneration.PeerMemory(deadtime, addresses, endpoints);
     }
 
     public NodeName name() {
@@ -189,17 +189,17 @@ public final class Peer {
     }
 
     /** Records whether the peer reports receiving this generation's heartbeats. */
-    public void hears(Moment now, boolean us) {
-        deafSince = us ? Moment.NEVER : Moment.earlier(deafSince, now);
+    public void setReceivesUs(Moment now, boolean us) {
+        oneWaySince = us ? Moment.NEVER : Moment.earlier(oneWaySince, now);
     }
 
     /** Whether it has reported for that long that it receives no heartbeats of this generation. */
-    public boolean deafFor(Moment now, Duration patience) {
-        return !deafSince.equals(Moment.NEVER) && now.reached(deafSince.plus(patience));
+    public boolean oneWayFor(Moment now, Duration timeout) {
+        return !oneWaySince.equals(Moment.NEVER) && now.reached(oneWaySince.plus(timeout));
     }
 
     /** Whether it has stopped all resources and announced its shutdown, but is not yet dead. */
-    public boolean leaves() {
+    public boolean shuttingDown() {
         return left;
     }
 
@@ -223,7 +223,7 @@ public final class Peer {
     }
 
     /** Whether a heartbeat with that generation and sequence number is newer than any received. */
-    public boolean isNews(Generation life, long sequence) {
+    public boolean isNewer(Generation life, long sequence) {
         int later = life.compareTo(generation);
         return later > 0 || (later == 0 && sequence > lastStatusSequence);
     }
@@ -239,36 +239,36 @@ public final class Peer {
     }
 
     /** Whether it probes for an address and waits until no host answers before acquiring it. */
-    public boolean asks() {
-        return addresses.asks();
+    public boolean probesAddresses() {
+        return addresses.probes();
     }
 
     /** The time after its last heartbeat by which its addresses have expired; empty for never. */
     public Optional<Duration> addressesGone() {
         return lease().isPresent()
-                ? Optional.of(AddressLease.gone(lease().getAsInt()))
+                ? Optional.of(AddressLease.expiredAfter(lease().getAsInt()))
                 : Optional.empty();
     }
 
     /** As above, but empty if this node probes for addresses and so need not wait. */
     public Optional<Duration> addressesGone(Policy policy) {
-        return policy.asks() ? Optional.empty() : addressesGone();
+        return policy.probesAddresses() ? Optional.empty() : addressesGone();
     }
 
     /** The health report from its last heartbeat. */
-    public HealthReport fitness() {
-        return fitness;
+    public HealthReport health() {
+        return health;
     }
 
     /** When it becomes suspect: half of its deadtime after its last heartbeat. */
-    Moment missedFrom() {
+    Moment suspectFrom() {
         // Called constantly, and Duration.dividedBy uses BigDecimal.
         return lastStatus.plus(Duration.ofNanos(deadtime.toNanos() / 2));
     }
 
     /** Whether it is alive and has been silent for less than half of its deadtime. */
-    public boolean heardLately(Moment now) {
-        return alive() && !now.reached(missedFrom());
+    public boolean recentlySeen(Moment now) {
+        return alive() && !now.reached(suspectFrom());
     }
 
     /** Whether it has never sent a heartbeat, is dead, or has been silent for that long. */
@@ -294,43 +294,47 @@ public final class Peer {
         return acknowledged;
     }
 
-    public Map<LinkName, LinkHearing> links() {
+    public Map<LinkName, LinkState> links() {
         return links;
     }
 
     /** The only entry for its sequenced messages; each is accepted once per generation. */
-    public Heard hear(Moment now, Message message, LinkName link, Duration retransmitDelay) {
+    public Receipt receive(Moment now, Message message, LinkName link, Duration retransmitDelay) {
         Message.Header header = message.header();
         int life = header.generation().compareTo(generation);
         if (life < 0 || (!(message.body() instanceof Body.Status) && (life > 0 || dead()))) {
-            return new Heard(
-                    life < 0 ? Worth.OF_AN_OLDER_LIFE : Worth.BEFORE_A_HEARTBEAT,
-                    LifeChange.NONE,
+            return new Receipt(
+                    life < 0 ? Classification.OLD_GENERATION : Classification.BEFORE_A_HEARTBEAT,
+                    PeerChange.NONE,
                     false);
         }
-        LifeChange change = LifeChange.NONE;
+        PeerChange change = PeerChange.NONE;
         if (life > 0) {
-            change = beginLife(header.generation()) ? LifeChange.FIRST_HEARD : LifeChange.RESTARTED;
+            change =
+                    beginGeneration(header.generation())
+                            ? PeerChange.FIRST_SEEN
+                            : PeerChange.RESTARTED;
         }
         ReceiveWindow.Verdict verdict = window.accept(now, header.sequence(), retransmitDelay);
         if (verdict == ReceiveWindow.Verdict.OLD) {
-            return new Heard(Worth.ARRIVED_BEFORE, change, false);
+            return new Receipt(Classification.ARRIVED_BEFORE, change, false);
         }
-        boolean linkCameUp = heardOn(link, now);
+        boolean linkCameUp = receivedOn(link, now);
         if (verdict == ReceiveWindow.Verdict.DUPLICATE) {
-            return new Heard(Worth.ARRIVED_ELSEWHERE, change, linkCameUp);
+            return new Receipt(Classification.ARRIVED_ELSEWHERE, change, linkCameUp);
         }
         uuid = header.uuid().known() ? header.uuid() : uuid;
         // A heartbeat counts even if other messages have overtaken it.
         if (message.body() instanceof Body.Status status
                 && header.sequence() > lastStatusSequence) {
-            boolean returned = dead() && change == LifeChange.NONE;
+            boolean returned = dead() && change == PeerChange.NONE;
             heartbeat(now, header.sequence(), status);
             endpoints = endpoints.withMacsOf(message);
             version = PeerVersion.of(message, status);
-            return new Heard(Worth.HEARTBEAT, returned ? LifeChange.RETURNED : change, linkCameUp);
+            return new Receipt(
+                    Classification.HEARTBEAT, returned ? PeerChange.RETURNED : change, linkCameUp);
         }
-        return new Heard(Worth.NEWS, change, linkCameUp);
+        return new Receipt(Classification.MESSAGE, change, linkCameUp);
     }
 
     private void heartbeat(Moment now, long sequence, Body.Status status) {
@@ -342,7 +346,7 @@ public final class Peer {
         status.deadtimeMillis().ifPresent(millis -> deadtime = Duration.ofMillis(millis));
         addresses = status.addresses();
         fence = status.fence();
-        fitness = status.fitness();
+        health = status.health();
         advertisesReception = status.reception().isPresent();
         admin = status.admin();
     }
@@ -353,7 +357,7 @@ public final class Peer {
     }
 
     /** Restarts its timeout: the silence proves nothing, because no node was received. */
-    public void listenAnew(Moment now) {
+    public void restartTimeout(Moment now) {
         window.forgetGaps(now);
         lastStatus = now;
     }
@@ -373,17 +377,17 @@ public final class Peer {
      * Discards the state of the previous generation; returns true if this is the first one
      * received.
      */
-    private boolean beginLife(Generation next) {
+    private boolean beginGeneration(Generation next) {
         boolean first = generation.equals(Generation.UNKNOWN);
         if (first) {
-            window.meet();
+            window.firstContact();
         } else {
-            window.beginLife();
+            window.beginGeneration();
         }
         generation = next;
         left = false;
         departed = false;
-        deafSince = Moment.NEVER;
+        oneWaySince = Moment.NEVER;
         lastStatusSequence = 0;
         acknowledged = 0;
         return first;
@@ -395,17 +399,17 @@ public final class Peer {
         enter(DEAD);
         departed = left;
         left = false;
-        deafSince = Moment.NEVER;
+        oneWaySince = Moment.NEVER;
         window.forgetGaps(now);
         return said;
     }
 
     /** Returns true when the link was not up before. */
-    private boolean heardOn(LinkName link, Moment now) {
-        LinkHearing hearing = links.computeIfAbsent(link, _ -> new LinkHearing(now));
-        hearing.lastHeard = now;
-        boolean wasUp = hearing.up;
-        hearing.up = true;
+    private boolean receivedOn(LinkName link, Moment now) {
+        LinkState linkState = links.computeIfAbsent(link, _ -> new LinkState(now));
+        linkState.lastReceived = now;
+        boolean wasUp = linkState.up;
+        linkState.up = true;
         return !wasUp;
     }
 }

@@ -27,7 +27,7 @@ public final class PeerVersion {
         if (status.admin().isPresent() || !status.state().equals(Peer.ACTIVE)) {
             return "";
         }
-        return status.claim().isPresent() || status.voice().isPresent()
+        return status.claim().isPresent() || status.ownership().isPresent()
                 ? UNADVERTISED
                 : "3 or older (Heartbeat)";
     }

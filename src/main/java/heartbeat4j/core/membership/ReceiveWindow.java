@@ -39,12 +39,12 @@ public final class ReceiveWindow {
     static final int REQUESTS_MAX = 40;
 
     /** The longest time by which a reordered message is expected to trail. */
-    private static final Duration OVERTAKEN = Duration.ofSeconds(1);
+    private static final Duration REORDER_MAX = Duration.ofSeconds(1);
 
     private static final long NOTHING_YET = -1;
 
-    private record Missing(Moment since, Moment askAt, int requests) {
-        Missing askedAgain(Moment next) {
+    private record Missing(Moment since, Moment requestAt, int requests) {
+        Missing requestedAgain(Moment next) {
             return new Missing(since, next, requests + 1);
         }
     }
@@ -60,7 +60,7 @@ public final class ReceiveWindow {
     }
 
     /** Resets the window for a restarted sender, whose numbers begin at 1. */
-    void beginLife() {
+    void beginGeneration() {
         missing.clear();
         highest = 0;
         acknowledged = 0;
@@ -68,7 +68,7 @@ public final class ReceiveWindow {
     }
 
     /** Resets the window for the first contact with a sender that may have been up for long. */
-    void meet() {
+    void firstContact() {
         missing.clear();
         highest = NOTHING_YET;
         acknowledged = 0;
@@ -80,7 +80,7 @@ public final class ReceiveWindow {
      * message may still arrive, and be the only one that shows that the sender is back.
      */
     void forgetGaps(Moment now) {
-        missing.values().removeIf(it -> now.reached(it.since().plus(OVERTAKEN)));
+        missing.values().removeIf(it -> now.reached(it.since().plus(REORDER_MAX)));
         resynchronise = true;
     }
 
@@ -123,22 +123,22 @@ public final class ReceiveWindow {
     /**
      * The numbers to request now, each at most once per delay.
      *
-     * @param patience the minimum time for which a number is requested: as long as the sender may
+     * @param timeout the minimum time for which a number is requested: as long as the sender may
      *     receive nothing from this node without declaring it dead
      */
-    List<Long> requestsDue(Moment now, Duration retransmitDelay, Duration patience) {
+    List<Long> requestsDue(Moment now, Duration retransmitDelay, Duration timeout) {
         List<Long> due = new ArrayList<>();
         for (Map.Entry<Long, Missing> entry : missing.entrySet()) {
-            if (now.reached(entry.getValue().askAt())) {
+            if (now.reached(entry.getValue().requestAt())) {
                 due.add(entry.getKey());
             }
         }
         for (long sequence : due) {
             Missing state = missing.get(sequence);
-            if (state.requests() >= REQUESTS_MAX && now.reached(state.since().plus(patience))) {
+            if (state.requests() >= REQUESTS_MAX && now.reached(state.since().plus(timeout))) {
                 missing.remove(sequence);
             } else {
-                missing.put(sequence, state.askedAgain(now.plus(retransmitDelay)));
+                missing.put(sequence, state.requestedAgain(now.plus(retransmitDelay)));
             }
         }
         due.retainAll(missing.keySet());
@@ -162,7 +162,7 @@ public final class ReceiveWindow {
     Moment wakeAt() {
         Moment wake = Moment.NEVER;
         for (Missing state : missing.values()) {
-            wake = Moment.earlier(wake, state.askAt());
+            wake = Moment.earlier(wake, state.requestAt());
         }
         return wake;
     }

@@ -109,10 +109,13 @@ public final class RollbackDetector {
     private List<OwnershipReport.Echo> echoes(Body.Status status) {
         List<OwnershipReport.Echo> all = new ArrayList<>();
         status.reception().ifPresent(it -> all.addAll(it.absent()));
-        status.voice().ifPresent(it -> all.addAll(it.heard()));
+        status.ownership().ifPresent(it -> all.addAll(it.echoes()));
         status.claim()
                 .ifPresent(
-                        it -> all.add(new OwnershipReport.Echo(self, it.heard(), it.heardBeat())));
+                        it ->
+                                all.add(
+                                        new OwnershipReport.Echo(
+                                                self, it.heard(), it.acknowledged())));
         for (FencingState.Silent silent : status.fence().silent()) {
             all.add(new OwnershipReport.Echo(silent.node(), silent.generation(), 0));
         }

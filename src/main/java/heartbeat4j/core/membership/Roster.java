@@ -26,7 +26,7 @@ public final class Roster {
     /** As in Heartbeat; further nodes are refused. */
     private static final int NODES_MAX = 100;
 
-    private static final int WEIGHT_USUAL = 100;
+    private static final int DEFAULT_WEIGHT = 100;
     private static final List<String> TYPES = List.of("addnode", "delnode", "setweight", "setsite");
 
     private final Membership membership;
@@ -57,21 +57,24 @@ public final class Roster {
     }
 
     public int weight(NodeName node) {
-        return weights.getOrDefault(node, WEIGHT_USUAL);
+        return weights.getOrDefault(node, DEFAULT_WEIGHT);
     }
 
     public String site(NodeName node) {
         return sites.getOrDefault(node, "");
     }
 
-    public void told(Moment now, String type, List<Message.Text> texts) {
+    public void apply(Moment now, String type, List<Message.Text> texts) {
         switch (type) {
             case "addnode" -> add(now, names(type, texts));
             case "delnode" -> delete(names(type, texts));
             case "setweight" ->
                     known(texts)
                             .ifPresent(
-                                    node -> weigh(node, Message.text(texts, "weight").orElse("")));
+                                    node ->
+                                            setWeight(
+                                                    node,
+                                                    Message.text(texts, "weight").orElse("")));
             case "setsite" ->
                     known(texts)
                             .ifPresent(
@@ -160,7 +163,7 @@ public final class Roster {
         return node;
     }
 
-    private void weigh(NodeName node, String word) {
+    private void setWeight(NodeName node, String word) {
         if (word.matches("\\d{1,9}")) {
             weights.put(node, Integer.parseInt(word));
         } else {

@@ -27,7 +27,7 @@ public final class SilentNodes {
     /** The number of heartbeats that may be missed without a warning. */
     private static final int BEATS = 3;
 
-    private static final String DEAF =
+    private static final String ONE_WAY =
             "the peer reports a one-way link failure: check its firewall and the route to it";
 
     private static final String IGNORES =
@@ -40,8 +40,8 @@ public final class SilentNodes {
 
     private final Outbox outbox;
     private final RollbackDetector rollback;
-    private final Map<NodeName, Map<HostEvidence, Seen>> signs = new TreeMap<>();
-    private final Map<NodeName, String> said = new TreeMap<>();
+    private final Map<NodeName, Map<HostEvidence, Seen>> evidenceByNode = new TreeMap<>();
+    private final Map<NodeName, String> logged = new TreeMap<>();
 
     public SilentNodes(Outbox outbox, RollbackDetector rollback) {
         this.outbox = outbox;
@@ -53,9 +53,10 @@ public final class SilentNodes {
      *
      * @param detail the value for the evidence's message; may be empty
      */
-    public void seen(Moment now, NodeName node, HostEvidence sign, String detail) {
-        signs.computeIfAbsent(node, _ -> new EnumMap<>(HostEvidence.class))
-                .put(sign, new Seen(detail, now));
+    public void seen(Moment now, NodeName node, HostEvidence evidence, String detail) {
+        evidenceByNode
+                .computeIfAbsent(node, _ -> new EnumMap<>(HostEvidence.class))
+                .put(evidence, new Seen(detail, now));
     }
 
     /** Notes outdated heartbeats of a dead peer, which the replay filter has rejected. */
@@ -66,7 +67,7 @@ public final class SilentNodes {
                     && peer.name().equals(header.source())
                     && message.body() instanceof Body.Status
                     // A second copy of its last heartbeat is not outdated.
-                    && !peer.isNews(header.generation(), header.sequence() + 1)) {
+                    && !peer.isNewer(header.generation(), header.sequence() + 1)) {
                 seen(now, peer.name(), HostEvidence.OLD_GENERATION, peer.generation().toString());
             }
         }
@@ -75,54 +76,57 @@ public final class SilentNodes {
     /** Logs each diagnosis once for as long as it applies. */
     public void settle(Moment now, Collection<Peer> peers, Timing timing) {
         for (Peer peer : peers) {
-            Optional<String> words = words(now, peer, timing);
-            if (words.isEmpty()) {
-                said.remove(peer.name());
-            } else if (!words.get().equals(said.put(peer.name(), words.get()))) {
+            Optional<String> diagnosis = diagnosis(now, peer, timing);
+            if (diagnosis.isEmpty()) {
+                logged.remove(peer.name());
+            } else if (!diagnosis.get().equals(logged.put(peer.name(), diagnosis.get()))) {
                 outbox.decide(
                         WARN,
                         peer.alive()
                                 ? "Node %s receives no heartbeats from this node."
                                         .formatted(peer.name())
                                 : "No heartbeats are received from node %s.".formatted(peer.name()),
-                        words.get());
+                        diagnosis.get());
             }
         }
     }
 
-    private Optional<String> words(Moment now, Peer peer, Timing timing) {
-        Duration patience = timing.keepalives(BEATS);
+    private Optional<String> diagnosis(Moment now, Peer peer, Timing timing) {
+        Duration timeout = timing.keepalives(BEATS);
         if (rollback.suspects(now, peer, timing)) {
             return Optional.of(IGNORES);
         }
         if (peer.alive()) {
             return !rollback.undecided(peer)
-                            && peer.deafFor(now, Durations.longer(patience, timing.deadtime()))
-                    ? Optional.of(DEAF)
+                            && peer.oneWayFor(now, Durations.longer(timeout, timing.deadtime()))
+                    ? Optional.of(ONE_WAY)
                     : Optional.empty();
         }
-        if (!now.reached(peer.lastStatus().plus(patience))) {
+        if (!now.reached(peer.lastStatus().plus(timeout))) {
             return Optional.empty();
         }
-        return signs
+        return evidenceByNode
                 .getOrDefault(peer.name(), new EnumMap<>(HostEvidence.class))
                 .entrySet()
                 .stream()
-                .filter(sign -> !peer.departed() || sign.getKey() == HostEvidence.OLD_GENERATION)
-                .filter(sign -> counts(now, sign.getValue(), peer))
-                .map(sign -> sign.getKey().words(sign.getValue().detail()))
+                .filter(
+                        evidence ->
+                                !peer.departed()
+                                        || evidence.getKey() == HostEvidence.OLD_GENERATION)
+                .filter(evidence -> counts(now, evidence.getValue(), peer))
+                .map(evidence -> evidence.getKey().describe(evidence.getValue().detail()))
                 .findFirst();
     }
 
     /** Evidence from before the peer's last heartbeat says nothing about the silence since. */
-    private static boolean counts(Moment now, Seen sign, Peer peer) {
-        return !now.reached(sign.at().plus(FRESH)) && !peer.lastStatus().reached(sign.at());
+    private static boolean counts(Moment now, Seen evidence, Peer peer) {
+        return !now.reached(evidence.at().plus(FRESH)) && !peer.lastStatus().reached(evidence.at());
     }
 
     /** The current diagnoses by node name, for operators. */
-    public SortedMap<String, String> words() {
-        SortedMap<String, String> words = new TreeMap<>();
-        said.forEach((node, sentence) -> words.put(node.text(), sentence));
-        return words;
+    public SortedMap<String, String> diagnosis() {
+        SortedMap<String, String> diagnosis = new TreeMap<>();
+        logged.forEach((node, sentence) -> diagnosis.put(node.text(), sentence));
+        return diagnosis;
     }
 }

@@ -20,7 +20,7 @@ public final class StallDetector {
         /** Input may be queued: process the backlog before declaring a peer dead. */
         STALLED,
         /** Silent for deadtime: peers have taken over, so release everything before rejoining. */
-        AWAY
+        PAST_DEADTIME
     }
 
     /**
@@ -31,27 +31,27 @@ public final class StallDetector {
 
     private Moment expected = Moment.NEVER;
     private Moment lastBeat = Moment.NEVER;
-    private Moment judgeFrom;
+    private Moment detectFrom;
     private Moment punctualSince;
     private Duration late = Duration.ZERO;
     private final LocalHealth health = new LocalHealth();
 
     public StallDetector(Moment now) {
-        judgeFrom = now;
+        detectFrom = now;
         punctualSince = now;
     }
 
     /**
      * As {@link #observe(Moment, Policy)}, and defers failure detection while input is ignored.
      *
-     * @param deaf this node ignores all messages while it releases groups that peers have taken
-     *     over
+     * @param ignoringInput this node ignores all messages while it releases groups that peers have
+     *     taken over
      */
-    public Lateness observe(Moment now, Policy policy, boolean deaf) {
-        if (deaf) {
+    public Lateness observe(Moment now, Policy policy, boolean ignoringInput) {
+        if (ignoringInput) {
             // After a shutdown request it would otherwise declare the ignored peers dead.
-            Duration deadtime = health.widened(policy.timing().deadtime());
-            judgeFrom = Moment.later(judgeFrom, now.plus(deadtime));
+            Duration deadtime = health.extended(policy.timing().deadtime());
+            detectFrom = Moment.later(detectFrom, now.plus(deadtime));
         }
         return observe(now, policy);
     }
@@ -69,7 +69,7 @@ public final class StallDetector {
         }
         late = delay;
         Timing timing = policy.timing();
-        judgeFrom = Moment.later(judgeFrom, now.plus(timing.keepalive()));
+        detectFrom = Moment.later(detectFrom, now.plus(timing.keepalive()));
         // Before its first heartbeat a daemon is still starting.
         if (!lastBeat.equals(Moment.NEVER)) {
             health.late(now, late);
@@ -77,7 +77,7 @@ public final class StallDetector {
         punctualSince = now;
         // Peers count from the last heartbeat, not from the missed wake-up time.
         Duration silence = lastBeat.equals(Moment.NEVER) ? late : now.since(lastBeat);
-        return silence.compareTo(deadtime) >= 0 ? Lateness.AWAY : Lateness.STALLED;
+        return silence.compareTo(deadtime) >= 0 ? Lateness.PAST_DEADTIME : Lateness.STALLED;
     }
 
     /** The longest harmless delay. It ignores keepalive: at a high rate, some may be missed. */
@@ -115,7 +115,7 @@ public final class StallDetector {
     }
 
     /** No peer is declared dead before this moment. */
-    public Moment judgeFrom() {
-        return judgeFrom;
+    public Moment detectFrom() {
+        return detectFrom;
     }
 }

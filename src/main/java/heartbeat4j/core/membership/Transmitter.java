@@ -26,18 +26,18 @@ public final class Transmitter {
     static final int HISTORY_MAX = 500;
 
     /** The most packets resent per request; the peer requests the rest again. As in Heartbeat. */
-    static final int REPEAT_MAX = 50;
+    static final int RETRANSMIT_MAX = 50;
 
     /** How many heartbeats' send times are kept; an echo of an older one proves nothing. */
     private static final int BEATS_MAX = 128;
 
     /** A packet is not resent twice within the retransmit delay minus this slack. */
-    private static final Duration REPEAT_SLACK = Duration.ofMillis(10);
+    private static final Duration RETRANSMIT_SLACK = Duration.ofMillis(10);
 
     private final NodeUuid uuid;
     private final Generation generation;
     private final Outbox outbox;
-    private final Map<Long, Moment> repeated = new TreeMap<>();
+    private final Map<Long, Moment> retransmitted = new TreeMap<>();
     private final LinkedHashMap<Long, Moment> beats = new LinkedHashMap<>();
     private final TreeSet<Long> reports = new TreeSet<>();
     private final Map<NodeName, Long> sentBeforeRestart = new TreeMap<>();
@@ -111,12 +111,12 @@ public final class Transmitter {
     }
 
     /** A synthetic message from another node, for handlers; it is never sent. */
-    static Message madeUp(NodeName source, Body body) {
+    static Message synthetic(NodeName source, Body body) {
         return inNameOf(source, 1, body);
     }
 
     /** An unsequenced message in the name of a ping node. */
-    static Message unnumbered(NodeName source, Body body) {
+    static Message unsequenced(NodeName source, Body body) {
         return inNameOf(source, 0, body);
     }
 
@@ -160,21 +160,21 @@ public final class Transmitter {
     }
 
     /** Resends the requested packets, or replies that they are unavailable. */
-    public void repeat(Moment now, Peer asker, Body.Retransmit request) {
-        long last = Math.min(request.last(), request.first() + REPEAT_MAX - 1);
+    public void retransmit(Moment now, Peer requester, Body.Retransmit request) {
+        long last = Math.min(request.last(), request.first() + RETRANSMIT_MAX - 1);
         for (long sequence = request.first(); sequence <= last; sequence++) {
-            if (sequence > lastSent || sequence <= asker.acknowledged()) {
+            if (sequence > lastSent || sequence <= requester.acknowledged()) {
                 continue;
             }
             if (sequence <= lastSent - HISTORY_MAX
-                    || sequence <= sentBeforeRestart.getOrDefault(asker.name(), 0L)) {
-                sendTo(asker, new Body.CannotRetransmit(sequence, "seqno too low"));
-            } else if (mayRepeat(now, sequence)) {
-                repeated.put(sequence, now);
+                    || sequence <= sentBeforeRestart.getOrDefault(requester.name(), 0L)) {
+                sendTo(requester, new Body.CannotRetransmit(sequence, "seqno too low"));
+            } else if (mayRetransmit(now, sequence)) {
+                retransmitted.put(sequence, now);
                 outbox.add(new Action.Resend(sequence));
             }
         }
-        repeated.keySet().removeIf(sequence -> sequence <= lastSent - HISTORY_MAX);
+        retransmitted.keySet().removeIf(sequence -> sequence <= lastSent - HISTORY_MAX);
     }
 
     /** Whether the request covers an earlier report of this node's resources. */
@@ -183,9 +183,9 @@ public final class Transmitter {
         return first != null && first <= request.last();
     }
 
-    private boolean mayRepeat(Moment now, long sequence) {
-        Moment before = repeated.get(sequence);
-        Duration pause = policy.timing().retransmitDelay().minus(REPEAT_SLACK);
+    private boolean mayRetransmit(Moment now, long sequence) {
+        Moment before = retransmitted.get(sequence);
+        Duration pause = policy.timing().retransmitDelay().minus(RETRANSMIT_SLACK);
         return before == null || now.since(before).compareTo(pause) >= 0;
     }
 

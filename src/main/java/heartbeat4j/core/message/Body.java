@@ -22,9 +22,9 @@ public sealed interface Body {
      * @param deadtimeMillis the silence after which the sender should be declared dead
      * @param protocol 1 unless the sender has switched flow control off
      * @param claim in a pair, the resource sets that the sender holds; Heartbeat 3 ignores it
-     * @param voice the sender's claim and vote for each group
+     * @param ownership the sender's claim and vote for each group
      * @param addresses the sender's address lease and conflict detection
-     * @param fitness the sender's health
+     * @param health the sender's health
      * @param fence the sender's fencing state
      * @param files the sender's configuration checksums
      * @param reception which packets the sender accepts
@@ -35,9 +35,9 @@ public sealed interface Body {
             OptionalLong deadtimeMillis,
             boolean protocol,
             Optional<Claim> claim,
-            Optional<OwnershipReport> voice,
+            Optional<OwnershipReport> ownership,
             AddressReport addresses,
-            HealthReport fitness,
+            HealthReport health,
             FencingState fence,
             ConfigDigest files,
             Optional<ReceptionReport> reception,
@@ -49,16 +49,16 @@ public sealed interface Body {
                 OptionalLong deadtimeMillis,
                 boolean protocol,
                 Optional<Claim> claim,
-                Optional<OwnershipReport> voice,
+                Optional<OwnershipReport> ownership,
                 AddressReport addresses) {
             this(
                     state,
                     deadtimeMillis,
                     protocol,
                     claim,
-                    voice,
+                    ownership,
                     addresses,
-                    HealthReport.WELL,
+                    HealthReport.HEALTHY,
                     FencingState.NONE,
                     ConfigDigest.NONE,
                     Optional.empty(),
@@ -79,20 +79,20 @@ public sealed interface Body {
                 OptionalLong deadtimeMillis,
                 boolean protocol,
                 Optional<Claim> claim,
-                Optional<OwnershipReport> voice) {
-            this(state, deadtimeMillis, protocol, claim, voice, AddressReport.NONE);
+                Optional<OwnershipReport> ownership) {
+            this(state, deadtimeMillis, protocol, claim, ownership, AddressReport.NONE);
         }
 
         /** A copy with this address report. */
-        public Status withAddresses(AddressReport words) {
+        public Status withAddresses(AddressReport value) {
             return new Status(
                     state,
                     deadtimeMillis,
                     protocol,
                     claim,
-                    voice,
-                    words,
-                    fitness,
+                    ownership,
+                    value,
+                    health,
                     fence,
                     files,
                     reception,
@@ -100,13 +100,13 @@ public sealed interface Body {
         }
 
         /** A copy with this health report. */
-        public Status withFitness(HealthReport said) {
+        public Status withHealth(HealthReport said) {
             return new Status(
                     state,
                     deadtimeMillis,
                     protocol,
                     claim,
-                    voice,
+                    ownership,
                     addresses,
                     said,
                     fence,
@@ -115,7 +115,7 @@ public sealed interface Body {
                     admin);
         }
 
-        public Status withVoice(OwnershipReport said) {
+        public Status withOwnership(OwnershipReport said) {
             return new Status(
                     state,
                     deadtimeMillis,
@@ -123,39 +123,39 @@ public sealed interface Body {
                     claim,
                     Optional.of(said),
                     addresses,
-                    fitness,
+                    health,
                     fence,
                     files,
                     reception,
                     admin);
         }
 
-        public Status withFence(FencingState words) {
+        public Status withFence(FencingState value) {
             return new Status(
                     state,
                     deadtimeMillis,
                     protocol,
                     claim,
-                    voice,
+                    ownership,
                     addresses,
-                    fitness,
-                    words,
+                    health,
+                    value,
                     files,
                     reception,
                     admin);
         }
 
-        public Status withFiles(ConfigDigest words) {
+        public Status withFiles(ConfigDigest value) {
             return new Status(
                     state,
                     deadtimeMillis,
                     protocol,
                     claim,
-                    voice,
+                    ownership,
                     addresses,
-                    fitness,
+                    health,
                     fence,
-                    words,
+                    value,
                     reception,
                     admin);
         }
@@ -167,9 +167,9 @@ public sealed interface Body {
                     deadtimeMillis,
                     protocol,
                     claim,
-                    voice,
+                    ownership,
                     addresses,
-                    fitness,
+                    health,
                     fence,
                     files,
                     Optional.of(accepted),
@@ -184,9 +184,9 @@ public sealed interface Body {
                     OptionalLong.of(millis),
                     protocol,
                     claim,
-                    voice.map(said -> said.silentFor(silence)),
+                    ownership.map(said -> said.silentFor(silence)),
                     addresses,
-                    fitness,
+                    health,
                     fence,
                     files,
                     reception,
@@ -194,13 +194,14 @@ public sealed interface Body {
         }
 
         /** Whether both report the same state, ignoring acknowledgements. */
-        public boolean saysTheSame(Status other) {
-            return fitness.equals(other.fitness)
+        public boolean sameState(Status other) {
+            return health.equals(other.health)
                     && fence.equals(other.fence)
                     && files.equals(other.files)
                     && claim.map(Claim::withoutEcho).equals(other.claim.map(Claim::withoutEcho))
-                    && voice.map(OwnershipReport::withoutEcho)
-                            .equals(other.voice.map(OwnershipReport::withoutEcho));
+                    && ownership
+                            .map(OwnershipReport::withoutEcho)
+                            .equals(other.ownership.map(OwnershipReport::withoutEcho));
         }
     }
 
@@ -210,9 +211,9 @@ public sealed interface Body {
      *
      * @param heard the receiver's generation as the sender knows it; only that generation uses the
      *     claim
-     * @param heardBeat the sequence number of the newest heartbeat received from the receiver
+     * @param acknowledged the sequence number of the newest heartbeat received from the receiver
      */
-    record Claim(Holdings holdings, boolean stable, Generation heard, long heardBeat) {
+    record Claim(Holdings holdings, boolean stable, Generation heard, long acknowledged) {
         /** Drops the acknowledgement, which changes with every heartbeat. */
         Claim withoutEcho() {
             return new Claim(holdings, stable, heard, 0);

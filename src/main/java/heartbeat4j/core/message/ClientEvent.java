@@ -9,7 +9,7 @@ public sealed interface ClientEvent {
      *
      * @param changed false for a heartbeat that repeats the previous one
      */
-    record Heard(Message message, boolean changed) implements ClientEvent {}
+    record Received(Message message, boolean changed) implements ClientEvent {}
 
     /**
      * A node was declared dead.

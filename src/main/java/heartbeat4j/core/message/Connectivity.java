@@ -48,7 +48,7 @@ public record Connectivity(
             Generation generation,
             long beat,
             String haresources,
-            List<OwnershipReport.Word> claims) {
+            List<OwnershipReport.Entry> claims) {
         public Report {
             claims = List.copyOf(claims);
         }

@@ -8,13 +8,13 @@ import java.util.List;
 /**
  * What a heartbeat reports about fencing; Heartbeat 3 ignores it.
  *
- * @param able the sender has a fence device
- * @param me the sender requests its own fencing because a resource failed to stop
+ * @param hasDevice the sender has a fence device
+ * @param requestsFencing the sender requests its own fencing because a resource failed to stop
  * @param silent the state of the members that the sender does not reach
  * @param selfFence whether the sender's watchdog resets it
  */
 public record FencingState(
-        boolean able, boolean me, List<Silent> silent, SelfFenceState selfFence) {
+        boolean hasDevice, boolean requestsFencing, List<Silent> silent, SelfFenceState selfFence) {
     public static final FencingState NONE = new FencingState(false, false, List.of());
 
     public FencingState {
@@ -22,13 +22,16 @@ public record FencingState(
     }
 
     /** The state of a node without self-fencing. */
-    public FencingState(boolean able, boolean me, List<Silent> silent) {
-        this(able, me, silent, SelfFenceState.OFF);
+    public FencingState(boolean hasDevice, boolean requestsFencing, List<Silent> silent) {
+        this(hasDevice, requestsFencing, silent, SelfFenceState.OFF);
     }
 
     /** Whether there is nothing to report. */
     public boolean empty() {
-        return !able && !me && silent.isEmpty() && selfFence == SelfFenceState.OFF;
+        return !hasDevice
+                && !requestsFencing
+                && silent.isEmpty()
+                && selfFence == SelfFenceState.OFF;
     }
 
     /**

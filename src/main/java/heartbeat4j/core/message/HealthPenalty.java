@@ -16,10 +16,10 @@ import java.util.TreeMap;
  */
 public record HealthPenalty(int others, SortedMap<GroupName, Integer> named) {
     /** The node is unhealthy, which is worse than any sum of weights. */
-    public static final int UNFIT = 1_000_000;
+    public static final int UNHEALTHY = 1_000_000;
 
     /** Beyond this limit, the last groups by name get the general penalty. */
-    public static final int NAMED_MAX = OwnershipReport.WORDS_MAX;
+    public static final int NAMED_MAX = OwnershipReport.ENTRIES_MAX;
 
     /** No penalty for any group. */
     public static final HealthPenalty NONE = new HealthPenalty(0, Collections.emptySortedMap());
@@ -34,7 +34,7 @@ public record HealthPenalty(int others, SortedMap<GroupName, Integer> named) {
     }
 
     public static boolean isValid(int points) {
-        return 0 <= points && points <= UNFIT;
+        return 0 <= points && points <= UNHEALTHY;
     }
 
     public boolean none() {
@@ -45,20 +45,20 @@ public record HealthPenalty(int others, SortedMap<GroupName, Integer> named) {
         return named.getOrDefault(group, others);
     }
 
-    /** Adds a weight; the sum never reaches {@link #UNFIT}. */
+    /** Adds a weight; the sum never reaches {@link #UNHEALTHY}. */
     public static int sum(int points, int weight) {
-        return points == UNFIT ? UNFIT : Math.min(points + weight, UNFIT - 1);
+        return points == UNHEALTHY ? UNHEALTHY : Math.min(points + weight, UNHEALTHY - 1);
     }
 
     /** How much lower the other node's penalty is; all unhealthy nodes are equal. */
     public static int lead(int here, int there) {
-        return here == UNFIT && there < UNFIT ? UNFIT : here - there;
+        return here == UNHEALTHY && there < UNHEALTHY ? UNHEALTHY : here - there;
     }
 
     /** Describes a node with this penalty, as in "bob is healthy". */
-    public static String words(int points) {
+    public static String describe(int points) {
         return points == 0
                 ? "healthy"
-                : points == UNFIT ? "unhealthy" : "degraded (penalty " + points + ")";
+                : points == UNHEALTHY ? "unhealthy" : "degraded (penalty " + points + ")";
     }
 }

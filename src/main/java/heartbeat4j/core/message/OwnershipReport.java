@@ -18,35 +18,39 @@ import java.util.Optional;
  * @param ready the sender takes groups: it has joined, is not shutting down and is no witness
  * @param quorate the sender has two-way contact with a majority; in a pair, false while it reaches
  *     neither the peer nor the tie-breaker
- * @param patience the vote timeout: this long after the last heartbeat that a voter received, the
- *     sender no longer relies on the vote and has had half of that time to stop its groups; only
- *     then is the vote free
- * @param words one entry for each group with anything to report
+ * @param voteTimeout the vote timeout: this long after the last heartbeat that a voter received,
+ *     the sender no longer relies on the vote and has had half of that time to stop its groups;
+ *     only then is the vote free
+ * @param entries one entry for each group with anything to report
  * @param runs replaces the entries for peers that have the same group list
  * @param connectivity absent from earlier releases
  */
 public record OwnershipReport(
         boolean ready,
         boolean quorate,
-        Duration patience,
-        List<Echo> heard,
-        List<Word> words,
+        Duration voteTimeout,
+        List<Echo> echoes,
+        List<Entry> entries,
         Optional<Runs> runs,
         Optional<Connectivity> connectivity) {
     /** Further entries are neither sent nor read. */
-    public static final int WORDS_MAX = 1000;
+    public static final int ENTRIES_MAX = 1000;
 
     public OwnershipReport {
-        heard = List.copyOf(heard);
-        words = List.copyOf(words);
-        check(patience.isPositive(), "vote timeout %s", patience);
-        check(words.size() <= WORDS_MAX, "%d group entries", words.size());
+        echoes = List.copyOf(echoes);
+        entries = List.copyOf(entries);
+        check(voteTimeout.isPositive(), "vote timeout %s", voteTimeout);
+        check(entries.size() <= ENTRIES_MAX, "%d group entries", entries.size());
     }
 
     /** A report with explicit entries. */
     public OwnershipReport(
-            boolean ready, boolean quorate, Duration patience, List<Echo> heard, List<Word> words) {
-        this(ready, quorate, patience, heard, words, Optional.empty(), Optional.empty());
+            boolean ready,
+            boolean quorate,
+            Duration voteTimeout,
+            List<Echo> echoes,
+            List<Entry> entries) {
+        this(ready, quorate, voteTimeout, echoes, entries, Optional.empty(), Optional.empty());
     }
 
     /**
@@ -57,7 +61,7 @@ public record OwnershipReport(
     public record Runs(String list, List<Run> all) {
         public Runs {
             all = List.copyOf(all);
-            check(all.size() <= WORDS_MAX, "%d runs", all.size());
+            check(all.size() <= ENTRIES_MAX, "%d runs", all.size());
         }
 
         public int groups() {
@@ -65,15 +69,15 @@ public record OwnershipReport(
         }
     }
 
-    /** The same {@link Word} for a number of consecutive groups. */
+    /** The same {@link Entry} for a number of consecutive groups. */
     public record Run(
-            int groups, Stance stance, Optional<NodeName> vote, Optional<Handing> handing) {
+            int groups, Stance stance, Optional<NodeName> vote, Optional<Handover> handover) {
         public Run {
-            check(0 < groups && groups <= WORDS_MAX, "a run of %d groups", groups);
+            check(0 < groups && groups <= ENTRIES_MAX, "a run of %d groups", groups);
         }
 
-        public Word of(GroupName group) {
-            return new Word(group, stance, vote, handing);
+        public Entry of(GroupName group) {
+            return new Entry(group, stance, vote, handover);
         }
     }
 
@@ -85,28 +89,28 @@ public record OwnershipReport(
      *
      * @param vote the node for which the sender votes; the vote stays until that node reports that
      *     it runs nothing of the group, or has been silent for its vote timeout
-     * @param handing the node that should take the group that the sender releases
+     * @param handover the node that should take the group that the sender releases
      */
-    public record Word(
-            GroupName group, Stance stance, Optional<NodeName> vote, Optional<Handing> handing) {
-        public static Word nothing(GroupName group) {
-            return new Word(group, Stance.IDLE, Optional.empty(), Optional.empty());
+    public record Entry(
+            GroupName group, Stance stance, Optional<NodeName> vote, Optional<Handover> handover) {
+        public static Entry nothing(GroupName group) {
+            return new Entry(group, Stance.IDLE, Optional.empty(), Optional.empty());
         }
 
         /** Whether there is nothing to report. */
         public boolean empty() {
-            return stance == Stance.IDLE && vote.isEmpty() && handing.isEmpty();
+            return stance == Stance.IDLE && vote.isEmpty() && handover.isEmpty();
         }
     }
 
     /**
      * A handover of the group to a node.
      *
-     * @param moved an operator requested it: the group stays until its owner fails or the time
+     * @param manual an operator requested it: the group stays until its owner fails or the time
      *     expires
      * @param left the remaining time for which the group should stay; zero means indefinitely
      */
-    public record Handing(NodeName to, boolean moved, Duration left) {}
+    public record Handover(NodeName to, boolean manual, Duration left) {}
 
     /** A node's state with respect to a group. */
     public enum Stance {
@@ -131,17 +135,17 @@ public record OwnershipReport(
         /**
          * Whether voters keep their votes for the node, which includes while it stops the group.
          */
-        public boolean inTheRace() {
+        public boolean holdsVotes() {
             return this == ASKING || occupies();
         }
     }
 
-    public Optional<Word> word(GroupName group) {
-        return words.stream().filter(word -> word.group().equals(group)).findFirst();
+    public Optional<Entry> entry(GroupName group) {
+        return entries.stream().filter(entry -> entry.group().equals(group)).findFirst();
     }
 
     public Optional<Echo> echo(NodeName node) {
-        return heard.stream().filter(echo -> echo.node().equals(node)).findFirst();
+        return echoes.stream().filter(echo -> echo.node().equals(node)).findFirst();
     }
 
     /** A copy whose vote timeout is at least this long. */
@@ -149,26 +153,26 @@ public record OwnershipReport(
         return new OwnershipReport(
                 ready,
                 quorate,
-                Durations.longer(silence, patience),
-                heard,
-                words,
+                Durations.longer(silence, voteTimeout),
+                echoes,
+                entries,
                 runs,
                 connectivity);
     }
 
-    public OwnershipReport saying(Runs inShort) {
+    public OwnershipReport withEntries(Runs inShort) {
         return new OwnershipReport(
-                ready, quorate, patience, heard, List.of(), Optional.of(inShort), connectivity);
+                ready, quorate, voteTimeout, echoes, List.of(), Optional.of(inShort), connectivity);
     }
 
-    public OwnershipReport saying(List<Word> writtenOut) {
+    public OwnershipReport withEntries(List<Entry> writtenOut) {
         return new OwnershipReport(
-                ready, quorate, patience, heard, writtenOut, Optional.empty(), connectivity);
+                ready, quorate, voteTimeout, echoes, writtenOut, Optional.empty(), connectivity);
     }
 
     public OwnershipReport with(Connectivity links) {
         return new OwnershipReport(
-                ready, quorate, patience, heard, words, runs, Optional.of(links));
+                ready, quorate, voteTimeout, echoes, entries, runs, Optional.of(links));
     }
 
     /** Drops the acknowledgements, which change with every heartbeat. */
@@ -176,9 +180,9 @@ public record OwnershipReport(
         return new OwnershipReport(
                 ready,
                 quorate,
-                patience,
+                voteTimeout,
                 List.of(),
-                words,
+                entries,
                 runs,
                 connectivity.map(Connectivity::urgent));
     }

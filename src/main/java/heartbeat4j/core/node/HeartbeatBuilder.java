@@ -11,7 +11,7 @@ import heartbeat4j.core.message.AddressReport;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.FencingState;
 import heartbeat4j.core.message.HealthReport;
-import heartbeat4j.core.ownership.OwnCondition;
+import heartbeat4j.core.ownership.LocalCondition;
 import heartbeat4j.core.ownership.OwnershipProtocol;
 import heartbeat4j.core.policy.Policy;
 
@@ -22,8 +22,8 @@ import java.util.OptionalInt;
 /** Builds the content of this node's heartbeats. */
 final class HeartbeatBuilder {
     private final Membership membership;
-    private final OwnershipProtocol takeover;
-    private final OwnCondition condition;
+    private final OwnershipProtocol ownership;
+    private final LocalCondition condition;
     private final StopFailures stopFailures;
     private final PlannedRestart restart;
     private final ConfigConsistency consistency;
@@ -32,14 +32,14 @@ final class HeartbeatBuilder {
 
     HeartbeatBuilder(
             Membership membership,
-            OwnershipProtocol takeover,
-            OwnCondition condition,
+            OwnershipProtocol ownership,
+            LocalCondition condition,
             StopFailures stopFailures,
             PlannedRestart restart,
             ConfigConsistency consistency,
             ResourceTable resources) {
         this.membership = membership;
-        this.takeover = takeover;
+        this.ownership = ownership;
         this.condition = condition;
         this.stopFailures = stopFailures;
         this.restart = restart;
@@ -60,30 +60,36 @@ final class HeartbeatBuilder {
                         checks.undecided(now));
         Body.Status beat =
                 restart.announce(
-                        takeover.heartbeat(state, deadtime)
+                        ownership
+                                .heartbeat(state, deadtime)
                                 .withAddresses(
                                         new AddressReport(
-                                                longer(lease, ordered(policy)), policy.asks()))
-                                .withFitness(takeover.fitness(alone))
+                                                longer(lease, configuredLease(policy)),
+                                                policy.probesAddresses()))
+                                .withHealth(ownership.healthReport(alone))
                                 .withFence(
                                         new FencingState(
                                                 policy.fence().isPresent(),
                                                 stopFailures.wantsFence(),
-                                                takeover.fences().words(),
+                                                ownership.fences().reportEntries(),
                                                 condition.selfFence().state()))
-                                .withFiles(consistency.words(resources)));
+                                .withFiles(consistency.report(resources)));
         beat.deadtimeMillis()
-                .ifPresent(millis -> takeover.fences().tells(now, Duration.ofMillis(millis)));
+                .ifPresent(
+                        millis ->
+                                ownership
+                                        .fences()
+                                        .deadtimeAdvertised(now, Duration.ofMillis(millis)));
         return beat;
     }
 
-    private OptionalInt ordered(Policy policy) {
-        return policy.lease().seconds(policy.timing(), membership.asksForAddresses());
+    private OptionalInt configuredLease(Policy policy) {
+        return policy.lease().seconds(policy.timing(), membership.allPeersProbe());
     }
 
     /** Records that a heartbeat was sent, which a lease renewal follows. */
     void sent(Policy policy) {
-        lease = ordered(policy);
+        lease = configuredLease(policy);
     }
 
     /** The previous lease stays in force until the renewal that follows this heartbeat. */

@@ -17,15 +17,15 @@ import heartbeat4j.core.address.ClusterView;
 import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.groups.Isolation;
 import heartbeat4j.core.groups.ResourceTable;
-import heartbeat4j.core.groups.Roles;
+import heartbeat4j.core.groups.RoleNotifier;
 import heartbeat4j.core.groups.StopFailures;
 import heartbeat4j.core.membership.ClientPrograms;
 import heartbeat4j.core.membership.CommonSilence;
-import heartbeat4j.core.membership.FormerLife;
 import heartbeat4j.core.membership.LocalHealth;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.membership.PingWatch;
+import heartbeat4j.core.membership.PingMonitor;
+import heartbeat4j.core.membership.PreviousGeneration;
 import heartbeat4j.core.membership.RollbackDetector;
 import heartbeat4j.core.membership.Roster;
 import heartbeat4j.core.membership.SilentNodes;
@@ -36,12 +36,12 @@ import heartbeat4j.core.message.Message;
 import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.ownership.FenceLog;
 import heartbeat4j.core.ownership.Ipfail;
-import heartbeat4j.core.ownership.OwnCondition;
+import heartbeat4j.core.ownership.LocalCondition;
 import heartbeat4j.core.ownership.OwnershipProtocol;
 import heartbeat4j.core.ownership.Phase;
+import heartbeat4j.core.ownership.PhaseTracker;
 import heartbeat4j.core.ownership.ReportCompactor;
 import heartbeat4j.core.ownership.RuleContext;
-import heartbeat4j.core.ownership.Stage;
 import heartbeat4j.core.ownership.VotingOwnership;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.BuiltInAddresses;
@@ -72,30 +72,30 @@ import java.util.stream.Stream;
  */
 public final class Node implements ClusterView {
     /** How often received heartbeats are evaluated within one batching delay. */
-    private static final int LOOKS_PER_ANSWER = 3;
+    private static final int EVALUATIONS_PER_BATCH = 3;
 
     private final NodeUuid uuid;
     private final Outbox outbox = new Outbox();
     private final Transmitter transmitter;
     private final Membership membership;
-    private final PingWatch pings;
+    private final PingMonitor pings;
     private final Roster roster;
     private final ConfigConsistency consistency;
     private final ResourceTable resources;
     private final StopFailures stopFailures;
-    private final OwnershipProtocol takeover;
+    private final OwnershipProtocol ownership;
     private final Ipfail ipfail;
-    private final StallDetector pulse;
+    private final StallDetector stalls;
     private final CommonSilence silence;
-    private final OwnCondition condition;
+    private final LocalCondition condition;
     private final Isolation isolation;
     private final ClientPrograms clients;
     private final PlannedRestart restart;
-    private final HeartbeatBuilder words;
+    private final HeartbeatBuilder heartbeats;
     private final ScriptMessages scripts;
     private final OperatorRequests commands;
     private final ReportCompactor compactor;
-    private final Roles roles;
+    private final RoleNotifier roles;
     private final TakeoverPredictor predictor;
     private final Waits waits = new Waits(outbox);
     private final SilentNodes silentNodes;
@@ -120,7 +120,7 @@ public final class Node implements ClusterView {
             NodeUuid uuid,
             Generation generation,
             List<Group> leftRunning,
-            FormerLife former) {
+            PreviousGeneration former) {
         this.policy = policy;
         this.uuid = uuid;
         this.transmitter = new Transmitter(policy, uuid, generation, outbox);
@@ -130,24 +130,25 @@ public final class Node implements ClusterView {
         this.rollback = new RollbackDetector(policy.self(), transmitter);
         this.silentNodes = new SilentNodes(outbox, rollback);
         this.roster = new Roster(policy, membership, outbox);
-        this.pings = new PingWatch(policy.pings(), outbox, now, initialLimit);
-        this.pulse = new StallDetector(now);
-        this.silence = new CommonSilence(membership, pings, pulse);
-        membership.setHealth(pulse.health());
+        this.pings = new PingMonitor(policy.pings(), outbox, now, initialLimit);
+        this.stalls = new StallDetector(now);
+        this.silence = new CommonSilence(membership, pings, stalls);
+        membership.setHealth(stalls.health());
         this.consistency = new ConfigConsistency(policy, membership.peers(), generation);
         this.resources = new ResourceTable(policy, leftRunning, consistency, outbox);
         this.stopFailures = new StopFailures(policy, resources, membership.peers(), outbox);
         this.condition =
-                OwnCondition.of(now, policy, pulse.health(), membership.peers(), resources, outbox);
+                LocalCondition.of(
+                        now, policy, stalls.health(), membership.peers(), resources, outbox);
         condition.selfFence().inherit(leftRunning, former.takeoverWait());
         this.isolation = new Isolation(membership.peers(), condition.checks());
-        this.takeover = rules(now);
+        this.ownership = newOwnership(now);
         this.compactor = new ReportCompactor(policy);
-        this.ipfail = new Ipfail(policy, transmitter, outbox, pings, takeover);
+        this.ipfail = new Ipfail(policy, transmitter, outbox, pings, ownership);
         this.clients = new ClientPrograms(outbox);
         this.restart =
-                new PlannedRestart(policy, takeover, condition.selfFence(), transmitter, outbox);
-        this.words = heartbeatBuilder();
+                new PlannedRestart(policy, ownership, condition.selfFence(), transmitter, outbox);
+        this.heartbeats = heartbeatBuilder();
         this.scripts =
                 new ScriptMessages(
                         policy.self(),
@@ -156,26 +157,26 @@ public final class Node implements ClusterView {
                         membership,
                         roster,
                         resources,
-                        takeover,
+                        ownership,
                         ipfail);
         this.commands =
                 new OperatorRequests(
-                        takeover, resources, consistency, condition.admin(), ipfail, outbox);
+                        ownership, resources, consistency, condition.admin(), ipfail, outbox);
         this.predictor = new TakeoverPredictor(membership, outbox);
-        this.roles = new Roles(policy, resources, condition.checks()::unfit, outbox);
+        this.roles = new RoleNotifier(policy, resources, condition.checks()::unhealthy, outbox);
         this.nextBeat = now;
         this.wake = now;
-        pulse.expect(now);
+        stalls.expect(now);
     }
 
     private HeartbeatBuilder heartbeatBuilder() {
         return new HeartbeatBuilder(
-                membership, takeover, condition, stopFailures, restart, consistency, resources);
+                membership, ownership, condition, stopFailures, restart, consistency, resources);
     }
 
-    private OwnershipProtocol rules(Moment now) {
+    private OwnershipProtocol newOwnership(Moment now) {
         List<Peer> peers = membership.peers();
-        Stage stage = new Stage(transmitter, resources, outbox);
+        PhaseTracker stage = new PhaseTracker(transmitter, resources, outbox);
         var context =
                 new RuleContext(transmitter, outbox, resources, consistency, condition, stage);
         return peers.size() == 1
@@ -185,61 +186,64 @@ public final class Node implements ClusterView {
 
     /** Restores the persistent state; call before the first step. */
     public void restore(Moment now, SortedMap<NodeName, Generation> peers, AdminState admin) {
-        takeover.fences().restore(peers);
+        ownership.fences().restore(peers);
         condition.admin().restore(now, admin);
     }
 
     /** Processes one event; the time must not go backwards. */
     public List<Action> step(Moment now, Event event) {
         outbox.beginStep(now);
-        StallDetector.Lateness lateness = pulse.observe(now, policy, takeover.silent());
-        takeover.beginStep(now, pulse, event);
+        StallDetector.Lateness lateness = stalls.observe(now, policy, ownership.silent());
+        ownership.beginStep(now, stalls, event);
         react(lateness);
         switch (event) {
             case Event.TimePassed _ -> timePassed(now);
             case Event.MessageArrived it -> arrived(now, it);
-            case Event.PingAnswered(NodeName node, List<Message.Text> echo) -> {
-                pings.answered(now, node);
-                condition.tiebreaker().answered(node, PingWatch.askedAt(now, echo));
+            case Event.PingReplied(NodeName node, List<Message.Text> echo) -> {
+                pings.replied(now, node);
+                condition.tiebreaker().replied(node, PingMonitor.sentAt(now, echo));
             }
             case Event.CarrierChanged(LinkName link, boolean present) ->
-                    pulse.health().carrier(link, present, policy.links());
+                    stalls.health().carrier(link, present, policy.links());
             case Event.HostSeen(NodeName host, HostEvidence sign, String detail) ->
                     silentNodes.seen(now, host, sign, detail);
             case Event.BuiltInCheck result -> condition.checks().builtIn(now, result);
             case Event.AddressInterfaces known -> condition.checks().watch(now, known);
             case Event.AddressesBuiltIn(BuiltInAddresses addresses) ->
                     resources.setBuiltIn(addresses);
-            case Event.CheckAnswered answer -> condition.checks().answered(now, answer);
-            case Event.FailbackWindow(boolean open) -> condition.homecoming().window(open);
+            case Event.CheckFinished answer -> condition.checks().record(now, answer);
+            case Event.FailbackWindow(boolean open) -> condition.failbackSchedule().window(open);
             case Event.WatchdogReport report -> condition.selfFence().reported(report);
             case Event.ScriptEnds ends -> resources.finished(now, ends.all());
             case Event.AddressLost lost -> resources.lost(lost);
-            case Event.ObstacleGone gone -> resources.tryAgain(gone);
+            case Event.StartUnblocked gone -> resources.tryAgain(gone);
             case Event.FenceFinished(FenceId attempt, FenceResult result) ->
-                    takeover.fences().finished(now, attempt, result);
-            case Event.OperatorAsked(RequestId request, Event.Order order) ->
-                    commands.run(now, policy, request, order);
-            case Event.RestartAsked(RequestId request, int seconds) -> {
-                restart.ask(now, request, seconds);
+                    ownership.fences().finished(now, attempt, result);
+            case Event.CommandReceived(RequestId request, Event.OperatorCommand command) ->
+                    commands.run(now, policy, request, command);
+            case Event.RestartRequested(RequestId request, int seconds) -> {
+                restart.begin(now, request, seconds);
                 nextBeat = now;
             }
-            case Event.ScriptSaid(List<Message.Text> texts) -> scripts.said(now, texts);
+            case Event.ScriptMessage(List<Message.Text> texts) ->
+                    scripts.fromLocalScript(now, texts);
             case Event.ClientsChanged(List<String> names) -> clients.changed(names);
-            case Event.ClientWanted(NodeName node, String client, String asker) ->
+            case Event.ClientQueried(NodeName node, String client, String asker) ->
                     membership.sendTo(node, new Body.ClientQuery(client, asker));
             case Event.PolicyChanged(Policy changed) -> changePolicy(now, changed);
-            case Event.ShutdownAsked(String why) -> takeover.leave(why);
+            case Event.ShutdownRequested(String why) -> ownership.leave(why);
         }
         if (waitsForMore(now, event)) {
             wake =
                     Moment.earlier(
-                            wake, now.plus(Durations.part(takeover.gathers(), LOOKS_PER_ANSWER)));
+                            wake,
+                            now.plus(
+                                    Durations.part(ownership.batchDelay(), EVALUATIONS_PER_BATCH)));
         } else {
             settle(now);
             wake = nextWake();
         }
-        pulse.expect(wake);
+        stalls.expect(wake);
         audit();
         return outbox.drain();
     }
@@ -251,35 +255,35 @@ public final class Node implements ClusterView {
     private boolean waitsForMore(Moment now, Event event) {
         return event instanceof Event.MessageArrived(Message message, _, _)
                 && message.body() instanceof Body.Status
-                && takeover.gathers().isPositive()
+                && ownership.batchDelay().isPositive()
                 && !now.reached(wake);
     }
 
     /** Derives all decisions again from the current state. */
     private void settle(Moment now) {
-        resources.regroup(isolation.at(now, policy, takeover.bySides()));
-        takeover.heedPings(ipfail.mayFailBack(now), ipfail.mayGiveAway(now));
+        resources.regroup(isolation.at(now, policy, ownership.usesLegacyProtocol()));
+        ownership.setPingLimits(ipfail.mayFailBack(now), ipfail.mayGiveAway(now));
         // Before the ownership protocol, which may let a blocked group continue to run.
         stopFailures.settle();
-        takeover.settle(pings.allKnown(membership.communicationUp()));
-        roles.settle(takeover.leaving() && !takeover.phase().rejoins());
+        ownership.settle(pings.allKnown(membership.communicationUp()));
+        roles.settle(ownership.leaving() && !ownership.phase().rejoins());
         restart.settle(now);
         if (!outbox.ending()) {
             ipfail.settle(now);
         }
-        tellHealth(now);
-        if (!takeover.silent()) {
+        logHealth(now);
+        if (!ownership.silent()) {
             silentNodes.settle(now, membership.peers(), policy.timing());
         }
-        consistency.news(outbox);
-        waits.settle(now, membership.communicationUp() ? takeover.waits() : unheard());
+        consistency.logMismatches(outbox);
+        waits.settle(now, membership.communicationUp() ? ownership.waits() : startupWaits());
         beat(now);
     }
 
     /** Nothing is decided until every peer has sent a heartbeat or has timed out. */
-    private List<Wait> unheard() {
+    private List<Wait> startupWaits() {
         return membership.peers().stream()
-                .filter(peer -> !peer.heard() && !peer.dead() && !takeover.silent())
+                .filter(peer -> !peer.heard() && !peer.dead() && !ownership.silent())
                 .map(
                         peer ->
                                 Wait.atMostUntil(
@@ -292,12 +296,14 @@ public final class Node implements ClusterView {
                 .toList();
     }
 
-    private void tellHealth(Moment now) {
-        LocalHealth health = pulse.health();
+    private void logHealth(Moment now) {
+        LocalHealth health = stalls.health();
         health.settle(now, policy.timing());
-        health.news(now, policy.timing())
+        health.pollChange(now, policy.timing())
                 .ifPresent(
-                        words -> outbox.announce(health.score() == 0 ? INFO : WARN, words + "."));
+                        heartbeats ->
+                                outbox.announce(
+                                        health.score() == 0 ? INFO : WARN, heartbeats + "."));
     }
 
     private void react(StallDetector.Lateness lateness) {
@@ -307,31 +313,31 @@ public final class Node implements ClusterView {
                     outbox.announce(
                             WARN,
                             "This node was stalled (%s late): processing the backlog first."
-                                    .formatted(Formats.tenths(pulse.late())));
-            case AWAY -> {
+                                    .formatted(Formats.tenths(stalls.late())));
+            case PAST_DEADTIME -> {
                 if (!policy.peers().isEmpty()) {
                     outbox.announce(ERROR, "No local heartbeat. Forcing restart.");
-                    takeover.assumeTakenOver("this node was stalled for longer than deadtime");
+                    ownership.assumeTakenOver("this node was stalled for longer than deadtime");
                 }
             }
         }
     }
 
     private void timePassed(Moment now) {
-        if (takeover.silent()) {
+        if (ownership.silent()) {
             return;
         }
-        silence.judge(now);
-        for (Peer died : membership.judge(now, pulse)) {
-            if (takeover.concerns(died)) {
-                takeover.peerDied(died);
+        silence.check(now);
+        for (Peer died : membership.evaluate(now, stalls)) {
+            if (ownership.concerns(died)) {
+                ownership.peerDied(died);
                 ipfail.forget();
             }
             clients.nodeDied(died.name());
         }
-        predictor.look(now, policy, pulse, takeover);
-        pings.judge(now, pulse);
-        membership.askForMissing(now);
+        predictor.predict(now, policy, stalls, ownership);
+        pings.evaluate(now, stalls);
+        membership.requestMissing(now);
     }
 
     private void arrived(Moment now, Event.MessageArrived event) {
@@ -342,7 +348,7 @@ public final class Node implements ClusterView {
     }
 
     private void arrived(Moment now, Message asSent, LinkName link) {
-        if (takeover.silent()) {
+        if (ownership.silent()) {
             return;
         }
         switch (membership.arrived(now, asSent, link)) {
@@ -351,22 +357,22 @@ public final class Node implements ClusterView {
             case Membership.Arrival.Accepted(
                             Peer peer,
                             boolean toUs,
-                            Membership.LifeChange change) -> {
+                            Membership.PeerChange change) -> {
                 if (toUs && rejoinsAfterRollback(now, peer, asSent)) {
                     return;
                 }
-                Message message = compactor.writeOut(asSent);
-                consistency.heard(peer, message);
-                if (takeover.concerns(peer)) {
-                    takeover.peerChangedLife(peer, change);
-                    ipfail.peerChangedLife(change);
-                    peer.admin().ifPresent(report -> condition.admin().heard(now, report));
+                Message message = compactor.decode(asSent);
+                consistency.received(peer, message);
+                if (ownership.concerns(peer)) {
+                    ownership.peerGenerationChanged(peer, change);
+                    ipfail.peerGenerationChanged(change);
+                    peer.admin().ifPresent(report -> condition.admin().receive(now, report));
                 }
                 if (toUs) {
                     ipfail.arrived(now, message);
                     deliver(now, peer, message);
-                    clients.heard(asSent);
-                    predictor.heard(takeover);
+                    clients.received(asSent);
+                    predictor.checkHandover(ownership);
                 }
             }
         }
@@ -380,14 +386,14 @@ public final class Node implements ClusterView {
                 && resources.released(Holdings.ALL)) {
             why = rollback.guess(message.header());
         }
-        if (why.isEmpty() || takeover.leaving()) {
+        if (why.isEmpty() || ownership.leaving()) {
             return false;
         }
         outbox.decide(
                 WARN,
                 "Rejoining with a generation above %s.".formatted(rollback.floor()),
                 why.get());
-        takeover.assumeTakenOver("peers do not accept generation " + generation());
+        ownership.assumeTakenOver("peers do not accept generation " + generation());
         return true;
     }
 
@@ -397,10 +403,10 @@ public final class Node implements ClusterView {
             case Body.Ack(long sequence) -> peer.acknowledge(sequence, transmitter.lastSent());
             case Body.Retransmit request -> {
                 // Its earlier messages claim groups that other nodes may own by now.
-                if (!takeover.phase().rejoins()) {
-                    transmitter.repeat(now, peer, request);
+                if (!ownership.phase().rejoins()) {
+                    transmitter.retransmit(now, peer, request);
                 }
-                tellRules(peer, message);
+                toOwnership(peer, message);
             }
             case Body.CannotRetransmit(long sequence, _) -> peer.window().giveUp(sequence);
             case Body.RequestNodes _ -> transmitter.sendTo(peer, roster.reply());
@@ -411,44 +417,45 @@ public final class Node implements ClusterView {
                     Body.AskResources _,
                     Body.MoveRequest _,
                     Body.ShutdownDone _ ->
-                    tellRules(peer, message);
-            case Body.TakeoverRequest _ -> tellHandler("hb_takeover", peer, message);
-            case Body.FenceReport _ -> tellHandler("stonith", peer, message);
-            case Body.GroupRequest _ -> tellHandler("ip-request", peer, message);
-            case Body.GroupRequestAnswer _ -> tellHandler("ip-request-resp", peer, message);
-            case Body.Custom(String type) -> scripts.heard(now, type, message);
+                    toOwnership(peer, message);
+            case Body.TakeoverRequest _ -> runHandler("hb_takeover", peer, message);
+            case Body.FenceReport _ -> runHandler("stonith", peer, message);
+            case Body.GroupRequest _ -> runHandler("ip-request", peer, message);
+            case Body.GroupRequestAnswer _ -> runHandler("ip-request-resp", peer, message);
+            case Body.Custom(String type) -> scripts.received(now, type, message);
             case Body.ReplyNodes _, Body.PingStatus _, Body.ClientAnswer _, Body.Unreadable _ -> {}
         }
     }
 
-    private void tellHandler(String handler, Peer peer, Message message) {
+    private void runHandler(String handler, Peer peer, Message message) {
         outbox.add(new Action.RunHandler(handler, message));
-        tellRules(peer, message);
+        toOwnership(peer, message);
     }
 
     /** Nodes that are not in ha.cf take no part in the ownership protocol. */
-    private void tellRules(Peer peer, Message message) {
-        if (takeover.concerns(peer)) {
-            takeover.arrived(message);
+    private void toOwnership(Peer peer, Message message) {
+        if (ownership.concerns(peer)) {
+            ownership.arrived(message);
         }
     }
 
-    private void changePolicy(Moment now, Policy ordered) {
+    private void changePolicy(Moment now, Policy configured) {
         check(
-                ordered.self().equals(policy.self()) && ordered.nodes().equals(policy.nodes()),
+                configured.self().equals(policy.self())
+                        && configured.nodes().equals(policy.nodes()),
                 "the nodes changed from %s to %s",
                 policy.nodes(),
-                ordered.nodes());
-        Policy changed = takeover.adapt(ordered);
+                configured.nodes());
+        Policy changed = ownership.adapt(configured);
         policy = changed;
         transmitter.setPolicy(changed);
         membership.setPolicy(changed);
         pings.setPolicy(now, changed.pings());
-        consistency.setPolicy(ordered);
-        compactor.setPolicy(ordered);
+        consistency.setPolicy(configured);
+        compactor.setPolicy(configured);
         resources.setPolicy(changed);
         stopFailures.setPolicy(changed);
-        takeover.setPolicy(changed);
+        ownership.setPolicy(changed);
         restart.setPolicy(changed);
         ipfail.setPolicy(changed);
         condition.setPolicy(now, changed);
@@ -459,57 +466,58 @@ public final class Node implements ClusterView {
     /** Sends a heartbeat when it is due, and early when its content has changed. */
     private void beat(Moment now) {
         // After a rejoin, peers would log this generation's heartbeat as a replay attack.
-        boolean replaced = takeover.phase() instanceof Phase.Left left && left.rejoins();
-        if (takeover.silent() || outbox.ending() || replaced) {
+        boolean replaced = ownership.phase() instanceof Phase.Left left && left.rejoins();
+        if (ownership.silent() || outbox.ending() || replaced) {
             return;
         }
         if (!announced) {
             announced = true;
-            send(now, words.heartbeat(now, policy, Peer.INIT));
+            send(now, heartbeats.heartbeat(now, policy, Peer.INIT));
             outbox.announce(INFO, "Local status now set to: 'up'");
         }
-        Body.Status beat = words.heartbeat(now, policy, takeover.active() ? Peer.ACTIVE : Peer.UP);
-        boolean news = lastBeat.filter(beat::saysTheSame).isEmpty() || condition.admin().hasNews();
-        if (takeover.active() && news) {
-            nextBeat = Moment.earlier(nextBeat, lastBeatAt.plus(takeover.gathers()));
+        Body.Status beat =
+                heartbeats.heartbeat(now, policy, ownership.active() ? Peer.ACTIVE : Peer.UP);
+        boolean changed = lastBeat.filter(beat::sameState).isEmpty() || condition.admin().hasNews();
+        if (ownership.active() && changed) {
+            nextBeat = Moment.earlier(nextBeat, lastBeatAt.plus(ownership.batchDelay()));
         }
         if (now.reached(beatDue())) {
             send(now, beat);
             nextBeat = now.plus(policy.timing().keepalive());
-            pings.ask(now);
-            condition.tiebreaker().ask(now);
+            pings.ping(now);
+            condition.tiebreaker().ping(now);
         }
     }
 
     private Moment beatDue() {
-        return takeover.bySides() || outbox.ending()
+        return ownership.usesLegacyProtocol() || outbox.ending()
                 ? nextBeat
-                : Moment.earlier(nextBeat, takeover.extraBeatAt(lastBeatAt));
+                : Moment.earlier(nextBeat, ownership.extraBeatAt(lastBeatAt));
     }
 
     private void send(Moment now, Body.Status beat) {
         lastBeat = Optional.of(beat);
         lastBeatAt = now;
-        Body.Status shortened = consistency.alike() ? compactor.shorten(beat) : beat;
-        List<OwnershipReport.Echo> used = takeover.fences().usedGenerations();
+        Body.Status shortened = consistency.identical() ? compactor.encode(beat) : beat;
+        List<OwnershipReport.Echo> used = ownership.fences().usedGenerations();
         transmitter.beat(
                 now,
                 shortened.with(
                         rollback.reception(membership.peers(), used),
                         Optional.of(condition.admin().report(now))));
-        words.sent(policy);
+        heartbeats.sent(policy);
         consistency.sent(beat.files(), transmitter.lastSent());
-        pulse.beatSent(now);
+        stalls.beatSent(now);
     }
 
     /** Whether heartbeats are suspended while this node releases groups that were taken over. */
     public boolean silent() {
-        return takeover.silent();
+        return ownership.silent();
     }
 
     /** The lease to grant after a heartbeat, which may advertise a longer one. */
     public OptionalInt lease() {
-        return words.lease();
+        return heartbeats.lease();
     }
 
     /** The deadline for the next step. */
@@ -518,18 +526,18 @@ public final class Node implements ClusterView {
     }
 
     private Moment nextWake() {
-        if (takeover.silent()) {
-            return takeover.wakeAt();
+        if (ownership.silent()) {
+            return ownership.wakeAt();
         }
-        Moment next = Moment.earlier(beatDue(), membership.wakeAt(pulse));
+        Moment next = Moment.earlier(beatDue(), membership.wakeAt(stalls));
         next = Moment.earlier(next, predictor.wakeAt(policy));
-        next = Moment.earlier(next, pings.wakeAt(pulse));
+        next = Moment.earlier(next, pings.wakeAt(stalls));
         next = Moment.earlier(next, ipfail.wakeAt());
         next = Moment.earlier(next, restart.wakeAt());
         next = Moment.earlier(next, silence.wakeAt());
         next = Moment.earlier(next, condition.admin().wakeAt());
-        next = Moment.earlier(next, pulse.health().wakeAt(policy.timing()));
-        return Moment.earlier(next, takeover.wakeAt());
+        next = Moment.earlier(next, stalls.health().wakeAt(policy.timing()));
+        return Moment.earlier(next, ownership.wakeAt());
     }
 
     /**
@@ -537,8 +545,9 @@ public final class Node implements ClusterView {
      *
      * @param joined see {@link Action.Rejoin}
      */
-    public FormerLife remember(boolean joined) {
-        return new FormerLife(joined, membership.remember(), condition.selfFence().storedWait());
+    public PreviousGeneration remember(boolean joined) {
+        return new PreviousGeneration(
+                joined, membership.remember(), condition.selfFence().storedWait());
     }
 
     /** Groups may be running, so the watchdog must stay armed if the daemon ends now. */
@@ -557,7 +566,7 @@ public final class Node implements ClusterView {
 
     /** Call for a daemon's first generation only: it acts on a suspected rollback, and warms up. */
     public void daemonStartedAt(Moment now, long unixSeconds) {
-        pulse.health().processStarted(now);
+        stalls.health().processStarted(now);
         rollback.daemonStartedAt(unixSeconds);
     }
 
@@ -602,7 +611,7 @@ public final class Node implements ClusterView {
 
     /** The status that peers and scripts see: up or active. */
     public String state() {
-        return takeover.active() ? Peer.ACTIVE : Peer.UP;
+        return ownership.active() ? Peer.ACTIVE : Peer.UP;
     }
 
     @Override
@@ -635,10 +644,10 @@ public final class Node implements ClusterView {
                 ipfail,
                 resources,
                 stopFailures,
-                takeover,
+                ownership,
                 transmitter,
                 condition,
-                Stream.concat(waits.words(now).stream(), consistency.differences().stream())
+                Stream.concat(waits.describe(now).stream(), consistency.differences().stream())
                         .toList(),
                 silentNodes,
                 outbox);
@@ -648,14 +657,14 @@ public final class Node implements ClusterView {
     public String fenceAdvice(Moment now, NodeName name) {
         return FenceLog.refusal(policy, name)
                 .map(why -> "no: " + why)
-                .orElseGet(() -> takeover.fences().advice(now, name));
+                .orElseGet(() -> ownership.fences().advice(now, name));
     }
 
     private void audit() {
         check(
-                takeover.active() || takeover.mine() == Holdings.NONE,
+                ownership.active() || ownership.mine() == Holdings.NONE,
                 "holds %s before it has joined",
-                takeover.mine());
+                ownership.mine());
         membership.audit();
     }
 }

@@ -9,14 +9,14 @@ import heartbeat4j.core.admin.Administration;
 import heartbeat4j.core.groups.ConfigConsistency;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.ownership.Ipfail;
-import heartbeat4j.core.ownership.Motive;
+import heartbeat4j.core.ownership.MoveReason;
 import heartbeat4j.core.ownership.OwnershipProtocol;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupFinder;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.step.Action;
-import heartbeat4j.core.step.Event.Order;
+import heartbeat4j.core.step.Event.OperatorCommand;
 import heartbeat4j.core.step.Outbox;
 import heartbeat4j.core.step.RequestId;
 
@@ -27,33 +27,44 @@ import java.util.function.Function;
 
 /** Dispatches an operator's command and replies to it. */
 record OperatorRequests(
-        OwnershipProtocol takeover,
+        OwnershipProtocol ownership,
         ResourceTable resources,
-        ConfigConsistency accord,
+        ConfigConsistency consistency,
         Administration admin,
         Ipfail ipfail,
         Outbox outbox) {
 
-    void run(Moment now, Policy policy, RequestId request, Order order) {
+    void run(Moment now, Policy policy, RequestId request, OperatorCommand operatorCommand) {
         Answer answer =
-                switch (order) {
-                    case Order.Standby(Holdings scope) ->
-                            moved(takeover.begin(scope, Motive.ORDER, "an operator requested it"));
-                    case Order.Takeover(String scope) -> moved(takeover.askForTakeover(scope));
-                    case Order.Move(GroupName name, NodeName to, Duration left, String reason) ->
+                switch (operatorCommand) {
+                    case OperatorCommand.Standby(Holdings scope) ->
+                            moved(
+                                    ownership.begin(
+                                            scope,
+                                            MoveReason.OPERATOR,
+                                            "an operator requested it"));
+                    case OperatorCommand.Takeover(String scope) ->
+                            moved(ownership.askForTakeover(scope));
+                    case OperatorCommand.Move(
+                                    GroupName name,
+                                    NodeName to,
+                                    Duration left,
+                                    String reason) ->
                             moved(
                                     withGroup(
                                             policy,
                                             name,
                                             it ->
-                                                    takeover.move(
-                                                            new Order.Move(it, to, left, reason))));
-                    case Order.Clear(GroupName name) ->
+                                                    ownership.move(
+                                                            new OperatorCommand.Move(
+                                                                    it, to, left, reason))));
+                    case OperatorCommand.Clear(GroupName name) ->
                             answer(withGroup(policy, name, resources::clear));
-                    case Order.ConfirmFence(NodeName node) ->
-                            moved(takeover.fences().confirm(node));
-                    case Order.Fence(NodeName node) -> moved(takeover.fences().order(now, node));
-                    case Order.Administer command -> administer(now, policy, command);
+                    case OperatorCommand.ConfirmFence(NodeName node) ->
+                            moved(ownership.fences().confirm(node));
+                    case OperatorCommand.Fence(NodeName node) ->
+                            moved(ownership.fences().requestByOperator(now, node));
+                    case OperatorCommand.Administer command -> administer(now, policy, command);
                 };
         outbox.add(new Action.Reply(request, answer.accepted(), answer.text()));
     }
@@ -70,7 +81,7 @@ record OperatorRequests(
     /** An accepted command overrides any move that ipfail has requested so far. */
     private Answer moved(Optional<String> refusal) {
         if (refusal.isEmpty()) {
-            ipfail.keepEverything();
+            ipfail.cancelHandover();
         }
         return answer(refusal);
     }
@@ -79,14 +90,14 @@ record OperatorRequests(
         return new Answer(refusal.isEmpty(), refusal.orElse("request accepted"));
     }
 
-    private Answer administer(Moment now, Policy policy, Order.Administer command) {
-        if (!takeover.phase().stable()) {
-            return new Answer(false, "this node is " + takeover.phase().word());
+    private Answer administer(Moment now, Policy policy, OperatorCommand.Administer command) {
+        if (!ownership.phase().stable()) {
+            return new Answer(false, "this node is " + ownership.phase().label());
         }
-        if (takeover.quorum().filter(it -> !it.present()).isPresent()) {
+        if (ownership.quorum().filter(it -> !it.present()).isPresent()) {
             return new Answer(false, "this node has no quorum; run the command on one that has");
         }
-        return new AdminCommands(policy, accord.agreed(), admin)
-                .run(now, command, takeover.bySides());
+        return new AdminCommands(policy, consistency.agreed(), admin)
+                .run(now, command, ownership.usesLegacyProtocol());
     }
 }

@@ -22,17 +22,17 @@ final class Overlaps {
         List<Status.Overlap> all = new ArrayList<>();
         node.ifPresent(
                 other -> {
-                    all.add(ours(policy, other));
-                    all.add(theirs(policy, other));
+                    all.add(localStall(policy, other));
+                    all.add(peerStall(policy, other));
                     all.add(cut(policy));
                 });
         return all;
     }
 
-    private static Status.Overlap ours(Policy policy, OnlyPeer other) {
+    private static Status.Overlap localStall(Policy policy, OnlyPeer other) {
         String when = "this node stalls or its daemon dies";
-        boolean asked = other.peer().asks();
-        OptionalInt lease = policy.lease().seconds(policy.timing(), asked);
+        boolean probed = other.peer().probesAddresses();
+        OptionalInt lease = policy.lease().seconds(policy.timing(), probed);
         Duration deadtime = policy.timing().deadtime();
         if (lease.isEmpty()) {
             String why =
@@ -42,12 +42,12 @@ final class Overlaps {
                                     .formatted(Formats.seconds(deadtime));
             return new Status.Overlap(when, Optional.empty(), why);
         }
-        Duration gone = AddressLease.gone(lease.getAsInt());
-        if (asked) {
-            return asked(when, gone);
+        Duration gone = AddressLease.expiredAfter(lease.getAsInt());
+        if (probed) {
+            return probed(when, gone);
         }
         Duration beyond = gone.minus(deadtime);
-        if (other.plain() && beyond.isPositive()) {
+        if (other.isHeartbeat3() && beyond.isPositive()) {
             String why =
                     "its addresses expire after %s, but Heartbeat 3 waits only for deadtime"
                             .formatted(Formats.seconds(gone));
@@ -56,19 +56,19 @@ final class Overlaps {
         return leased(when, policy, gone, deadtime);
     }
 
-    private static Status.Overlap theirs(Policy policy, OnlyPeer other) {
+    private static Status.Overlap peerStall(Policy policy, OnlyPeer other) {
         Optional<Duration> gone = other.peer().addressesGone();
         String when = "%s stalls or its daemon dies".formatted(other.name());
         if (gone.isEmpty()) {
             String why = "it advertises no address lease";
             return new Status.Overlap(when, Optional.empty(), why);
         }
-        return policy.asks()
-                ? asked(when, gone.get())
+        return policy.probesAddresses()
+                ? probed(when, gone.get())
                 : leased(when, policy, gone.get(), other.peer().deadtime());
     }
 
-    private static Status.Overlap asked(String when, Duration gone) {
+    private static Status.Overlap probed(String when, Duration gone) {
         return new Status.Overlap(
                 when,
                 Optional.of(Duration.ZERO),

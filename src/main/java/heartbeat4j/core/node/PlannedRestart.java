@@ -35,14 +35,14 @@ import java.util.OptionalInt;
  */
 final class PlannedRestart {
     /** The restart is refused unless this node is settled and acknowledged within this time. */
-    static final Duration PATIENCE = Duration.ofSeconds(15);
+    static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     /** The heartbeats that announce the restart when no peer is alive to acknowledge it. */
-    private static final int TOLD_TO_NOBODY = 3;
+    private static final int UNACKED_BEATS = 3;
 
     private static final String LEFT = "its resources stay running";
 
-    private final OwnershipProtocol takeover;
+    private final OwnershipProtocol ownership;
     private final SelfFence selfFence;
     private final Transmitter transmitter;
     private final Outbox outbox;
@@ -58,18 +58,18 @@ final class PlannedRestart {
     private record Announced(
             RequestId request, Duration within, long firstBeat, boolean alone, Moment began) {
         Moment refusedAt() {
-            return began.plus(PATIENCE);
+            return began.plus(TIMEOUT);
         }
     }
 
     PlannedRestart(
             Policy policy,
-            OwnershipProtocol takeover,
+            OwnershipProtocol ownership,
             SelfFence selfFence,
             Transmitter transmitter,
             Outbox outbox) {
         this.policy = policy;
-        this.takeover = takeover;
+        this.ownership = ownership;
         this.selfFence = selfFence;
         this.transmitter = transmitter;
         this.outbox = outbox;
@@ -79,7 +79,7 @@ final class PlannedRestart {
         policy = changed;
     }
 
-    void ask(Moment now, RequestId request, int seconds) {
+    void begin(Moment now, RequestId request, int seconds) {
         if (announced.isPresent()) {
             reply(request, Optional.of("a restart is already in progress"));
             return;
@@ -105,7 +105,7 @@ final class PlannedRestart {
     }
 
     private boolean alone() {
-        return takeover.listeners().heardBeat() == PeerAcknowledgements.NOBODY;
+        return ownership.acknowledgements().acknowledged() == PeerAcknowledgements.NOBODY;
     }
 
     /** Called after all other consequences of an event. */
@@ -114,49 +114,52 @@ final class PlannedRestart {
             return;
         }
         Announced restart = announced.get();
-        Optional<Moment> heardAt = heardAt(now, restart);
-        Optional<String> refusal = refusal(now, restart, heardAt.isPresent());
+        Optional<Moment> acknowledgedAt = acknowledgedAt(now, restart);
+        Optional<String> refusal = refusal(now, restart, acknowledgedAt.isPresent());
         if (refusal.isPresent()) {
             announced = Optional.empty();
             selfFence.planRestart(Duration.ZERO);
             outbox.announce(WARN, "Restart refused: " + refusal.get());
             reply(restart.request(), refusal);
-        } else if (heardAt.isPresent() && takeover.settled() && selfFence.coversRestart()) {
-            leave(restart, heardAt.get());
+        } else if (acknowledgedAt.isPresent() && ownership.settled() && selfFence.coversRestart()) {
+            leave(restart, acknowledgedAt.get());
         }
     }
 
     /** The send time of the newest announcing heartbeat that all peers have acknowledged. */
-    private Optional<Moment> heardAt(Moment now, Announced restart) {
+    private Optional<Moment> acknowledgedAt(Moment now, Announced restart) {
         if (alone()) {
-            return saidToNobody(now, restart);
+            return announcedAlone(now, restart);
         }
-        long heard = takeover.listeners().heardBeat();
-        Moment sentAt = transmitter.beatAt(heard);
+        long acknowledged = ownership.acknowledgements().acknowledged();
+        Moment sentAt = transmitter.beatAt(acknowledged);
         // An old heartbeat would leave the next daemon too little time.
         boolean fresh =
                 !sentAt.equals(Moment.NEVER)
                         && !now.reached(sentAt.plus(Durations.part(restart.within(), 2)));
-        return heard >= restart.firstBeat() && fresh ? Optional.of(sentAt) : Optional.empty();
+        return acknowledged >= restart.firstBeat() && fresh
+                ? Optional.of(sentAt)
+                : Optional.empty();
     }
 
     /** A silent peer may still receive this node's heartbeats, so a few are sent anyway. */
-    private Optional<Moment> saidToNobody(Moment now, Announced restart) {
-        Duration beats = policy.timing().keepalives(TOLD_TO_NOBODY);
+    private Optional<Moment> announcedAlone(Moment now, Announced restart) {
+        Duration beats = policy.timing().keepalives(UNACKED_BEATS);
         return now.reached(restart.began().plus(beats))
                 ? Optional.of(restart.began())
                 : Optional.empty();
     }
 
-    private Optional<String> refusal(Moment now, Announced restart, boolean heard) {
-        Optional<NodeName> hasty = takeover.listeners().hasty();
-        if (takeover.leaving()) {
+    private Optional<String> refusal(Moment now, Announced restart, boolean acknowledged) {
+        Optional<NodeName> legacyPeer = ownership.acknowledgements().heartbeat3Peer();
+        if (ownership.leaving()) {
             return Optional.of("this node is shutting down");
         }
-        if (hasty.isPresent()) {
+        if (legacyPeer.isPresent()) {
             return Optional.of(
                     "%s runs Heartbeat 3, which takes over after deadtime (%s)"
-                            .formatted(hasty.get(), Formats.seconds(policy.timing().deadtime())));
+                            .formatted(
+                                    legacyPeer.get(), Formats.seconds(policy.timing().deadtime())));
         }
         if (alone() && !restart.alone()) {
             return Optional.of("the peer has died or shut down meanwhile");
@@ -164,25 +167,25 @@ final class PlannedRestart {
         if (!now.reached(restart.refusedAt())) {
             return Optional.empty();
         }
-        if (heard && !selfFence.coversRestart()) {
+        if (acknowledged && !selfFence.coversRestart()) {
             return Optional.of("the watchdog timeout could not be extended for the restart");
         }
         return Optional.of(
                 "after %s, %s"
                         .formatted(
-                                Formats.seconds(PATIENCE),
-                                heard
+                                Formats.seconds(TIMEOUT),
+                                acknowledged
                                         ? "groups are still in transition"
                                         : "not all peers have acknowledged the restart"));
     }
 
-    private void leave(Announced restart, Moment heardAt) {
+    private void leave(Announced restart, Moment acknowledgedAt) {
         outbox.decide(
                 INFO,
                 "Leaving all resources running for the next daemon.",
                 "no group moves if it starts within " + Formats.seconds(restart.within()));
         reply(restart.request(), Optional.empty());
-        outbox.add(new Action.LeaveRunning(heardAt.plus(restart.within())));
+        outbox.add(new Action.LeaveRunning(acknowledgedAt.plus(restart.within())));
     }
 
     private void reply(RequestId request, Optional<String> refusal) {
@@ -199,8 +202,8 @@ final class PlannedRestart {
         AddressReport said = beat.addresses();
         int longer = Math.max((int) within.toSeconds(), said.lease().orElse(0));
         OptionalInt lease = leased ? OptionalInt.of(longer) : OptionalInt.empty();
-        return beat.silentFor(AddressLease.gone(within.toSeconds()))
-                .withAddresses(new AddressReport(lease, said.asks()));
+        return beat.silentFor(AddressLease.expiredAfter(within.toSeconds()))
+                .withAddresses(new AddressReport(lease, said.probes()));
     }
 
     Moment wakeAt() {

@@ -14,7 +14,7 @@ import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.ownership.Ipfail;
-import heartbeat4j.core.ownership.Motive;
+import heartbeat4j.core.ownership.MoveReason;
 import heartbeat4j.core.ownership.OwnershipProtocol;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
@@ -35,7 +35,7 @@ final class ScriptMessages {
     private final Membership membership;
     private final Roster roster;
     private final ResourceTable resources;
-    private final OwnershipProtocol takeover;
+    private final OwnershipProtocol ownership;
     private final Ipfail ipfail;
 
     ScriptMessages(
@@ -45,7 +45,7 @@ final class ScriptMessages {
             Membership membership,
             Roster roster,
             ResourceTable resources,
-            OwnershipProtocol takeover,
+            OwnershipProtocol ownership,
             Ipfail ipfail) {
         this.self = self;
         this.transmitter = transmitter;
@@ -53,21 +53,21 @@ final class ScriptMessages {
         this.membership = membership;
         this.roster = roster;
         this.resources = resources;
-        this.takeover = takeover;
+        this.ownership = ownership;
         this.ipfail = ipfail;
     }
 
     /** Handles a local script's message: a request to this node, or a message for other nodes. */
-    void said(Moment now, List<Message.Text> texts) {
+    void fromLocalScript(Moment now, List<Message.Text> texts) {
         String type = Message.text(texts, "t").orElse("");
         Optional<String> refusal =
                 switch (type) {
                     case "ask_resources" ->
-                            Holdings.asked(Message.text(texts, "rsc_hold").orElse("all"))
+                            Holdings.parseRequest(Message.text(texts, "rsc_hold").orElse("all"))
                                     .map(scope -> standbyByScript(scope, texts))
                                     .orElse(Optional.of("unknown resource set"));
                     case "hb_takeover" ->
-                            takeover.askForTakeover(Message.text(texts, "rsc_hold").orElse("all"));
+                            ownership.askForTakeover(Message.text(texts, "rsc_hold").orElse("all"));
                     case "resource" -> holdingsByScript(texts);
                     case "starting", "status", "shutdone", "reqnodes", "repnodes" ->
                             Optional.of("only the daemon may send this message type");
@@ -78,7 +78,7 @@ final class ScriptMessages {
                     }
                 };
         if (refusal.isEmpty()) {
-            ipfail.scriptOrdered(type);
+            ipfail.scriptCommand(type);
         }
         refusal.ifPresent(
                 why -> outbox.announce(WARN, "message [%s] ignored: %s".formatted(type, why)));
@@ -87,16 +87,16 @@ final class ScriptMessages {
     private Optional<String> standbyByScript(Holdings scope, List<Message.Text> texts) {
         boolean failback = Message.text(texts, "rsc_hold").orElse("").equals("failback");
         return Message.text(texts, "info").orElse("").equals("me")
-                ? takeover.begin(
+                ? ownership.begin(
                         failback ? Holdings.FOREIGN : scope,
-                        Motive.ORDER,
+                        MoveReason.OPERATOR,
                         "a local script requested it")
                 : Optional.of("scripts may only initiate a handover");
     }
 
     /** Handles the final message of mach_down; the daemon has taken over before that script ran. */
     private Optional<String> holdingsByScript(List<Message.Text> texts) {
-        boolean done = takeover.mine() == Holdings.ALL && takeover.settled();
+        boolean done = ownership.mine() == Holdings.ALL && ownership.settled();
         if (Message.text(texts, "info").orElse("").equals("mach_down") && done) {
             outbox.announce(INFO, "mach_down takeover complete.");
             return Optional.empty();
@@ -125,14 +125,14 @@ final class ScriptMessages {
         NodeUuid toUuid = to.map(membership::uuid).orElse(NodeUuid.UNKNOWN);
         Message sent = transmitter.sendForScript(new Body.Custom(type), to, toUuid, extra);
         if (to.isEmpty() || to.get().equals(self)) {
-            heard(now, type, sent);
+            received(now, type, sent);
         }
     }
 
     /** Handles a script's message from any node: a roster change, or input for a handler. */
-    void heard(Moment now, String type, Message message) {
+    void received(Moment now, String type, Message message) {
         if (Roster.changes(type)) {
-            roster.told(now, type, message.extra());
+            roster.apply(now, type, message.extra());
         } else {
             outbox.add(new Action.RunHandler(type, message));
         }

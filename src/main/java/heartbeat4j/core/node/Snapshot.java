@@ -8,11 +8,11 @@ import heartbeat4j.core.groups.StopFailures;
 import heartbeat4j.core.membership.LocalHealth;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.membership.PingWatch;
+import heartbeat4j.core.membership.PingMonitor;
 import heartbeat4j.core.membership.SilentNodes;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.ownership.Ipfail;
-import heartbeat4j.core.ownership.OwnCondition;
+import heartbeat4j.core.ownership.LocalCondition;
 import heartbeat4j.core.ownership.OwnershipProtocol;
 import heartbeat4j.core.policy.PingNodes;
 import heartbeat4j.core.policy.Policy;
@@ -33,51 +33,51 @@ final class Snapshot {
             Moment now,
             Policy policy,
             Membership membership,
-            PingWatch pings,
+            PingMonitor pings,
             Ipfail ipfail,
             ResourceTable resources,
             StopFailures stopFailures,
-            OwnershipProtocol takeover,
+            OwnershipProtocol ownership,
             Transmitter transmitter,
-            OwnCondition condition,
+            LocalCondition condition,
             List<String> waits,
             SilentNodes silentNodes,
             Outbox outbox) {
         LocalHealth health = condition.health();
-        String state = takeover.active() ? Peer.ACTIVE : Peer.UP;
+        String state = ownership.active() ? Peer.ACTIVE : Peer.UP;
         List<Status.Node> nodes = new ArrayList<>();
         addPings(now, policy, pings, nodes, 0);
         for (NodeName name : policy.nodes()) {
             nodes.add(
                     name.equals(policy.self())
-                            ? self(policy, state, takeover, transmitter)
-                            : peer(now, policy, find(membership, name), takeover));
+                            ? self(policy, state, ownership, transmitter)
+                            : peer(now, policy, find(membership, name), ownership));
             addPings(now, policy, pings, nodes, policy.nodes().indexOf(name) + 1);
         }
         membership.peers().stream()
                 .filter(peer -> !policy.nodes().contains(peer.name()))
-                .forEach(peer -> nodes.add(peer(now, policy, peer, takeover)));
+                .forEach(peer -> nodes.add(peer(now, policy, peer, ownership)));
         return new Status(
                 policy.self(),
                 state,
-                takeover.phase().word(),
-                takeover.settled(),
-                takeover.mine(),
+                ownership.phase().label(),
+                ownership.settled(),
+                ownership.mine(),
                 policy.failback(),
                 transmitter.generation(),
                 nodes,
-                takeover.explained(
+                ownership.explained(
                         resources.views().stream().map(stopFailures::explained).toList()),
-                ipfail.words(),
-                takeover.quorum(),
-                takeover.fences().view(now),
-                Overlaps.of(policy, takeover.other()),
+                ipfail.describe(),
+                ownership.quorum(),
+                ownership.fences().view(now),
+                Overlaps.of(policy, ownership.other()),
                 new Status.Condition(
                         health.score(),
-                        health.words(now, policy.timing()),
-                        takeover.tiebreakers(),
+                        health.describe(now, policy.timing()),
+                        ownership.tiebreakers(),
                         waits,
-                        silentNodes.words()),
+                        silentNodes.diagnosis()),
                 Stream.concat(
                                 condition.checks().views(now).stream(),
                                 resources.monitorViews(now).stream())
@@ -88,7 +88,7 @@ final class Snapshot {
 
     /** Adds the ping nodes that follow that many cluster members in ha.cf. */
     private static void addPings(
-            Moment now, Policy policy, PingWatch pings, List<Status.Node> nodes, int members) {
+            Moment now, Policy policy, PingMonitor pings, List<Status.Node> nodes, int members) {
         for (PingNodes.PingNode ping : policy.pings().nodes()) {
             if (ping.nodesBefore() == members) {
                 nodes.add(pings.view(now, ping.name()));
@@ -104,7 +104,7 @@ final class Snapshot {
     }
 
     private static Status.Node self(
-            Policy policy, String state, OwnershipProtocol takeover, Transmitter transmitter) {
+            Policy policy, String state, OwnershipProtocol ownership, Transmitter transmitter) {
         return new Status.Node(
                 policy.self(),
                 Status.Kind.NORMAL,
@@ -112,15 +112,15 @@ final class Snapshot {
                 state,
                 transmitter.generation(),
                 OptionalLong.empty(),
-                Optional.of(takeover.mine()),
+                Optional.of(ownership.mine()),
                 policy.links().stream().map(link -> new Status.Link(link, "up")).toList());
     }
 
     private static Status.Node peer(
-            Moment now, Policy policy, Peer peer, OwnershipProtocol takeover) {
+            Moment now, Policy policy, Peer peer, OwnershipProtocol ownership) {
         List<Status.Link> links = new ArrayList<>();
         for (LinkName link : policy.links()) {
-            Peer.LinkHearing hearing = peer.links().get(link);
+            Peer.LinkState hearing = peer.links().get(link);
             links.add(new Status.Link(link, hearing != null && hearing.up() ? "up" : "dead"));
         }
         OptionalLong silent =
@@ -134,7 +134,7 @@ final class Snapshot {
                 peer.state(),
                 peer.generation(),
                 silent,
-                takeover.heldBy(peer),
+                ownership.heldBy(peer),
                 links,
                 peer.version());
     }

@@ -26,7 +26,7 @@ final class TakeoverPredictor {
     private final Outbox outbox;
 
     /** For each peer, the last heartbeat before the silence for which a takeover was predicted. */
-    private final Map<NodeName, Moment> told = new TreeMap<>();
+    private final Map<NodeName, Moment> predicted = new TreeMap<>();
 
     private List<GroupName> given = List.of();
 
@@ -36,22 +36,22 @@ final class TakeoverPredictor {
     }
 
     /** Called when no input is waiting. */
-    void look(Moment now, Policy policy, StallDetector pulse, OwnershipProtocol takeover) {
+    void predict(Moment now, Policy policy, StallDetector stalls, OwnershipProtocol ownership) {
         for (Peer peer : membership.peers()) {
-            if (awaited(peer) && now.reached(doubtful(peer, policy))) {
-                told.put(peer.name(), peer.lastStatus());
-                Moment from = takeover.inherited(peer, membership.deathOf(peer, pulse));
-                List<GroupName> groups = takeover.inheritance(peer);
+            if (awaited(peer) && now.reached(suspectFrom(peer, policy))) {
+                predicted.put(peer.name(), peer.lastStatus());
+                Moment from = ownership.takeoverAt(peer, membership.deathOf(peer, stalls));
+                List<GroupName> groups = ownership.takeoverGroups(peer);
                 if (!groups.isEmpty() && !from.equals(Moment.NEVER)) {
-                    outbox.add(new Action.Foresee(groups, from));
+                    outbox.add(new Action.PrepareTakeover(groups, from));
                 }
             }
         }
     }
 
     /** Checks after each message whether a handover to this node has begun. */
-    void heard(OwnershipProtocol takeover) {
-        List<GroupName> coming = takeover.coming();
+    void checkHandover(OwnershipProtocol ownership) {
+        List<GroupName> coming = ownership.incomingGroups();
         if (!coming.isEmpty() && !given.containsAll(coming)) {
             outbox.add(new Action.AwaitHandOver(coming));
         }
@@ -59,11 +59,11 @@ final class TakeoverPredictor {
     }
 
     private boolean awaited(Peer peer) {
-        return !peer.dead() && !peer.lastStatus().equals(told.get(peer.name()));
+        return !peer.dead() && !peer.lastStatus().equals(predicted.get(peer.name()));
     }
 
     /** When the peer becomes more likely dead than late. */
-    private Moment doubtful(Peer peer, Policy policy) {
+    private Moment suspectFrom(Peer peer, Policy policy) {
         Duration half = Durations.part(membership.limitFor(peer), 2);
         Duration usual = Durations.part(policy.timing().keepalives(3), 2);
         return peer.lastStatus().plus(Durations.longer(half, usual));
@@ -73,7 +73,7 @@ final class TakeoverPredictor {
         Moment wake = Moment.NEVER;
         for (Peer peer : membership.peers()) {
             if (awaited(peer)) {
-                wake = Moment.earlier(wake, doubtful(peer, policy));
+                wake = Moment.earlier(wake, suspectFrom(peer, policy));
             }
         }
         return wake;

@@ -4,8 +4,8 @@ import static heartbeat4j.core.Notice.Level.INFO;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.groups.ConfigConsistency;
-import heartbeat4j.core.heartbeat3.Translator;
-import heartbeat4j.core.membership.Membership.LifeChange;
+import heartbeat4j.core.heartbeat3.LegacyPeerAdapter;
+import heartbeat4j.core.membership.Membership.PeerChange;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.StallDetector;
 import heartbeat4j.core.message.Body;
@@ -22,9 +22,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Selects the ownership protocol of a two-node cluster: {@link Translator} is put in front while
- * the peer runs Heartbeat 3 or an earlier release. The peer's heartbeats reveal its software and
- * configured mode. On a switch, local resources keep running and are adopted as after a restart.
+ * Selects the ownership protocol of a two-node cluster: {@link LegacyPeerAdapter} is put in front
+ * while the peer runs Heartbeat 3 or an earlier release. The peer's heartbeats reveal its software
+ * and configured mode. On a switch, local resources keep running and are adopted as after a
+ * restart.
  */
 final class TwoNodes extends ForwardingOwnership {
     private final RuleContext context;
@@ -35,14 +36,14 @@ final class TwoNodes extends ForwardingOwnership {
     private GroupMoves wanted;
     private GroupMoves moves;
     private Moment now;
-    private Optional<StallDetector> pulse = Optional.empty();
+    private Optional<StallDetector> stalls = Optional.empty();
     private Event event = new Event.TimePassed();
 
     TwoNodes(Policy policy, Peer peer, RuleContext context, Moment now) {
         this.policy = policy;
         this.peer = peer;
         this.context = context;
-        this.consistency = context.accord();
+        this.consistency = context.consistency();
         this.now = now;
         this.wanted = policy.moves();
         this.moves = wanted;
@@ -51,7 +52,7 @@ final class TwoNodes extends ForwardingOwnership {
 
     private OwnershipProtocol newRules() {
         return moves == GroupMoves.AS_HEARTBEAT
-                ? new Translator(policy, peer, context, now)
+                ? new LegacyPeerAdapter(policy, peer, context, now)
                 : new VotingOwnership(policy, List.of(peer), Optional.empty(), context, now);
     }
 
@@ -71,7 +72,7 @@ final class TwoNodes extends ForwardingOwnership {
     private void choose(GroupMoves theirs) {
         GroupMoves next = wanted.and(theirs);
         // A new protocol would not know that an absent peer shut down or was fenced, and fence it.
-        if (next == moves || leaving() || peer.dead() || peer.leaves()) {
+        if (next == moves || leaving() || peer.dead() || peer.shuttingDown()) {
             return;
         }
         moves = next;
@@ -88,11 +89,11 @@ final class TwoNodes extends ForwardingOwnership {
         boolean ordered = rules.retire();
         policy = policy.with(moves);
         context.resources().setPolicy(policy);
-        context.stage().beginAnew(ordered);
+        context.stage().restart(ordered);
         rules = newRules();
-        pulse.ifPresent(it -> rules.beginStep(now, it, event));
+        stalls.ifPresent(it -> rules.beginStep(now, it, event));
         if (peer.heard()) {
-            rules.peerChangedLife(peer, LifeChange.FIRST_HEARD);
+            rules.peerGenerationChanged(peer, PeerChange.FIRST_SEEN);
         }
     }
 
@@ -106,7 +107,7 @@ final class TwoNodes extends ForwardingOwnership {
     }
 
     /** Whether only the Heartbeat 3 resource protocol uses this message type. */
-    private static boolean speaksOfSides(Body body) {
+    private static boolean isHeartbeat3Message(Body body) {
         return switch (body) {
             case Body.Starting _,
                     Body.ResourceReport _,
@@ -134,14 +135,14 @@ final class TwoNodes extends ForwardingOwnership {
     }
 
     @Override
-    public void peerChangedLife(Peer changed, LifeChange change) {
-        rules.peerChangedLife(changed, change);
+    public void peerGenerationChanged(Peer changed, PeerChange change) {
+        rules.peerGenerationChanged(changed, change);
         choose(consistency.moves(peer).orElse(moves));
     }
 
     @Override
     public void arrived(Message message) {
-        if (consistency.moves(peer).isEmpty() && speaksOfSides(message.body())) {
+        if (consistency.moves(peer).isEmpty() && isHeartbeat3Message(message.body())) {
             choose(GroupMoves.AS_HEARTBEAT);
         }
         rules.arrived(message);
@@ -165,7 +166,7 @@ final class TwoNodes extends ForwardingOwnership {
     @Override
     public void beginStep(Moment moment, StallDetector own, Event about) {
         now = moment;
-        pulse = Optional.of(own);
+        stalls = Optional.of(own);
         event = about;
         rules.beginStep(moment, own, about);
     }

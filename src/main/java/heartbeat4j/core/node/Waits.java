@@ -21,7 +21,7 @@ final class Waits {
 
     private final Outbox outbox;
     private final Map<String, Moment> began = new TreeMap<>();
-    private final Map<String, Wait> told = new TreeMap<>();
+    private final Map<String, Wait> logged = new TreeMap<>();
 
     Waits(Outbox outbox) {
         this.outbox = outbox;
@@ -34,13 +34,13 @@ final class Waits {
         }
         List<String> kinds = open.stream().map(Waits::kind).toList();
         began.keySet().retainAll(kinds);
-        told.keySet().retainAll(kinds);
+        logged.keySet().retainAll(kinds);
         for (Wait wait : open) {
             String kind = kind(wait);
             began.putIfAbsent(kind, now);
-            if (told.containsKey(kind) || lasts(now, wait)) {
-                if (told.put(kind, wait) == null) {
-                    outbox.decide(INFO, wait.what() + " yet.", wait.words(now));
+            if (logged.containsKey(kind) || lasts(now, wait)) {
+                if (logged.put(kind, wait) == null) {
+                    outbox.decide(INFO, wait.what() + " yet.", wait.describe(now));
                 }
             }
         }
@@ -58,9 +58,9 @@ final class Waits {
     }
 
     /** The logged waits that still apply, with their remaining time. */
-    List<String> words(Moment now) {
-        List<String> words = new ArrayList<>();
-        told.values().forEach(wait -> words.add(wait.what() + " yet: " + wait.words(now)));
-        return words;
+    List<String> describe(Moment now) {
+        List<String> describe = new ArrayList<>();
+        logged.values().forEach(wait -> describe.add(wait.what() + " yet: " + wait.describe(now)));
+        return describe;
     }
 }

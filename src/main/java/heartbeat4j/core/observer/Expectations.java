@@ -16,9 +16,9 @@ import java.util.Optional;
  */
 final class Expectations {
     private final Failback failback;
-    private final ObservedHandOver handOver;
+    private final ObservedHandover handOver;
 
-    Expectations(Failback failback, ObservedHandOver handOver) {
+    Expectations(Failback failback, ObservedHandover handOver) {
         this.failback = failback;
         this.handOver = handOver;
     }
@@ -30,35 +30,39 @@ final class Expectations {
      */
     Expected expected(
             Moment now,
-            ObservedSide side,
-            ObservedPeer home,
+            ObservedResourceSet side,
+            ObservedPeer preferred,
             ObservedPeer other,
             boolean owesFailback) {
-        Optional<String> open = unknown(home).or(() -> unknown(other));
+        Optional<String> open = unknown(preferred).or(() -> unknown(other));
         if (open.isPresent()) {
             return Expected.nobody(open.get());
         }
         Optional<Placement.Verdict> verdict =
-                new Placement(List.of(place(home, Holdings.LOCAL), place(other, Holdings.FOREIGN)))
-                        .verdict(_ -> stays(home, other, owesFailback));
+                new Placement(
+                                List.of(
+                                        place(preferred, Holdings.LOCAL),
+                                        place(other, Holdings.FOREIGN)))
+                        .verdict(_ -> stays(preferred, other, owesFailback));
         if (verdict.isEmpty()) {
             return Expected.nobody(
-                    home.absent() && other.absent()
+                    preferred.absent() && other.absent()
                             ? "no node is running"
-                            : (home.absent() ? other : home).name() + " is not active yet");
+                            : (preferred.absent() ? other : preferred).name()
+                                    + " is not active yet");
         }
-        if (home.absent() || other.absent()) {
-            return verdict.get().node().equals(home.name())
-                    ? alone(home, other)
-                    : alone(other, home);
+        if (preferred.absent() || other.absent()) {
+            return verdict.get().node().equals(preferred.name())
+                    ? alone(preferred, other)
+                    : alone(other, preferred);
         }
-        return handOver.moves(home.name())
+        return handOver.moves(preferred.name())
                 ? Expected.nobody(handOver.word())
-                : both(now, verdict.get(), side, home, other);
+                : both(now, verdict.get(), side, preferred, other);
     }
 
     private static Optional<String> unknown(ObservedPeer node) {
-        return switch (node.life()) {
+        return switch (node.presence()) {
             case UNHEARD ->
                     Optional.of(
                             node.name() + " may be running, but no heartbeat was received from it");
@@ -68,25 +72,26 @@ final class Expectations {
     }
 
     /** Heartbeat 3 reports no health, so the node counts as healthy. */
-    private static Placement.Place place(ObservedPeer node, Holdings side) {
+    private static Placement.Candidate place(ObservedPeer node, Holdings side) {
         boolean owns = node.holdings().filter(held -> !held.disjoint(side)).isPresent();
         Optional<String> unable =
                 node.joined() ? Optional.empty() : Optional.of("is not active yet");
-        return new Placement.Place(node.name(), owns, unable, 0);
+        return new Placement.Candidate(node.name(), owns, unable, 0);
     }
 
-    private Optional<String> stays(ObservedPeer home, ObservedPeer other, boolean owesFailback) {
+    private Optional<String> stays(
+            ObservedPeer preferred, ObservedPeer other, boolean owesFailback) {
         if (!owesFailback || failback != Failback.ON) {
             return Optional.of("it stays on its owner until it is moved or the owner fails");
         }
-        return home.stable() && other.stable() && handOver.idle()
+        return preferred.stable() && other.stable() && handOver.idle()
                 ? Optional.empty()
-                : Optional.of(home.name() + " is not ready for failback");
+                : Optional.of(preferred.name() + " is not ready for failback");
     }
 
     private static Expected alone(ObservedPeer survivor, ObservedPeer lost) {
         String because =
-                lost.life() == ObservedPeer.Life.GONE
+                lost.presence() == ObservedPeer.Presence.GONE
                         ? lost.name() + " has shut down cleanly"
                         : lost.peer().heard()
                                 ? "%s is dead: no heartbeat for its deadtime of %s"
@@ -98,7 +103,7 @@ final class Expectations {
             return Expected.of(
                     survivor.name(), because, survivor.name() + " became active", survivor.since());
         }
-        if (lost.life() == ObservedPeer.Life.GONE) {
+        if (lost.presence() == ObservedPeer.Presence.GONE) {
             return Expected.of(
                     survivor.name(), because, lost.name() + "'s shutdown notice", lost.since());
         }
@@ -113,19 +118,19 @@ final class Expectations {
     private static Expected both(
             Moment now,
             Placement.Verdict verdict,
-            ObservedSide side,
-            ObservedPeer home,
+            ObservedResourceSet side,
+            ObservedPeer preferred,
             ObservedPeer other) {
         NodeName node = verdict.node();
         String because = verdict.because();
-        Moment active = Moment.later(home.since(), other.since());
+        Moment active = Moment.later(preferred.since(), other.since());
         return switch (verdict.rule()) {
-            case DOUBLED -> Expected.of(node, because, "both announced it", now);
+            case DUAL_OWNER -> Expected.of(node, because, "both announced it", now);
             case STAYS -> Expected.of(node, because, node + " announced it", now);
-            case GOES_HOME -> Expected.of(node, because, node + " was ready again", now);
+            case FAILS_BACK -> Expected.of(node, because, node + " was ready again", now);
             case UNOWNED ->
-                    untold(home)
-                            .or(() -> untold(other))
+                    unreported(preferred)
+                            .or(() -> unreported(other))
                             .map(Expected::nobody)
                             .orElseGet(
                                     () ->
@@ -140,7 +145,7 @@ final class Expectations {
         };
     }
 
-    private static Optional<String> untold(ObservedPeer node) {
+    private static Optional<String> unreported(ObservedPeer node) {
         if (!node.joined()) {
             return Optional.of(node.name() + " is not active yet");
         }

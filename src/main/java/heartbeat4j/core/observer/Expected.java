@@ -28,7 +28,7 @@ record Expected(Optional<NodeName> owner, String because, String event, Moment f
     }
 
     /** How long after the event heartbeat4j would begin to act, as text. */
-    String ours() {
+    String delayText() {
         Duration wait = due.since(from);
         return wait.isZero() ? "at once" : "after " + Formats.tenths(wait);
     }

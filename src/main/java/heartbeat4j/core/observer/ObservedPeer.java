@@ -16,7 +16,7 @@ import java.util.Optional;
 /** One node as a passive observer sees it: its liveness and the resources that it announces. */
 final class ObservedPeer {
     /** The liveness of a node. */
-    enum Life {
+    enum Presence {
         /** No heartbeat was received, and the timeout has not expired. */
         UNHEARD,
         LIVE,
@@ -28,20 +28,20 @@ final class ObservedPeer {
     }
 
     /** The significance of a message. */
-    enum Worth {
+    enum Significance {
         NOTHING,
         NEWS,
         /** The first heartbeat received from a node, or from its restarted daemon. */
-        NEW_LIFE,
+        NEW_GENERATION,
         /** A heartbeat of the same generation from a node that was declared dead. */
         RETURNED
     }
 
     private final Peer peer;
-    private Life life = Life.UNHEARD;
+    private Presence presence = Presence.UNHEARD;
     private Optional<Holdings> holdings = Optional.empty();
     private boolean stable;
-    private long toldBy;
+    private long reportSequence;
     private Moment since;
 
     ObservedPeer(NodeName name, Moment now, Duration deadtime) {
@@ -57,17 +57,17 @@ final class ObservedPeer {
         return peer;
     }
 
-    Life life() {
-        return life;
+    Presence presence() {
+        return presence;
     }
 
     boolean live() {
-        return life == Life.LIVE;
+        return presence == Presence.LIVE;
     }
 
     /** Whether it is gone or dead. */
     boolean absent() {
-        return life == Life.GONE || life == Life.DEAD;
+        return presence == Presence.GONE || presence == Presence.DEAD;
     }
 
     /** Whether it takes part in the resource negotiation. */
@@ -77,7 +77,7 @@ final class ObservedPeer {
 
     /** The resource sets that it announced, from its viewpoint; absent before the first report. */
     Optional<Holdings> holdings() {
-        return live() || life == Life.STOPPING ? holdings : Optional.empty();
+        return live() || presence == Presence.STOPPING ? holdings : Optional.empty();
     }
 
     boolean stable() {
@@ -93,69 +93,76 @@ final class ObservedPeer {
         return absent() ? Moment.NEVER : peer.lastStatus().plus(peer.deadtime());
     }
 
-    boolean heardLately(Moment now) {
+    boolean recentlySeen(Moment now) {
         Duration half = peer.deadtime().dividedBy(2);
-        return peer.heard() && life != Life.UNHEARD && !now.reached(peer.lastStatus().plus(half));
+        return peer.heard()
+                && presence != Presence.UNHEARD
+                && !now.reached(peer.lastStatus().plus(half));
     }
 
-    Worth hear(Moment now, Message message, LinkName link, Duration retransmitDelay) {
+    Significance receive(Moment now, Message message, LinkName link, Duration retransmitDelay) {
         if (message.header().sequence() == 0) {
-            return Worth.NOTHING;
+            return Significance.NOTHING;
         }
-        Life before = life;
+        Presence before = presence;
         boolean wasJoined = joined();
-        Peer.Heard heard = peer.hear(now, message, link, retransmitDelay);
-        if (heard.worth() != Peer.Worth.HEARTBEAT
+        Peer.Receipt heard = peer.receive(now, message, link, retransmitDelay);
+        if (heard.classification() != Peer.Classification.HEARTBEAT
                 || !(message.body() instanceof Body.Status status)) {
-            return heard.worth() == Peer.Worth.NEWS ? Worth.NEWS : Worth.NOTHING;
+            return heard.classification() == Peer.Classification.MESSAGE
+                    ? Significance.NEWS
+                    : Significance.NOTHING;
         }
-        boolean newLife =
-                heard.change() == Membership.LifeChange.FIRST_HEARD
-                        || heard.change() == Membership.LifeChange.RESTARTED;
-        heartbeat(now, status, newLife, wasJoined);
-        return newLife ? Worth.NEW_LIFE : before == Life.DEAD ? Worth.RETURNED : Worth.NEWS;
+        boolean newGeneration =
+                heard.change() == Membership.PeerChange.FIRST_SEEN
+                        || heard.change() == Membership.PeerChange.RESTARTED;
+        heartbeat(now, status, newGeneration, wasJoined);
+        return newGeneration
+                ? Significance.NEW_GENERATION
+                : before == Presence.DEAD ? Significance.RETURNED : Significance.NEWS;
     }
 
-    private void heartbeat(Moment now, Body.Status status, boolean newLife, boolean wasJoined) {
+    private void heartbeat(
+            Moment now, Body.Status status, boolean newGeneration, boolean wasJoined) {
         long sequence = peer.lastStatusSequence();
-        if (newLife) {
+        if (newGeneration) {
             forget();
         }
-        if (newLife || life == Life.DEAD || life == Life.UNHEARD) {
-            enter(now, Life.LIVE);
+        if (newGeneration || presence == Presence.DEAD || presence == Presence.UNHEARD) {
+            enter(now, Presence.LIVE);
         } else if (joined() && !wasJoined) {
             since = now;
         }
-        status.claim().ifPresent(claim -> told(sequence, claim.holdings(), claim.stable()));
+        status.claim().ifPresent(claim -> recordReport(sequence, claim.holdings(), claim.stable()));
     }
 
     private void forget() {
         holdings = Optional.empty();
         stable = false;
-        toldBy = 0;
+        reportSequence = 0;
     }
 
     /** The only place where the liveness changes. */
-    private void enter(Moment now, Life next) {
-        if (life != next) {
-            life = next;
+    private void enter(Moment now, Presence next) {
+        if (presence != next) {
+            presence = next;
             since = now;
         }
-        if (next == Life.DEAD) {
+        if (next == Presence.DEAD) {
             peer.die(now);
             forget();
         }
     }
 
     void die(Moment now) {
-        enter(now, Life.DEAD);
+        enter(now, Presence.DEAD);
     }
 
     /** Forgets its state after all nodes were silent, since that may have changed unobserved. */
     void missed(Moment now) {
         forget();
-        enter(now, Life.UNHEARD);
-        peer.listenAnew(now);
+        enter(now, Presence.UNHEARD);
+        peer.restartTimeout(now);
     }
 
     /** A starting daemon holds nothing, unless it has reported otherwise. */
@@ -167,36 +174,36 @@ final class ObservedPeer {
     }
 
     void reported(Moment now, long sequence, Body.ResourceReport report) {
-        if (report.info().equals("shutdown") && life == Life.LIVE) {
-            enter(now, Life.STOPPING);
+        if (report.info().equals("shutdown") && presence == Presence.LIVE) {
+            enter(now, Presence.STOPPING);
         }
         if (report.claim().isPresent()) {
-            told(sequence, report.claim().get().holdings(), report.claim().get().stable());
+            recordReport(sequence, report.claim().get().holdings(), report.claim().get().stable());
         } else if (report.full() || report.holdings() == Holdings.NONE) {
-            told(sequence, report.holdings(), report.stable().orElse(stable));
+            recordReport(sequence, report.holdings(), report.stable().orElse(stable));
         } else {
             Holdings sum = holdings.orElse(Holdings.NONE).plus(report.holdings());
-            told(sequence, sum, report.stable().orElse(stable));
+            recordReport(sequence, sum, report.stable().orElse(stable));
         }
     }
 
     /** Records a report, unless a newer one has overtaken it. */
-    private void told(long sequence, Holdings announced, boolean isStable) {
-        if (sequence > toldBy) {
-            toldBy = sequence;
+    private void recordReport(long sequence, Holdings announced, boolean isStable) {
+        if (sequence > reportSequence) {
+            reportSequence = sequence;
             holdings = Optional.of(announced);
             stable = isStable;
         }
     }
 
     void left(Moment now) {
-        if (life == Life.LIVE || life == Life.STOPPING) {
-            enter(now, Life.GONE);
+        if (presence == Presence.LIVE || presence == Presence.STOPPING) {
+            enter(now, Presence.GONE);
         }
     }
 
     String word() {
-        return switch (life) {
+        return switch (presence) {
             case UNHEARD -> "not heard";
             case LIVE -> peer.state();
             case STOPPING -> "stopping";

@@ -40,15 +40,15 @@ public final class Observer {
     private final Policy policy;
     private final Outbox outbox = new Outbox();
     private final Map<NodeName, ObservedPeer> nodes = new TreeMap<>();
-    private final ObservedHandOver handOver = new ObservedHandOver();
+    private final ObservedHandover handOver = new ObservedHandover();
     private final Expectations expectations;
-    private final List<ObservedSide> sides = new ArrayList<>();
+    private final List<ObservedResourceSet> sides = new ArrayList<>();
     private final TreeSet<NodeName> owedFailbacks = new TreeSet<>();
     private final TreeSet<NodeName> otherDeadtimes = new TreeSet<>();
-    private final StallDetector pulse;
+    private final StallDetector stalls;
     private Moment healedAt = Moment.NEVER;
-    private Moment judgeAgain;
-    private boolean deaf;
+    private Moment recheckAt;
+    private boolean allSilent;
     private Moment wake;
 
     /** Starts observing the policy's two nodes, one of which may be this machine. */
@@ -56,8 +56,8 @@ public final class Observer {
         check(policy.nodes().size() == 2, "not two nodes: %s", policy.nodes());
         this.policy = policy;
         this.expectations = new Expectations(policy.failback(), handOver);
-        this.pulse = new StallDetector(now);
-        this.judgeAgain = now;
+        this.stalls = new StallDetector(now);
+        this.recheckAt = now;
         for (NodeName name : policy.nodes()) {
             nodes.put(name, new ObservedPeer(name, now, policy.timing().deadtime()));
             List<GroupName> groups =
@@ -66,19 +66,19 @@ public final class Observer {
                             .map(Group::name)
                             .toList();
             if (!groups.isEmpty()) {
-                sides.add(new ObservedSide(name, groups, outbox));
+                sides.add(new ObservedResourceSet(name, groups, outbox));
             }
         }
         wake = nextWake();
-        pulse.expect(wake);
+        stalls.expect(wake);
     }
 
     /** Processes a correctly signed message. */
-    public List<Notice> heard(Moment now, Message message, LinkName link) {
+    public List<Notice> received(Moment now, Message message, LinkName link) {
         begin(now);
         ObservedPeer node = nodes.get(message.header().source());
         if (node != null) {
-            hear(now, node, message, link);
+            receive(now, node, message, link);
         }
         return end(now);
     }
@@ -86,7 +86,7 @@ public final class Observer {
     /** Call at {@link #wakeAt}, when no received message is queued. */
     public List<Notice> timePassed(Moment now) {
         begin(now);
-        judge(now);
+        evaluate(now);
         handOver.timePassed(now).ifPresent(this::handOverEnded);
         return end(now);
     }
@@ -97,18 +97,18 @@ public final class Observer {
 
     private void begin(Moment now) {
         outbox.beginStep(now);
-        if (pulse.observe(now, policy) != StallDetector.Lateness.PUNCTUAL) {
+        if (stalls.observe(now, policy) != StallDetector.Lateness.PUNCTUAL) {
             outbox.announce(
                     WARN,
                     "The observer was stalled (%s late): processing the backlog first."
-                            .formatted(Formats.tenths(pulse.late())));
+                            .formatted(Formats.tenths(stalls.late())));
         }
     }
 
     private List<Notice> end(Moment now) {
         compare(now);
         wake = nextWake();
-        pulse.expect(wake);
+        stalls.expect(wake);
         List<Notice> notices = new ArrayList<>();
         for (Action action : outbox.drain()) {
             if (action instanceof Action.Announce(Notice notice)) {
@@ -121,9 +121,9 @@ public final class Observer {
     private Moment nextWake() {
         Moment next = handOver.wakeAt();
         for (ObservedPeer node : nodes.values()) {
-            next = Moment.earlier(next, Moment.later(node.diesAt(), judgeFrom()));
+            next = Moment.earlier(next, Moment.later(node.diesAt(), detectFrom()));
         }
-        for (ObservedSide side : sides) {
+        for (ObservedResourceSet side : sides) {
             next = Moment.earlier(next, side.wakeAt());
         }
         return next;
@@ -131,18 +131,19 @@ public final class Observer {
 
     // ---- received messages ----
 
-    private void hear(Moment now, ObservedPeer node, Message message, LinkName link) {
-        ObservedPeer.Life lifeBefore = node.life();
+    private void receive(Moment now, ObservedPeer node, Message message, LinkName link) {
+        ObservedPeer.Presence lifeBefore = node.presence();
         String stateBefore = node.word();
-        ObservedPeer.Worth worth = node.hear(now, message, link, retransmitDelay());
-        switch (worth) {
+        ObservedPeer.Significance significance =
+                node.receive(now, message, link, retransmitDelay());
+        switch (significance) {
             case NOTHING -> {
                 return;
             }
             case NEWS -> {}
-            case NEW_LIFE -> {
+            case NEW_GENERATION -> {
                 handOver.interrupted(now).ifPresent(this::handOverEnded);
-                if (lifeBefore != ObservedPeer.Life.UNHEARD) {
+                if (lifeBefore != ObservedPeer.Presence.UNHEARD) {
                     outbox.decide(
                             INFO,
                             "Heartbeat restart on node " + node.name(),
@@ -151,15 +152,15 @@ public final class Observer {
             }
             case RETURNED -> returned(now, node);
         }
-        if (deaf) {
-            deaf = false;
-            if (worth == ObservedPeer.Worth.NEWS) {
+        if (allSilent) {
+            allSilent = false;
+            if (significance == ObservedPeer.Significance.NEWS) {
                 healedAt = now;
             }
             outbox.decide(
                     INFO, "Heartbeats are received again.", "one arrived from " + node.name());
         }
-        said(now, node, message);
+        dispatch(now, node, message);
         if (!node.word().equals(stateBefore)) {
             outbox.decide(
                     INFO,
@@ -181,13 +182,13 @@ public final class Observer {
                         + " node and stop it only on the other node");
     }
 
-    private void said(Moment now, ObservedPeer node, Message message) {
+    private void dispatch(Moment now, ObservedPeer node, Message message) {
         long sequence = message.header().sequence();
         switch (message.body()) {
             case Body.Status status -> checkDeadtime(node, status.deadtimeMillis());
             case Body.Starting _ -> node.starting();
             case Body.ResourceReport report -> reported(now, node, sequence, report);
-            case Body.AskResources words -> asked(now, node, words);
+            case Body.AskResources words -> handoverMessage(now, node, words);
             case Body.TakeoverRequest(String scope) ->
                     outbox.decide(
                             INFO,
@@ -272,9 +273,9 @@ public final class Observer {
         }
     }
 
-    private void asked(Moment now, ObservedPeer node, Body.AskResources words) {
+    private void handoverMessage(Moment now, ObservedPeer node, Body.AskResources words) {
         boolean begins = words.step() == Body.AskResources.Step.ME && handOver.idle();
-        handOver.said(now, node.name(), words).ifPresent(this::handOverEnded);
+        handOver.received(now, node.name(), words).ifPresent(this::handOverEnded);
         if (!begins) {
             return;
         }
@@ -294,13 +295,13 @@ public final class Observer {
         }
     }
 
-    private void handOverEnded(ObservedHandOver.Ended ended) {
+    private void handOverEnded(ObservedHandover.Ended ended) {
         String what = "%s handing over [%s]".formatted(ended.releaser(), ended.scope().word());
         String took = Formats.tenths(ended.took());
         switch (ended.how()) {
             case COMPLETED -> {
                 nodes.keySet().stream()
-                        .filter(n -> ObservedHandOver.touches(ended.releaser(), ended.scope(), n))
+                        .filter(n -> ObservedHandover.touches(ended.releaser(), ended.scope(), n))
                         .forEach(owedFailbacks::remove);
                 outbox.decide(INFO, "Completed: " + what, "it took " + took);
             }
@@ -309,49 +310,49 @@ public final class Observer {
                             INFO,
                             "Timed out: " + what,
                             "the other node did not answer for " + took);
-            case BROKEN_OFF -> outbox.decide(INFO, "Aborted: " + what, "it had lasted " + took);
+            case ABORTED -> outbox.decide(INFO, "Aborted: " + what, "it had lasted " + took);
         }
     }
 
     // ---- failure detection ----
 
-    private void judge(Moment now) {
+    private void evaluate(Moment now) {
         List<ObservedPeer> silent =
                 nodes.values().stream().filter(node -> now.reached(node.diesAt())).toList();
-        if (silent.isEmpty() || !now.reached(judgeFrom())) {
+        if (silent.isEmpty() || !now.reached(detectFrom())) {
             return;
         }
-        if (nodes.values().stream().anyMatch(node -> node.heardLately(now))) {
+        if (nodes.values().stream().anyMatch(node -> node.recentlySeen(now))) {
             silent.forEach(node -> die(now, node));
         } else if (nodes.values().stream().allMatch(n -> n.absent() || silent.contains(n))) {
-            hearNobody(now);
+            suspendComparison(now);
         } else {
             // The other node is overdue as well, so the fault may be local.
-            judgeAgain = now.plus(policy.timing().keepalive());
+            recheckAt = now.plus(policy.timing().keepalive());
         }
     }
 
-    private Moment judgeFrom() {
-        return Moment.later(pulse.judgeFrom(), judgeAgain);
+    private Moment detectFrom() {
+        return Moment.later(stalls.detectFrom(), recheckAt);
     }
 
     private void die(Moment now, ObservedPeer node) {
         handOver.interrupted(now).ifPresent(this::handOverEnded);
-        boolean heard = node.peer().heard();
+        boolean received = node.peer().heard();
         outbox.decide(
                 WARN,
                 "node %s: is dead".formatted(node.name()),
                 "no heartbeat for " + Formats.tenths(now.since(node.peer().lastStatus())));
         node.die(now);
-        if (heard) {
+        if (received) {
             mayOweFailback(node);
         }
     }
 
     /** A cut local cable looks like the death of all nodes, so no conclusion is drawn. */
-    private void hearNobody(Moment now) {
-        if (!deaf) {
-            deaf = true;
+    private void suspendComparison(Moment now) {
+        if (!allSilent) {
+            allSilent = true;
             outbox.decide(
                     WARN,
                     "No heartbeats are received: comparison is suspended.",
@@ -374,7 +375,7 @@ public final class Observer {
     // ---- comparison ----
 
     private void compare(Moment now) {
-        for (ObservedSide side : sides) {
+        for (ObservedResourceSet side : sides) {
             ObservedPeer preferred = nodes.get(side.preferred());
             ObservedPeer other = otherThan(side.preferred());
             List<NodeName> holders = new ArrayList<>();

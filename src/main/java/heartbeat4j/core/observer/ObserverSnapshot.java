@@ -21,7 +21,7 @@ final class ObserverSnapshot {
             Moment now,
             Policy policy,
             Map<NodeName, ObservedPeer> nodes,
-            List<ObservedSide> sides,
+            List<ObservedResourceSet> sides,
             String handOver,
             List<Status.Decision> decisions) {
         List<Status.Node> seen = new ArrayList<>();
@@ -49,7 +49,7 @@ final class ObserverSnapshot {
     private static Status.Node node(Moment now, Policy policy, ObservedPeer node) {
         List<Status.Link> links = new ArrayList<>();
         for (LinkName link : policy.links()) {
-            Peer.LinkHearing hearing = node.peer().links().get(link);
+            Peer.LinkState hearing = node.peer().links().get(link);
             boolean up = hearing != null && !hearing.silentFor(now, node.peer().deadtime());
             links.add(new Status.Link(link, up ? "up" : "dead"));
         }

@@ -4,7 +4,7 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.admin.Administration;
 import heartbeat4j.core.admin.Restrictions;
-import heartbeat4j.core.groups.Wish;
+import heartbeat4j.core.groups.TargetState;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.step.Wait;
 
@@ -75,11 +75,11 @@ final class AdminRules {
     }
 
     /** Applies the restrictions to the target state that the ownership rules set for a group. */
-    Wish restrict(GroupName group, Wish wish) {
+    TargetState restrict(GroupName group, TargetState wish) {
         if (restrictions.unmanaged().contains(group)) {
-            return wish == Wish.WANTED ? Wish.UNMANAGED : wish;
+            return wish == TargetState.WANTED ? TargetState.UNMANAGED : wish;
         }
-        return disabled(group) ? Wish.UNWANTED : wish;
+        return disabled(group) ? TargetState.UNWANTED : wish;
     }
 
     /** No group would be started after fencing, so it waits until maintenance is switched off. */

@@ -26,15 +26,16 @@ import java.util.function.Predicate;
  *
  * @param parts its names in heartbeats; several if {@link Bundles} has merged it
  * @param order the allowed owners, highest priority first
- * @param turn present if all nodes but the first have equal priority: the bundle's index among
- *     those of its preferred node, used to spread them over the other nodes
+ * @param spreadIndex present if all nodes but the first have equal priority: the bundle's index
+ *     among those of its preferred node, used to spread them over the other nodes
  */
-record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, List<Group> groups) {
+record Bundle(
+        List<GroupName> parts, List<NodeName> order, OptionalInt spreadIndex, List<Group> groups) {
     /** Prefixes the name of a node whose groups move together; no resource name starts with it. */
-    private static final String SIDE = "@";
+    private static final String NODE_SET_PREFIX = "@";
 
     /** Prefixes the name of a node that has no groups, if groups move individually. */
-    private static final String EMPTY_SIDE = "+";
+    private static final String EMPTY_SET_PREFIX = "+";
 
     Bundle {
         parts = List.copyOf(parts);
@@ -47,7 +48,7 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
         Map<GroupName, List<Group>> byName = new LinkedHashMap<>();
         lines.forEach(
                 it -> byName.computeIfAbsent(partName(policy, it), _ -> new ArrayList<>()).add(it));
-        Map<GroupName, OptionalInt> turns = turns(policy, lines);
+        Map<GroupName, OptionalInt> spreadIndexes = spreadIndexes(policy, lines);
         List<Bundle> bundles = new ArrayList<>();
         byName.forEach(
                 (name, groups) ->
@@ -55,15 +56,19 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
                                 new Bundle(
                                         List.of(name),
                                         order(policy, groups),
-                                        turns.getOrDefault(name, OptionalInt.empty()),
+                                        spreadIndexes.getOrDefault(name, OptionalInt.empty()),
                                         groups)));
         for (NodeName node : policy.nodes()) {
             if (policy.nodes().size() == 2
                     && lines.stream().noneMatch(it -> it.preferred().equals(node))) {
-                GroupName name = new GroupName((policy.pair() ? SIDE : EMPTY_SIDE) + node);
+                GroupName name =
+                        new GroupName((policy.pair() ? NODE_SET_PREFIX : EMPTY_SET_PREFIX) + node);
                 bundles.add(
                         new Bundle(
-                                List.of(name), side(policy, node), OptionalInt.empty(), List.of()));
+                                List.of(name),
+                                pairOrder(policy, node),
+                                OptionalInt.empty(),
+                                List.of()));
             }
         }
         return bundles;
@@ -72,21 +77,26 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
     /** Lines of different nodes share a bundle name if they begin with the same address. */
     private static List<NodeName> order(Policy policy, List<Group> lines) {
         Group leader = Collections.min(lines, Comparator.comparing(Group::preferred));
-        return policy.pair() ? side(policy, leader.preferred()) : policy.candidates(leader);
+        return policy.pair() ? pairOrder(policy, leader.preferred()) : policy.candidates(leader);
     }
 
     /** Merges bundles regardless of line order. Nodes that may run every line are preferred. */
     static Bundle merge(List<Bundle> unsorted) {
         List<Bundle> all =
                 unsorted.stream()
-                        .sorted(Comparator.comparing(Bundle::home).thenComparing(Bundle::name))
+                        .sorted(Comparator.comparing(Bundle::preferred).thenComparing(Bundle::name))
                         .toList();
         Comparator<NodeName> byLinesExcluded =
                 Comparator.comparingLong(
                         node -> all.stream().filter(it -> !it.order.contains(node)).count());
         // A spread bundle fails back to one node only, so lines of several nodes are not spread.
-        NodeName home = all.getFirst().home();
-        boolean spread = all.stream().allMatch(it -> it.turn.isPresent() && it.home().equals(home));
+        NodeName preferred = all.getFirst().preferred();
+        boolean spread =
+                all.stream()
+                        .allMatch(
+                                it ->
+                                        it.spreadIndex.isPresent()
+                                                && it.preferred().equals(preferred));
         return new Bundle(
                 all.stream().map(Bundle::name).toList(),
                 all.stream()
@@ -94,7 +104,7 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
                         .distinct()
                         .sorted(byLinesExcluded)
                         .toList(),
-                spread ? all.getFirst().turn : OptionalInt.empty(),
+                spread ? all.getFirst().spreadIndex : OptionalInt.empty(),
                 all.stream().flatMap(it -> it.groups.stream()).toList());
     }
 
@@ -108,7 +118,7 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
             return group.name();
         }
         if (policy.pair()) {
-            return new GroupName(SIDE + group.preferred());
+            return new GroupName(NODE_SET_PREFIX + group.preferred());
         }
         Resource reports =
                 group.resources().stream()
@@ -118,34 +128,36 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
         return new GroupName(reports.key().what());
     }
 
-    private static List<NodeName> side(Policy policy, NodeName home) {
-        return policy.nodes().getFirst().equals(home) ? policy.nodes() : policy.nodes().reversed();
+    private static List<NodeName> pairOrder(Policy policy, NodeName preferred) {
+        return policy.nodes().getFirst().equals(preferred)
+                ? policy.nodes()
+                : policy.nodes().reversed();
     }
 
     /** Numbers the lines by name, because the nodes' files may order them differently. */
-    private static Map<GroupName, OptionalInt> turns(Policy policy, List<Group> lines) {
-        Map<GroupName, OptionalInt> turns = new TreeMap<>();
+    private static Map<GroupName, OptionalInt> spreadIndexes(Policy policy, List<Group> lines) {
+        Map<GroupName, OptionalInt> spreadIndexes = new TreeMap<>();
         if (policy.nodes().size() > 2 && policy.moves() == GroupMoves.ALONE) {
             Map<NodeName, Integer> counts = new TreeMap<>();
             for (Group line : lines.stream().sorted(Comparator.comparing(Group::name)).toList()) {
                 if (line.order().size() == 1) {
-                    turns.put(
+                    spreadIndexes.put(
                             line.name(),
                             OptionalInt.of(counts.merge(line.preferred(), 1, Integer::sum) - 1));
                 }
             }
         }
-        return turns;
+        return spreadIndexes;
     }
 
     /** Whether a peer that reports this bundle name moves groups the way this policy does. */
-    static boolean called(Policy policy, GroupName name) {
-        return name.text().startsWith(SIDE) == policy.pair();
+    static boolean matchesPolicy(Policy policy, GroupName name) {
+        return name.text().startsWith(NODE_SET_PREFIX) == policy.pair();
     }
 
     /** Whether this bundle holds all groups of a node, even those that share no resource. */
-    boolean wholeSide() {
-        return name().text().startsWith(SIDE);
+    boolean wholeResourceSet() {
+        return name().text().startsWith(NODE_SET_PREFIX);
     }
 
     /** The node may own the bundle for another line, but this group's line does not list it. */
@@ -156,23 +168,26 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
                         .anyMatch(it -> !it.order().contains(node));
     }
 
-    NodeName home() {
+    NodeName preferred() {
         return order.getFirst();
     }
 
     /** The owner priority when the groups of a failed node are spread over the other nodes. */
     List<NodeName> spread() {
-        if (turn.isEmpty()) {
+        if (spreadIndex.isEmpty()) {
             return order;
         }
         List<NodeName> spread = new ArrayList<>(order);
-        Collections.rotate(spread.subList(1, spread.size()), -turn.getAsInt());
+        Collections.rotate(spread.subList(1, spread.size()), -spreadIndex.getAsInt());
         return spread;
     }
 
     Bundle without(Predicate<GroupName> gone) {
         return new Bundle(
-                parts, order, turn, groups.stream().filter(it -> !gone.test(it.name())).toList());
+                parts,
+                order,
+                spreadIndex,
+                groups.stream().filter(it -> !gone.test(it.name())).toList());
     }
 
     boolean empty() {
@@ -205,7 +220,7 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
     }
 
     /** Names the groups in a message, as the subject and verb of a sentence. */
-    String are() {
+    String asSubject() {
         return groups.size() == 1
                 ? "Group %s is".formatted(groups.getFirst().name())
                 : "The groups %s are".formatted(members());
@@ -213,7 +228,7 @@ record Bundle(List<GroupName> parts, List<NodeName> order, OptionalInt turn, Lis
 
     private String members() {
         return parts.size() == 1
-                ? "of " + home()
+                ? "of " + preferred()
                 : String.join(", ", names().stream().map(GroupName::text).toList());
     }
 }

@@ -2,7 +2,7 @@ package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.message.OwnershipReport.Handing;
+import heartbeat4j.core.message.OwnershipReport.Handover;
 import heartbeat4j.core.message.OwnershipReport.Stance;
 import heartbeat4j.core.policy.GroupMoves;
 import heartbeat4j.core.policy.Policy;
@@ -119,11 +119,11 @@ final class Bundles {
     }
 
     /** The groups of the bundles whose reported stance matches the predicate. */
-    List<GroupName> groupsOf(List<OwnershipReport.Word> words, Predicate<Stance> stance) {
+    List<GroupName> groupsOf(List<OwnershipReport.Entry> entries, Predicate<Stance> stance) {
         return groupsOf(
-                words.stream()
+                entries.stream()
                         .filter(it -> stance.test(it.stance()))
-                        .map(OwnershipReport.Word::group)
+                        .map(OwnershipReport.Entry::group)
                         .toList());
     }
 
@@ -138,70 +138,72 @@ final class Bundles {
     }
 
     /** Summarizes a peer's reports on the parts of each merged bundle under the bundle's name. */
-    OwnershipReport summarize(OwnershipReport voice) {
+    OwnershipReport summarize(OwnershipReport report) {
         if (merged.isEmpty()) {
-            return voice;
+            return report;
         }
-        Map<GroupName, OwnershipReport.Word> words = index(voice);
+        Map<GroupName, OwnershipReport.Entry> entries = index(report);
         for (Bundle bundle : merged) {
-            List<OwnershipReport.Word> parts = reports(bundle, words);
+            List<OwnershipReport.Entry> parts = reports(bundle, entries);
             if (!parts.isEmpty()) {
-                words.put(bundle.name(), summary(bundle.name(), parts));
+                entries.put(bundle.name(), summary(bundle.name(), parts));
             }
         }
-        return voice.saying(words.values().stream().limit(OwnershipReport.WORDS_MAX).toList());
+        return report.withEntries(
+                entries.values().stream().limit(OwnershipReport.ENTRIES_MAX).toList());
     }
 
-    private static OwnershipReport.Word summary(GroupName name, List<OwnershipReport.Word> parts) {
+    private static OwnershipReport.Entry summary(
+            GroupName name, List<OwnershipReport.Entry> parts) {
         List<NodeName> votes = parts.stream().flatMap(it -> it.vote().stream()).distinct().toList();
         // A part without a vote is no objection: a reload may just have added it.
         boolean agreed = votes.size() == 1 && parts.getFirst().group().equals(name);
-        return new OwnershipReport.Word(
+        return new OwnershipReport.Entry(
                 name,
                 parts.stream()
-                        .map(OwnershipReport.Word::stance)
+                        .map(OwnershipReport.Entry::stance)
                         .min(Comparator.comparingInt(PRECEDENCE::indexOf))
                         .orElseThrow(),
                 agreed ? parts.getFirst().vote() : Optional.empty(),
-                handing(parts));
+                handover(parts));
     }
 
     /**
      * An automatic move takes precedence: the other parts may only have been requested to follow.
      */
-    private static Optional<Handing> handing(List<OwnershipReport.Word> parts) {
+    private static Optional<Handover> handover(List<OwnershipReport.Entry> parts) {
         return parts.stream()
-                .flatMap(it -> it.handing().stream())
-                .min(Comparator.comparing(Handing::moved));
+                .flatMap(it -> it.handover().stream())
+                .min(Comparator.comparing(Handover::manual));
     }
 
     /** The parts that a peer omits from a handover to this node, each mapped to that handover. */
-    Map<GroupName, Handing> leftBehind(OwnershipReport voice, NodeName self) {
-        Map<GroupName, Handing> missing = new TreeMap<>();
+    Map<GroupName, Handover> leftBehind(OwnershipReport report, NodeName self) {
+        Map<GroupName, Handover> missing = new TreeMap<>();
         if (merged.isEmpty()) {
             return missing;
         }
-        Map<GroupName, OwnershipReport.Word> words = index(voice);
+        Map<GroupName, OwnershipReport.Entry> entries = index(report);
         for (Bundle bundle : merged) {
-            List<OwnershipReport.Word> parts = reports(bundle, words);
-            Optional<Handing> handing = handing(parts).filter(it -> it.to().equals(self));
-            for (OwnershipReport.Word part : parts) {
-                if (handing.isPresent() && part.handing().isEmpty()) {
-                    missing.put(part.group(), handing.get());
+            List<OwnershipReport.Entry> parts = reports(bundle, entries);
+            Optional<Handover> handover = handover(parts).filter(it -> it.to().equals(self));
+            for (OwnershipReport.Entry part : parts) {
+                if (handover.isPresent() && part.handover().isEmpty()) {
+                    missing.put(part.group(), handover.get());
                 }
             }
         }
         return missing;
     }
 
-    private static Map<GroupName, OwnershipReport.Word> index(OwnershipReport voice) {
-        Map<GroupName, OwnershipReport.Word> words = new LinkedHashMap<>();
-        voice.words().forEach(word -> words.putIfAbsent(word.group(), word));
-        return words;
+    private static Map<GroupName, OwnershipReport.Entry> index(OwnershipReport report) {
+        Map<GroupName, OwnershipReport.Entry> entries = new LinkedHashMap<>();
+        report.entries().forEach(entry -> entries.putIfAbsent(entry.group(), entry));
+        return entries;
     }
 
-    private static List<OwnershipReport.Word> reports(
-            Bundle bundle, Map<GroupName, OwnershipReport.Word> words) {
-        return bundle.parts().stream().map(words::get).filter(Objects::nonNull).toList();
+    private static List<OwnershipReport.Entry> reports(
+            Bundle bundle, Map<GroupName, OwnershipReport.Entry> entries) {
+        return bundle.parts().stream().map(entries::get).filter(Objects::nonNull).toList();
     }
 }

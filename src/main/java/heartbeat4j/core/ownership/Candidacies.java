@@ -37,7 +37,7 @@ final class Candidacies {
     }
 
     /** Applies the current haresources; returns true if its lines may have changed. */
-    boolean follow(Moment now, Policy policy, Phase phase) {
+    boolean syncWithConfig(Moment now, Policy policy, Phase phase) {
         if (revision == resources.revision()) {
             return false;
         }
@@ -95,33 +95,33 @@ final class Candidacies {
     }
 
     /** This node's stance and vote for each name, as its heartbeats report them. */
-    List<OwnershipReport.Word> words(Voter voter, Phase phase, boolean together) {
-        List<OwnershipReport.Word> words = new ArrayList<>();
+    List<OwnershipReport.Entry> entries(Voter voter, Phase phase, boolean together) {
+        List<OwnershipReport.Entry> entries = new ArrayList<>();
         Map<GroupName, Candidacy> byPart = byPart();
         for (GroupName group : voter.named(byPart)) {
             Optional<Candidacy> own = Optional.ofNullable(byPart.get(group));
-            OwnershipReport.Word word =
-                    new OwnershipReport.Word(
+            OwnershipReport.Entry entry =
+                    new OwnershipReport.Entry(
                             group,
-                            own.map(it -> it.told(phase, together)).orElse(Stance.IDLE),
+                            own.map(it -> it.reportedStance(phase, together)).orElse(Stance.IDLE),
                             voter.vote(group),
-                            own.flatMap(Candidacy::handing));
-            if (!word.empty() && words.size() < OwnershipReport.WORDS_MAX) {
-                words.add(word);
+                            own.flatMap(Candidacy::handover));
+            if (!entry.empty() && entries.size() < OwnershipReport.ENTRIES_MAX) {
+                entries.add(entry);
             }
         }
-        return words;
+        return entries;
     }
 
     /** Adds each group's owner, its target node and the reason to the status. */
     List<Status.GroupView> explained(Moment now, List<Status.GroupView> views) {
-        Map<GroupName, UnaryOperator<Status.GroupView>> words = new LinkedHashMap<>();
-        byName.forEach((name, each) -> words.put(name, each.explanation().annotation(now)));
+        Map<GroupName, UnaryOperator<Status.GroupView>> entries = new LinkedHashMap<>();
+        byName.forEach((name, each) -> entries.put(name, each.explanation().annotation(now)));
         return views.stream()
                 .map(
                         it ->
                                 bundles.hasGroup(it.name())
-                                        ? words.get(bundles.nameOf(it.name())).apply(it)
+                                        ? entries.get(bundles.nameOf(it.name())).apply(it)
                                         : it)
                 .toList();
     }

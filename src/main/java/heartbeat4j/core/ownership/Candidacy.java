@@ -9,9 +9,9 @@ import heartbeat4j.core.Moment;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.groups.GroupRunner;
 import heartbeat4j.core.groups.ResourceTable;
-import heartbeat4j.core.groups.Wish;
+import heartbeat4j.core.groups.TargetState;
 import heartbeat4j.core.message.HealthReport;
-import heartbeat4j.core.message.OwnershipReport.Handing;
+import heartbeat4j.core.message.OwnershipReport.Handover;
 import heartbeat4j.core.message.OwnershipReport.Stance;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
  */
 final class Candidacy {
     /** How long the other nodes reserve a group for the target of a handover. */
-    static final Duration HANDING_LIMIT = Duration.ofSeconds(10);
+    static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(10);
 
     private Bundle bundle;
     private final Electorate electorate;
@@ -52,17 +52,17 @@ final class Candidacy {
     private long askedFrom;
     private Moment askAgainFrom = Moment.LONG_AGO;
     private Moment unownedSince = Moment.NEVER;
-    private Optional<Handing> handing = Optional.empty();
-    private Moment handingUntil = Moment.NEVER;
+    private Optional<Handover> handover = Optional.empty();
+    private Moment handoverUntil = Moment.NEVER;
     private Optional<Preemption.Move> offer = Optional.empty();
     private final Preemption preemption;
-    private boolean travels;
-    private boolean had;
+    private boolean everOwned;
+    private boolean taken;
     private boolean regrouped;
-    private boolean foundByOrder;
+    private boolean foundAfterManualMove;
     private boolean leftToOthers;
     private boolean contested;
-    private Moment lookAt = Moment.LONG_AGO;
+    private Moment evaluateAt = Moment.LONG_AGO;
 
     Candidacy(
             Moment now,
@@ -85,8 +85,8 @@ final class Candidacy {
     void redefine(Bundle changed) {
         if (stance == Stance.OWNING
                 && electorate.onlyPeer().isPresent()
-                && !changed.home().equals(bundle.home())) {
-            preemption.rehomed(changed.home());
+                && !changed.preferred().equals(bundle.preferred())) {
+            preemption.preferredChanged(changed.preferred());
         }
         bundle = changed;
     }
@@ -124,7 +124,7 @@ final class Candidacy {
     }
 
     /** Whether the bundle has failed to start here, now or recently. */
-    boolean unfit() {
+    boolean startFailed() {
         return stance == Stance.UNFIT || leftToOthers || failedHere();
     }
 
@@ -142,7 +142,7 @@ final class Candidacy {
      * @param ordered an operator had moved it here
      */
     void found(Moment now, boolean ordered) {
-        foundByOrder = ordered;
+        foundAfterManualMove = ordered;
         enter(now, Stance.FOUND);
     }
 
@@ -151,7 +151,7 @@ final class Candidacy {
         if (!released()
                 && electorate.any(it -> it.believed() && it.stance(now, name()) == Stance.OWNING)) {
             if (bundle.all(resources::wanted)) {
-                tell("Giving up " + bundle, "another node has taken over");
+                logDecision("Giving up " + bundle, "another node has taken over");
             }
             bundle.names().forEach(resources::release);
         }
@@ -166,14 +166,14 @@ final class Candidacy {
     }
 
     private void enter(Moment now, Stance next) {
-        if (next.inTheRace() && !stance.inTheRace()) {
+        if (next.holdsVotes() && !stance.holdsVotes()) {
             askedFrom = electorate.nextBeat();
         }
         // The first acquisition of a group that never had an owner is not a move.
-        if (travels && (next == Stance.OWNING || stance == Stance.OWNING)) {
+        if (everOwned && (next == Stance.OWNING || stance == Stance.OWNING)) {
             preemption.moved(now);
         }
-        travels |= next == Stance.OWNING;
+        everOwned |= next == Stance.OWNING;
         regrouped = false;
         stance = next;
         since = now;
@@ -185,9 +185,9 @@ final class Candidacy {
     // ---- votes ----
 
     /** Whether the peer voted for this node after it had received this node's request. */
-    private boolean promised(PeerOwnershipState voter) {
+    private boolean hasVoted(PeerOwnershipState voter) {
         long life = countsFrom.getOrDefault(voter.name(), 0L);
-        return stance.inTheRace() && voter.promised(name(), electorate.self(), askedFrom, life);
+        return stance.holdsVotes() && voter.hasVoted(name(), electorate.self(), askedFrom, life);
     }
 
     /**
@@ -196,19 +196,19 @@ final class Candidacy {
      */
     void voterRestarted(PeerOwnershipState voter) {
         if (stance != Stance.OWNING) {
-            countsFrom.put(voter.name(), voter.life());
+            countsFrom.put(voter.name(), voter.incarnation());
         }
     }
 
-    long promises() {
-        return electorate.members().stream().filter(this::promised).count();
+    long voteCount() {
+        return electorate.members().stream().filter(this::hasVoted).count();
     }
 
     private Moment supportedUntil(boolean ownVote) {
         boolean has = stance == Stance.OWNING || stance == Stance.RELEASING;
         return has && !electorate.majority().decides()
                 ? Moment.NEVER
-                : electorate.majority().supportedUntil(this::promised, ownVote);
+                : electorate.majority().supportedUntil(this::hasVoted, ownVote);
     }
 
     // ---- evaluation ----
@@ -218,7 +218,7 @@ final class Candidacy {
         Stance before = stance;
         offer = Optional.empty();
         boolean occupied = electorate.occupiedByOther(now, name());
-        travels |= occupied;
+        everOwned |= occupied;
         // The wait for better nodes starts only once this node is willing to take over.
         boolean takes =
                 electorate.willing()
@@ -226,9 +226,9 @@ final class Candidacy {
         boolean unowned = takes && !occupied && !stance.occupies();
         unownedSince = unowned ? Moment.earlier(unownedSince, now) : Moment.NEVER;
         contested = contested(now);
-        had = had || stance.occupies() || takenByOther(now);
-        settleHanding(now, occupied);
-        boolean majority = stance.inTheRace() && !now.reached(supportedUntil(ownVote));
+        taken = taken || stance.occupies() || takenByOther(now);
+        settleHandover(now, occupied);
+        boolean majority = stance.holdsVotes() && !now.reached(supportedUntil(ownVote));
         switch (stance) {
             case IDLE -> settleIdle(now, occupied, ends);
             case ASKING -> settleAsking(now, occupied, majority, ends);
@@ -237,8 +237,10 @@ final class Candidacy {
             case RELEASING -> settleReleasing(now, majority && !ends);
             case UNFIT -> {
                 boolean last = !electorate.otherEligible(now, this);
-                Moment until = since.plus(last ? GroupRunner.RETRY : HealthReport.UNFIT_FOR);
-                boolean ordered = electorate.handedToUs(name()).filter(Handing::moved).isPresent();
+                Moment until =
+                        since.plus(last ? GroupRunner.RETRY : HealthReport.FAILED_START_TIMEOUT);
+                boolean ordered =
+                        electorate.handedToUs(name()).filter(Handover::manual).isPresent();
                 boolean again = now.reached(until) || ordered || !electorate.otherPresent(this);
                 if (again || bundle.any(resources::cleared)) {
                     enter(now, Stance.IDLE);
@@ -288,7 +290,7 @@ final class Candidacy {
     }
 
     /** Releases the bundle, so that nothing starts, if its votes have expired; true if so. */
-    boolean lapse(Moment now, boolean ownVote) {
+    boolean expireVotes(Moment now, boolean ownVote) {
         boolean lost = stance == Stance.OWNING && now.reached(supportedUntil(ownVote));
         if (lost) {
             lose(now);
@@ -316,48 +318,48 @@ final class Candidacy {
                 Optional.empty(),
                 electorate.quorate(now)
                         ? "no majority for this node"
-                        : electorate.majority().words(now));
+                        : electorate.majority().describe(now));
     }
 
-    private void settleHanding(Moment now, boolean occupied) {
-        boolean done = !stance.occupies() && (occupied || now.reached(handingUntil));
-        boolean vain = handing.filter(it -> !electorate.takes(now, it, this)).isPresent();
-        if (done || vain) {
-            endHanding();
+    private void settleHandover(Moment now, boolean occupied) {
+        boolean done = !stance.occupies() && (occupied || now.reached(handoverUntil));
+        boolean futile = handover.filter(it -> !electorate.takes(now, it, this)).isPresent();
+        if (done || futile) {
+            endHandover();
         }
     }
 
-    private void endHanding() {
-        handing = Optional.empty();
-        handingUntil = Moment.NEVER;
+    private void endHandover() {
+        handover = Optional.empty();
+        handoverUntil = Moment.NEVER;
     }
 
     private boolean due(Moment now) {
-        return electorate.eligible(now, electorate.self(), this) && now.reached(turn(now));
+        return electorate.eligible(now, electorate.self(), this) && now.reached(requestFrom(now));
     }
 
     /** When this node may request votes: each better node gets one vote timeout first. */
-    private Moment turn(Moment now) {
+    private Moment requestFrom(Moment now) {
         if (electorate.translated()) {
             return unownedSince;
         }
-        Moment second = unownedSince.plus(electorate.patience());
-        if (!had && !now.reached(second) && electorate.expected(now, bundle.home(), this)) {
+        Moment second = unownedSince.plus(electorate.voteTimeout());
+        if (!taken && !now.reached(second) && electorate.expected(now, bundle.preferred(), this)) {
             // Returning early spares each node from ranking all groups at a cold start.
             return second;
         }
         int better =
-                had ? electorate.eligibleBefore(now, this) : electorate.expectedBefore(now, this);
+                taken ? electorate.eligibleBefore(now, this) : electorate.expectedBefore(now, this);
         if (better > 0 && electorate.peerMayLackLines()) {
             return Moment.NEVER;
         }
-        return unownedSince.plus(Durations.times(electorate.patience(), better));
+        return unownedSince.plus(Durations.times(electorate.voteTimeout(), better));
     }
 
     private void settleIdle(Moment now, boolean occupied, boolean ends) {
         boolean free = !ends && !occupied && now.reached(askAgainFrom);
 
-        if (free && due(now) && winnable() && !electorate.betterAsks(now, this)) {
+        if (free && due(now) && winnable() && !electorate.betterNodeRequests(now, this)) {
             enter(now, Stance.ASKING);
         }
     }
@@ -371,13 +373,13 @@ final class Candidacy {
             enter(now, Stance.IDLE);
         } else if (majority && !occupied && objection(now).isEmpty()) {
             own(now, whyHere(now) + voters());
-        } else if (occupied || electorate.betterAsks(now, this)) {
+        } else if (occupied || electorate.betterNodeRequests(now, this)) {
             enter(now, Stance.IDLE);
-        } else if (now.reached(since.plus(electorate.patience()))) {
+        } else if (now.reached(since.plus(electorate.voteTimeout()))) {
             // The vote may be split: a higher-priority node retries sooner.
             int place = 1 + electorate.place(this);
             askAgainFrom =
-                    now.plus(Durations.part(Durations.times(electorate.patience(), place), 4));
+                    now.plus(Durations.part(Durations.times(electorate.voteTimeout(), place), 4));
             enter(now, Stance.IDLE);
         }
     }
@@ -399,17 +401,19 @@ final class Candidacy {
     }
 
     private void own(Moment now, String because) {
-        Optional<Handing> given = electorate.handedToUs(name());
-        tell(
+        Optional<Handover> given = electorate.handedToUs(name());
+        logDecision(
                 "Taking " + bundle,
                 given.isPresent() ? "handed over to this node" + voters() : because);
         // The target of any earlier handover from this node did not take the bundle.
-        endHanding();
-        boolean ordered = stance == Stance.FOUND && foundByOrder;
+        endHandover();
+        boolean ordered = stance == Stance.FOUND && foundAfterManualMove;
         enter(now, Stance.OWNING);
         preemption.begin(
                 now,
-                ordered ? Optional.of(new Handing(electorate.self(), true, Duration.ZERO)) : given);
+                ordered
+                        ? Optional.of(new Handover(electorate.self(), true, Duration.ZERO))
+                        : given);
     }
 
     private void settleOwning(Moment now, boolean majority, boolean ends) {
@@ -419,7 +423,7 @@ final class Candidacy {
         } else if (!majority) {
             lose(now);
         } else if (loss.isPresent()) {
-            outbox.announce(ERROR, explanation().doubled(loss.get().to()));
+            outbox.announce(ERROR, explanation().dualOwnershipMessage(loss.get().to()));
             release(now, Optional.empty(), loss.get().because());
         } else if (electorate.admin().probed(this) && released()) {
             release(now, Optional.empty(), "not running here after maintenance");
@@ -428,15 +432,16 @@ final class Candidacy {
                 leaveToOthers(now);
             }
         } else {
-            preemption.judge(now, running()).ifPresent(it -> handOn(now, it));
+            preemption.evaluate(now, running()).ifPresent(it -> handOver(now, it));
         }
     }
 
-    private void handOn(Moment now, Preemption.Move move) {
+    private void handOver(Moment now, Preemption.Move move) {
         if (electorate.translated()) {
             offer = Optional.of(move);
         } else {
-            release(now, Optional.of(new Handing(move.to(), false, Duration.ZERO)), move.because());
+            Handover to = new Handover(move.to(), false, Duration.ZERO);
+            release(now, Optional.of(to), move.because());
         }
     }
 
@@ -446,13 +451,13 @@ final class Candidacy {
     }
 
     /** Releases the bundle to a peer that has agreed to take it, or takes it on its own. */
-    void cede(Moment now, Optional<Handing> to, String because) {
+    void cede(Moment now, Optional<Handover> to, String because) {
         leftToOthers = failedHere();
         release(now, to, because);
     }
 
     /** Logs a decision, unless the bundle has no groups. */
-    void tell(String line, String because) {
+    void logDecision(String line, String because) {
         if (!bundle.empty()) {
             outbox.decide(INFO, line, because);
         }
@@ -467,17 +472,19 @@ final class Candidacy {
                         .collect(Collectors.joining(", "));
         if (electorate.translated()) {
             NodeName to = electorate.bestOther(now, this).orElseThrow();
-            handOn(
+            handOver(
                     now,
                     new Preemption.Move(
                             to,
-                            Motive.FAILED_START,
+                            MoveReason.FAILED_START,
                             "group %s failed to start on this node".formatted(failed)));
             return;
         }
         String because = bundle.groups().size() == 1 ? "it" : failed;
         outbox.decide(
-                WARN, bundle.are() + " left to another node", because + " failed to start here");
+                WARN,
+                bundle.asSubject() + " left to another node",
+                because + " failed to start here");
         leftToOthers = !released();
         enter(now, leftToOthers ? Stance.RELEASING : Stance.UNFIT);
     }
@@ -498,13 +505,13 @@ final class Candidacy {
             own(now, "already running on this node" + voters());
         } else if (!majority && takenByOther(now)) {
             settleFoundTwice(now, ownVote);
-        } else if (now.reached(since.plus(electorate.patience()))
+        } else if (now.reached(since.plus(electorate.voteTimeout()))
                 && !electorate.selfFence().awaitsOwnVote(now, since, electorate, this)) {
             if (electorate.majority().decides()) {
                 lose(now);
-            } else if (!occupied && electorate.votesForUnheard(name())) {
+            } else if (!occupied && electorate.votesForUnreachable(name())) {
                 release(now, Optional.empty(), "a peer votes for an unreachable node");
-            } else if (!occupied && !electorate.any(electorate::heardOnlyElsewhere)) {
+            } else if (!occupied && !electorate.any(electorate::reachableOnlyElsewhere)) {
                 own(now, "already running on this node, and no other node claims ownership");
             }
         }
@@ -521,7 +528,7 @@ final class Candidacy {
             return;
         }
         boolean atHome =
-                electorate.onlyPeer().isPresent() && bundle.home().equals(electorate.self());
+                electorate.onlyPeer().isPresent() && bundle.preferred().equals(electorate.self());
         boolean peerYields = atHome && ownVote && electorate.owners(now, this).isEmpty();
         if (atHome && regrouped) {
             own(now, "already partly running on this node, which is the preferred node");
@@ -536,12 +543,13 @@ final class Candidacy {
 
     private void settleReleasing(Moment now, boolean mayKeep) {
         if (released()) {
-            handingUntil = now.plus(HANDING_LIMIT);
+            handoverUntil = now.plus(HANDOVER_TIMEOUT);
             enter(now, leftToOthers ? Stance.UNFIT : Stance.IDLE);
             leftToOthers = false;
-        } else if (mayKeep && handing.isPresent() && bundle.any(resources::blocked)) {
-            outbox.decide(WARN, bundle.are() + " kept on this node", "a resource failed to stop");
-            handing = Optional.empty();
+        } else if (mayKeep && handover.isPresent() && bundle.any(resources::blocked)) {
+            outbox.decide(
+                    WARN, bundle.asSubject() + " kept on this node", "a resource failed to stop");
+            handover = Optional.empty();
             leftToOthers = false;
             enter(now, Stance.OWNING);
             preemption.stopFailed(now);
@@ -549,23 +557,23 @@ final class Candidacy {
     }
 
     /** Releases the bundle, optionally naming the node that should take it. */
-    void release(Moment now, Optional<Handing> to, String because) {
+    void release(Moment now, Optional<Handover> to, String because) {
         if (stance == Stance.RELEASING) {
             return;
         }
-        tell(
+        logDecision(
                 "Giving up %s%s".formatted(bundle, to.map(it -> " to " + it.to()).orElse("")),
                 because);
-        handing = to;
-        handingUntil = Moment.NEVER;
+        handover = to;
+        handoverUntil = Moment.NEVER;
         enter(now, Stance.RELEASING);
     }
 
     /** The handover to the best other node, for a bundle that leaves this node. */
-    Optional<Handing> nextOwner(Moment now, boolean moved) {
+    Optional<Handover> nextOwner(Moment now, boolean moved) {
         Optional<NodeName> best = electorate.bestOther(now, this);
         return (moved ? best.or(() -> electorate.readyOther(this)) : best)
-                .map(to -> new Handing(to, moved, Duration.ZERO));
+                .map(to -> new Handover(to, moved, Duration.ZERO));
     }
 
     /** Ignores a recent start failure because the bundle is requested here. */
@@ -580,8 +588,8 @@ final class Candidacy {
         return stance == Stance.OWNING ? preemption.heldBack(now, to) : Optional.empty();
     }
 
-    Optional<Handing> handing() {
-        return handing;
+    Optional<Handover> handover() {
+        return handover;
     }
 
     /**
@@ -589,7 +597,7 @@ final class Candidacy {
      *
      * @param together a changed haresources may have moved a running group into this resource set
      */
-    Stance told(Phase phase, boolean together) {
+    Stance reportedStance(Phase phase, boolean together) {
         if (!phase.joined() && !released()) {
             return Stance.FOUND;
         }
@@ -608,49 +616,49 @@ final class Candidacy {
         return withdrawn ? Stance.UNFIT : stance;
     }
 
-    Wish wish(GroupName group, boolean mayStart) {
+    TargetState wish(GroupName group, boolean mayStart) {
         return bundle.excludes(electorate.self(), group)
-                ? Wish.UNWANTED
+                ? TargetState.UNWANTED
                 : electorate.admin().restrict(group, wish(mayStart));
     }
 
-    Wish wish(boolean mayStart) {
+    TargetState wish(boolean mayStart) {
         return switch (stance) {
-            case OWNING -> contested || !mayStart ? Wish.UNDECIDED : Wish.WANTED;
-            case FOUND -> Wish.UNDECIDED;
-            case IDLE, ASKING, RELEASING, UNFIT -> Wish.UNWANTED;
+            case OWNING -> contested || !mayStart ? TargetState.UNDECIDED : TargetState.WANTED;
+            case FOUND -> TargetState.UNDECIDED;
+            case IDLE, ASKING, RELEASING, UNFIT -> TargetState.UNWANTED;
         };
     }
 
     boolean settled() {
         return switch (stance) {
-            case IDLE, OWNING, UNFIT -> handing.isEmpty();
+            case IDLE, OWNING, UNFIT -> handover.isEmpty();
             case ASKING, FOUND, RELEASING -> false;
         };
     }
 
     /** Whether any peer heartbeat can change the state, even one with unchanged content. */
-    boolean underWay() {
+    boolean inProgress() {
         boolean starts = stance == Stance.OWNING && !running();
         return !settled() || starts || preemption.undecided();
     }
 
     /** Schedules the next evaluation, in case no event triggers one earlier. */
-    void judged(Moment now, boolean ownVote) {
-        lookAt = wakeAt(now, ownVote);
+    void scheduleEvaluation(Moment now, boolean ownVote) {
+        evaluateAt = wakeAt(now, ownVote);
     }
 
-    Moment lookAt() {
-        return lookAt;
+    Moment evaluateAt() {
+        return evaluateAt;
     }
 
     private Moment wakeAt(Moment now, boolean ownVote) {
-        Moment wake = stance.occupies() ? Moment.NEVER : handingUntil;
+        Moment wake = stance.occupies() ? Moment.NEVER : handoverUntil;
         wake = Moment.earlier(wake, preemption.wakeAt(now, stance.occupies()));
         Moment limit =
                 switch (stance) {
                     case IDLE -> idleUntil(now);
-                    case ASKING, FOUND -> patienceEnd(now);
+                    case ASKING, FOUND -> voteTimeoutEnd(now);
                     case OWNING -> supportedUntil(ownVote);
                     case RELEASING ->
                             now.reached(supportedUntil(ownVote))
@@ -661,14 +669,14 @@ final class Candidacy {
         return Moment.earlier(wake, limit);
     }
 
-    private Moment patienceEnd(Moment now) {
-        Moment end = since.plus(electorate.patience());
+    private Moment voteTimeoutEnd(Moment now) {
+        Moment end = since.plus(electorate.voteTimeout());
         return now.reached(end) ? Moment.NEVER : end;
     }
 
     private Moment unfitUntil(Moment now) {
         Moment retry = since.plus(GroupRunner.RETRY);
-        return now.reached(retry) ? since.plus(HealthReport.UNFIT_FOR) : retry;
+        return now.reached(retry) ? since.plus(HealthReport.FAILED_START_TIMEOUT) : retry;
     }
 
     private Moment idleUntil(Moment now) {
@@ -676,13 +684,13 @@ final class Candidacy {
                 || !electorate.eligible(now, electorate.self(), this)) {
             return Moment.NEVER;
         }
-        Moment due = Moment.later(askAgainFrom, turn(now));
+        Moment due = Moment.later(askAgainFrom, requestFrom(now));
         // A candidacy that is already due waits for a peer's report, not for a timer.
         return now.reached(due) ? Moment.NEVER : due;
     }
 
-    boolean staysByOrder() {
-        return (stance == Stance.FOUND && foundByOrder) || preemption.staysByOrder();
+    boolean manuallyPlaced() {
+        return (stance == Stance.FOUND && foundAfterManualMove) || preemption.manuallyPlaced();
     }
 
     CandidacyExplanation explanation() {

@@ -14,7 +14,7 @@ record CandidacyExplanation(Candidacy candidacy, Electorate electorate, Preempti
     /** Adds the explanation to the status of one of its groups. */
     UnaryOperator<Status.GroupView> annotation(Moment now) {
         String text = text(now);
-        var standing = Optional.of(new Status.Standing(electorate.owners(now, candidacy), text));
+        var standing = Optional.of(new Status.Ownership(electorate.owners(now, candidacy), text));
         Optional<Status.Wanted> wanted = wanted(now);
         return view ->
                 view.because(
@@ -28,17 +28,17 @@ record CandidacyExplanation(Candidacy candidacy, Electorate electorate, Preempti
     }
 
     /** The dual-ownership error. A pair uses Heartbeat's text, which log monitors match. */
-    String doubled(NodeName rival) {
+    String dualOwnershipMessage(NodeName otherOwner) {
         Bundle bundle = candidacy.bundle();
-        String whose = bundle.home().equals(electorate.self()) ? "our" : "foreign";
+        String whose = bundle.preferred().equals(electorate.self()) ? "our" : "foreign";
         return electorate.onlyPeer().isPresent()
                 ? "Both machines own %s resources!".formatted(whose)
-                : "Both %s and this node own %s".formatted(rival, bundle);
+                : "Both %s and this node own %s".formatted(otherOwner, bundle);
     }
 
     Optional<Status.Wanted> wanted(Moment now) {
         return electorate
-                .handing(candidacy)
+                .handover(candidacy)
                 .map(it -> new Status.Wanted(it.to(), "a handover is in progress"))
                 .or(
                         () ->
@@ -53,20 +53,20 @@ record CandidacyExplanation(Candidacy candidacy, Electorate electorate, Preempti
             case IDLE ->
                     Formats.clauses(
                             electorate.selfFence().unarmed().orElse(""),
-                            electorate.against(candidacy),
-                            electorate.votesInTheWay(now, candidacy),
-                            preemption.heldWords(now));
-            case OWNING -> preemption.words(now);
+                            electorate.healthProblems(candidacy),
+                            electorate.blockingVotes(now, candidacy),
+                            preemption.dampingMessage(now));
+            case OWNING -> preemption.describe(now);
             case ASKING ->
                     Formats.clauses(
                             "requesting ownership: %d of %d votes"
                                     .formatted(
-                                            candidacy.promises() + 1,
+                                            candidacy.voteCount() + 1,
                                             electorate.majority().votesNeeded()),
                             candidacy.objection(now).orElse(""));
             case FOUND -> "found running on this node; requesting ownership";
             case RELEASING ->
-                    "releasing" + candidacy.handing().map(it -> " to " + it.to()).orElse("");
+                    "releasing" + candidacy.handover().map(it -> " to " + it.to()).orElse("");
             case UNFIT -> "it recently failed to start on this node";
         };
     }

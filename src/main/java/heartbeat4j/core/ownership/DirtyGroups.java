@@ -22,17 +22,17 @@ final class DirtyGroups {
      *
      * @param chooses this node is free to vote for any candidate
      */
-    record Circumstances(
+    record GlobalInputs(
             Phase phase,
             boolean willing,
             boolean quorate,
             boolean chooses,
             HealthPenalty own,
-            List<PeerOwnershipState.Standing> members) {}
+            List<PeerOwnershipState.Summary> members) {}
 
-    private final TreeSet<GroupName> news = new TreeSet<>();
-    private Circumstances last =
-            new Circumstances(new Phase.Init(), false, false, false, HealthPenalty.NONE, List.of());
+    private final TreeSet<GroupName> changed = new TreeSet<>();
+    private GlobalInputs last =
+            new GlobalInputs(new Phase.Init(), false, false, false, HealthPenalty.NONE, List.of());
     private boolean all = true;
     private Moment allAgain = Moment.LONG_AGO;
 
@@ -42,28 +42,28 @@ final class DirtyGroups {
     }
 
     /** Marks all groups, except for frequent events, whose effects are tracked individually. */
-    void happened(Event event) {
+    void onEvent(Event event) {
         all |=
                 !(event instanceof Event.MessageArrived
                         || event instanceof Event.TimePassed
-                        || event instanceof Event.PingAnswered
-                        || event instanceof Event.CheckAnswered
+                        || event instanceof Event.PingReplied
+                        || event instanceof Event.CheckFinished
                         || event instanceof Event.AddressInterfaces
                         || event instanceof Event.ScriptEnds);
     }
 
     /** Marks these groups as changed. */
     void of(Collection<GroupName> groups) {
-        news.addAll(groups);
+        changed.addAll(groups);
     }
 
     /** Returns whether all groups are evaluated in this step. */
-    boolean begin(Moment now, Circumstances circumstances, Timing timing) {
+    boolean begin(Moment now, GlobalInputs globalInputs, Timing timing) {
         // Evaluate everything once per keepalive regardless, so that an input which fails to mark
         // its groups takes effect at most that late.
-        boolean every = all || now.reached(allAgain) || !circumstances.equals(last);
+        boolean every = all || now.reached(allAgain) || !globalInputs.equals(last);
         if (every) {
-            last = circumstances;
+            last = globalInputs;
             allAgain = now.plus(timing.keepalive());
             all = false;
         }
@@ -71,9 +71,9 @@ final class DirtyGroups {
     }
 
     /** Returns the marked groups and clears the marks. */
-    List<GroupName> news() {
-        List<GroupName> groups = new ArrayList<>(news);
-        news.clear();
+    List<GroupName> changed() {
+        List<GroupName> groups = new ArrayList<>(changed);
+        changed.clear();
         return groups;
     }
 }

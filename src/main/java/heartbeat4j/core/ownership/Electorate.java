@@ -11,7 +11,7 @@ import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.message.Connectivity;
 import heartbeat4j.core.message.HealthPenalty;
 import heartbeat4j.core.message.OwnershipReport;
-import heartbeat4j.core.message.OwnershipReport.Handing;
+import heartbeat4j.core.message.OwnershipReport.Handover;
 import heartbeat4j.core.message.OwnershipReport.Stance;
 import heartbeat4j.core.policy.AddressLease;
 import heartbeat4j.core.policy.Failback;
@@ -52,16 +52,16 @@ final class Electorate {
     private boolean spreads;
     private boolean agreed;
     private HealthPenalty own = HealthPenalty.NONE;
-    private boolean homeAllowed = true;
-    private boolean awayAllowed = true;
-    private final OwnCondition condition;
+    private boolean failbackAllowed = true;
+    private boolean healthMoveAllowed = true;
+    private final LocalCondition condition;
 
     Electorate(
             Policy policy,
             Collection<Peer> peers,
             ConfigConsistency consistency,
             Transmitter transmitter,
-            OwnCondition condition) {
+            LocalCondition condition) {
         this.condition = condition;
         this.consistency = consistency;
         this.relay = new ReportRelay(this, consistency);
@@ -72,7 +72,7 @@ final class Electorate {
         this.term = new VoteLease(policy);
         this.majority = new Majority(policy, members.values(), term);
         for (Peer peer : peers) {
-            Duration wait = Durations.longer(untold(peer, policy), selfFence().initialWait());
+            Duration wait = Durations.longer(defaultWait(peer, policy), selfFence().initialWait());
             members.put(peer.name(), new PeerOwnershipState(peer, policy, wait));
         }
     }
@@ -81,11 +81,11 @@ final class Electorate {
      * The wait for a peer that has not advertised its vote timeout. The peer may be in a planned
      * restart; if a previous generation of this node knew the peer, its deadtime covers that.
      */
-    private static Duration untold(Peer peer, Policy policy) {
+    private static Duration defaultWait(Peer peer, Policy policy) {
         Duration silence = peer.known() ? peer.deadtime() : policy.timing().initdead();
         OptionalInt lease = policy.lease().seconds(policy.timing());
-        if (!peer.known() && !policy.asks() && lease.isPresent()) {
-            silence = Durations.longer(silence, AddressLease.gone(lease.getAsInt()));
+        if (!peer.known() && !policy.probesAddresses() && lease.isPresent()) {
+            silence = Durations.longer(silence, AddressLease.expiredAfter(lease.getAsInt()));
         }
         return Durations.longer(VoteLease.waitOf(policy), silence);
     }
@@ -98,10 +98,10 @@ final class Electorate {
     }
 
     /** Records whether this node takes groups (quorum aside), and its health penalties. */
-    void lookAtSelf(boolean isWilling) {
+    void updateSelf(boolean isWilling) {
         willing = isWilling;
         own = condition.checks().points();
-        spreads = consistency.alike();
+        spreads = consistency.identical();
         agreed = consistency.agreed();
     }
 
@@ -110,9 +110,9 @@ final class Electorate {
         tiebreakLost = tiebreak.undecided(now);
         dualOwnership.settle(now, candidacies);
         if (majority.decides()) {
-            renewal.expiresAt(majority.recordQuorum(now), patience());
+            renewal.expiresAt(majority.recordQuorum(now), voteTimeout());
         } else {
-            renewal.expiresAt(tiebreak.isolatedFrom(), patience());
+            renewal.expiresAt(tiebreak.isolatedFrom(), voteTimeout());
             members.values()
                     .forEach(
                             it ->
@@ -137,15 +137,15 @@ final class Electorate {
         return renewal;
     }
 
-    /** Sets which moves the ping nodes allow; see {@link OwnershipProtocol#heedPings}. */
-    void heedPings(boolean home, boolean away) {
-        homeAllowed = home;
-        awayAllowed = away;
+    /** Sets which moves the ping nodes allow; see {@link OwnershipProtocol#setPingLimits}. */
+    void setPingLimits(boolean home, boolean away) {
+        failbackAllowed = home;
+        healthMoveAllowed = away;
     }
 
     /** Why the ping nodes prevent a move to an otherwise better node. */
     Optional<String> pingsAgainst(NodeName node, boolean home) {
-        return (home ? homeAllowed : awayAllowed)
+        return (home ? failbackAllowed : healthMoveAllowed)
                 ? Optional.empty()
                 : Optional.of(node + " reaches fewer ping nodes, or has not reported its count");
     }
@@ -165,15 +165,15 @@ final class Electorate {
         return members.size() == 1 && any(PeerOwnershipState::translated);
     }
 
-    DirtyGroups.Circumstances circumstances(
+    DirtyGroups.GlobalInputs globalInputs(
             Moment now, Phase phase, boolean isWilling, boolean chooses) {
-        return new DirtyGroups.Circumstances(
+        return new DirtyGroups.GlobalInputs(
                 phase,
                 isWilling,
                 quorate(now),
                 chooses,
                 own,
-                members.values().stream().map(member -> member.standing(now)).toList());
+                members.values().stream().map(member -> member.summary(now)).toList());
     }
 
     /** Whether all live nodes have the same haresources. */
@@ -207,36 +207,36 @@ final class Electorate {
         return transmitter.lastSent() + 1;
     }
 
-    Duration patience() {
+    Duration voteTimeout() {
         return term.length();
     }
 
     /** The longest vote timeout of any member. */
-    Duration longestPatience() {
-        Duration longest = patience();
+    Duration longestVoteTimeout() {
+        Duration longest = voteTimeout();
         for (PeerOwnershipState member : members.values()) {
-            longest = Durations.longer(longest, member.patience());
+            longest = Durations.longer(longest, member.voteTimeout());
         }
         return longest;
     }
 
     /** The acknowledgements of the peers that are alive and have not shut down. */
-    PeerAcknowledgements listeners() {
+    PeerAcknowledgements acknowledgements() {
         List<PeerOwnershipState> living =
                 members.values().stream().filter(PeerOwnershipState::present).toList();
         return new PeerAcknowledgements(
                 living.stream()
-                        .mapToLong(member -> member.informed() ? member.heardBeat() : 0)
+                        .mapToLong(member -> member.informed() ? member.acknowledged() : 0)
                         .min()
                         .orElse(PeerAcknowledgements.NOBODY),
                 living.stream()
-                        .filter(PeerOwnershipState::plain)
+                        .filter(PeerOwnershipState::isHeartbeat3)
                         .map(PeerOwnershipState::name)
                         .findFirst());
     }
 
     /** Builds this node's ownership report from these group entries. */
-    OwnershipReport voice(Moment now, List<OwnershipReport.Word> said) {
+    OwnershipReport ownReport(Moment now, List<OwnershipReport.Entry> entries) {
         List<OwnershipReport.Echo> heard = new ArrayList<>();
         for (PeerOwnershipState member : members()) {
             Peer peer = member.peer();
@@ -246,8 +246,8 @@ final class Electorate {
                                 peer.name(), peer.generation(), peer.lastStatusSequence()));
             }
         }
-        Duration wait = Durations.longer(patience(), selfFence().advertisedWait());
-        return new OwnershipReport(willing, quorate(now) && !tiebreakLost, wait, heard, said)
+        Duration wait = Durations.longer(voteTimeout(), selfFence().advertisedWait());
+        return new OwnershipReport(willing, quorate(now) && !tiebreakLost, wait, heard, entries)
                 .with(
                         new Connectivity(
                                 renewal.retrying(now),
@@ -283,7 +283,7 @@ final class Electorate {
     }
 
     /** Whether a peer votes for a node that is unreachable from here and may own the group. */
-    boolean votesForUnheard(GroupName group) {
+    boolean votesForUnreachable(GroupName group) {
         return any(
                 voter ->
                         voter.vote(group)
@@ -298,7 +298,7 @@ final class Electorate {
     }
 
     /** Describes the votes for other nodes; empty if the group has a known owner. */
-    String votesInTheWay(Moment now, Candidacy candidacy) {
+    String blockingVotes(Moment now, Candidacy candidacy) {
         return owners(now, candidacy).isEmpty()
                 ? votersElsewhere(candidacy.name())
                         .map(
@@ -314,16 +314,16 @@ final class Electorate {
     // ---- fencing ----
 
     /** Whether a peer has received newer heartbeats from the node: it is only unreachable here. */
-    boolean heardElsewhere(PeerOwnershipState silent) {
+    boolean reachableElsewhere(PeerOwnershipState silent) {
         return echoes(silent)
-                .anyMatch(echo -> silent.peer().isNews(echo.generation(), echo.beat()));
+                .anyMatch(echo -> silent.peer().isNewer(echo.generation(), echo.beat()));
     }
 
     /**
      * Such a node is not fenced, so only the votes of the peers that reach it protect its groups.
      */
-    boolean heardOnlyElsewhere(PeerOwnershipState member) {
-        return member.peer().dead() && heardElsewhere(member);
+    boolean reachableOnlyElsewhere(PeerOwnershipState member) {
+        return member.peer().dead() && reachableElsewhere(member);
     }
 
     /** Whether only fencing prevents dual ownership, so that all nodes must know who is off. */
@@ -342,13 +342,13 @@ final class Electorate {
     private Stream<OwnershipReport.Echo> echoes(PeerOwnershipState silent) {
         return members.values().stream()
                 .filter(each -> each != silent)
-                .flatMap(each -> each.voice().stream())
-                .flatMap(said -> said.echo(silent.name()).stream());
+                .flatMap(each -> each.ownershipReport().stream())
+                .flatMap(entries -> entries.echo(silent.name()).stream());
     }
 
     /** Whether a peer still considers the node off, and would take over without fencing it. */
     boolean believedOff(Moment now, NodeName node) {
-        return reliesOnFences() && any(each -> !each.gone(now) && each.callsOff(node));
+        return reliesOnFences() && any(each -> !each.gone(now) && each.reportsOff(node));
     }
 
     // ---- who should own a group ----
@@ -360,7 +360,7 @@ final class Electorate {
 
     /** Whether another node requests or holds the group. */
     boolean wantedByOther(Moment now, GroupName group) {
-        return any(member -> member.stance(now, group).inTheRace());
+        return any(member -> member.stance(now, group).holdsVotes());
     }
 
     /** A loop, because this runs for each group in each step, which is too often for a stream. */
@@ -416,12 +416,12 @@ final class Electorate {
     }
 
     private Placement placement(Moment now, Candidacy candidacy) {
-        List<Placement.Place> places = new ArrayList<>();
+        List<Placement.Candidate> places = new ArrayList<>();
         for (NodeName node : candidates(candidacy)) {
             boolean owns = stance(now, node, candidacy) == Stance.OWNING;
             places.add(
-                    new Placement.Place(
-                            node, owns, unable(now, node, candidacy), points(node, candidacy)));
+                    new Placement.Candidate(
+                            node, owns, unable(now, node, candidacy), penalty(node, candidacy)));
         }
         return new Placement(places);
     }
@@ -429,11 +429,11 @@ final class Electorate {
     /** See {@link Placement#verdict}. */
     Optional<Placement.Verdict> verdict(
             Moment now, Candidacy candidacy, Function<NodeName, Optional<String>> stays) {
-        return placement(now, candidacy).verdict(heirs(candidacy), stays);
+        return placement(now, candidacy).verdict(takeoverOrder(candidacy), stays);
     }
 
     /** The takeover order. Groups are spread only while all nodes would compute the same spread. */
-    private List<NodeName> heirs(Candidacy candidacy) {
+    private List<NodeName> takeoverOrder(Candidacy candidacy) {
         return spreads ? candidacy.bundle().spread() : candidates(candidacy);
     }
 
@@ -447,26 +447,26 @@ final class Electorate {
     }
 
     /** The node's health penalty for the bundle: the highest of its groups. */
-    int points(NodeName node, Candidacy candidacy) {
-        HealthPenalty points =
-                node.equals(self()) ? own : members.get(node).peer().fitness().points();
-        return points.none()
+    int penalty(NodeName node, Candidacy candidacy) {
+        HealthPenalty penalty =
+                node.equals(self()) ? own : members.get(node).peer().health().penalty();
+        return penalty.none()
                 ? 0
-                : candidacy.bundle().names().stream().mapToInt(points::of).max().orElse(0);
+                : candidacy.bundle().names().stream().mapToInt(penalty::of).max().orElse(0);
     }
 
     /** How much lower the node's penalty for the bundle is than this node's. */
     int lead(NodeName node, Candidacy candidacy) {
-        return HealthPenalty.lead(points(self(), candidacy), points(node, candidacy));
+        return HealthPenalty.lead(penalty(self(), candidacy), penalty(node, candidacy));
     }
 
     /** A clause that lists this node's health problems for the bundle; may be empty. */
-    String against(Candidacy candidacy) {
+    String healthProblems(Candidacy candidacy) {
         if (own.none()) {
             return "";
         }
         return candidacy.bundle().names().stream()
-                .map(condition.checks()::against)
+                .map(condition.checks()::failures)
                 .filter(why -> !why.isEmpty())
                 .distinct()
                 .collect(Collectors.joining(", "));
@@ -475,37 +475,41 @@ final class Electorate {
     /** A clause that explains a health-based move to the node. */
     String because(NodeName node, Candidacy candidacy) {
         return "%s; %s is %s"
-                .formatted(against(candidacy), node, HealthPenalty.words(points(node, candidacy)));
+                .formatted(
+                        healthProblems(candidacy),
+                        node,
+                        HealthPenalty.describe(penalty(node, candidacy)));
     }
 
     SelfFence selfFence() {
         return condition.selfFence();
     }
 
-    FailbackSchedule homecoming() {
-        return condition.homecoming();
+    FailbackSchedule failbackSchedule() {
+        return condition.failbackSchedule();
     }
 
     /** The nodes by priority; the target of a handover comes first. */
     private List<NodeName> order(Candidacy candidacy) {
         List<NodeName> order =
-                Placement.byFitness(heirs(candidacy), node -> points(node, candidacy));
-        handing(candidacy).map(Handing::to).filter(order::remove).ifPresent(order::addFirst);
+                Placement.byHealth(takeoverOrder(candidacy), node -> penalty(node, candidacy));
+        handover(candidacy).map(Handover::to).filter(order::remove).ifPresent(order::addFirst);
         return order;
     }
 
     /** The pending handover of the bundle, by this node or by a peer. */
-    Optional<Handing> handing(Candidacy candidacy) {
+    Optional<Handover> handover(Candidacy candidacy) {
         if (!any(PeerOwnershipState::handsOver)) {
-            return candidacy.handing();
+            return candidacy.handover();
         }
         return candidacy
-                .handing()
+                .handover()
                 .or(
                         () ->
                                 members.values().stream()
                                         .flatMap(
-                                                member -> member.handing(candidacy.name()).stream())
+                                                member ->
+                                                        member.handover(candidacy.name()).stream())
                                         .findFirst());
     }
 
@@ -531,7 +535,7 @@ final class Electorate {
      * whose link is not yet stable would lose its groups.
      */
     int expectedBefore(Moment now, Candidacy candidacy) {
-        List<NodeName> home = before(heirs(candidacy));
+        List<NodeName> home = before(takeoverOrder(candidacy));
         // Two nodes would wait for each other: the preferred node takes the group, and hands it
         // over if the peer is healthier.
         List<NodeName> order = members.size() == 1 ? home : before(order(candidacy));
@@ -550,7 +554,7 @@ final class Electorate {
     }
 
     /** Whether this node is next in line for a group that the given node owns. */
-    boolean inherits(Moment now, Candidacy candidacy, NodeName owner) {
+    boolean isSuccessor(Moment now, Candidacy candidacy, NodeName owner) {
         if (onlyPeer().isPresent()) {
             return !candidacy.stance().occupies();
         }
@@ -560,7 +564,7 @@ final class Electorate {
                         .noneMatch(node -> !node.equals(owner) && eligible(now, node, candidacy));
     }
 
-    boolean betterAsks(Moment now, Candidacy candidacy) {
+    boolean betterNodeRequests(Moment now, Candidacy candidacy) {
         List<NodeName> order = order(candidacy);
         return before(order).stream()
                 .anyMatch(
@@ -572,8 +576,8 @@ final class Electorate {
 
     /** Whether the other owner has priority over this node in a dual ownership. */
     boolean preferred(Moment now, NodeName owner, Candidacy candidacy) {
-        List<Placement.Place> both =
-                placement(now, candidacy).places().stream()
+        List<Placement.Candidate> both =
+                placement(now, candidacy).candidates().stream()
                         .filter(it -> it.node().equals(owner) || it.node().equals(self()))
                         .toList();
         return new Placement(both).keeper().equals(Optional.of(owner));
@@ -600,9 +604,9 @@ final class Electorate {
     }
 
     /** Whether the target of the handover will take the group. */
-    boolean takes(Moment now, Handing handing, Candidacy candidacy) {
-        return eligible(now, handing.to(), candidacy)
-                || (handing.moved() && readyOther(candidacy).equals(Optional.of(handing.to())));
+    boolean takes(Moment now, Handover handover, Candidacy candidacy) {
+        return eligible(now, handover.to(), candidacy)
+                || (handover.manual() && readyOther(candidacy).equals(Optional.of(handover.to())));
     }
 
     boolean otherEligible(Moment now, Candidacy candidacy) {
@@ -611,26 +615,29 @@ final class Electorate {
 
     Optional<NodeName> bestOther(Moment now, Candidacy candidacy) {
         return placement(now, candidacy)
-                .takers(heirs(candidacy))
+                .eligible(takeoverOrder(candidacy))
                 .filter(node -> !node.equals(self()))
                 .findFirst();
     }
 
     /** The failback target. A spread bundle fails back only to its preferred node. */
-    Optional<NodeName> bestBefore(Moment now, Candidacy candidacy) {
+    Optional<NodeName> failbackTarget(Moment now, Candidacy candidacy) {
         Bundle bundle = candidacy.bundle();
-        return bundle.home().equals(self())
+        return bundle.preferred().equals(self())
                 ? Optional.empty()
                 : placement(now, candidacy)
-                        .home(self())
-                        .filter(node -> bundle.turn().isEmpty() || node.equals(bundle.home()));
+                        .failbackTarget(self())
+                        .filter(
+                                node ->
+                                        bundle.spreadIndex().isEmpty()
+                                                || node.equals(bundle.preferred()));
     }
 
     /** Why the peer should not take the group now, according to its heartbeats. */
     Optional<String> unready(Moment now, NodeName node, Candidacy candidacy) {
-        Optional<String> unheard = unheard(now, node);
-        if (unheard.isPresent()) {
-            return unheard;
+        Optional<String> staleReport = staleReport(now, node);
+        if (staleReport.isPresent()) {
+            return staleReport;
         }
         boolean unfit = members.get(node).stance(now, candidacy.name()) == Stance.UNFIT;
         return unfit
@@ -640,13 +647,13 @@ final class Electorate {
 
     /** Why the peer's current health is unknown. */
     Optional<String> unsure(Moment now, NodeName node) {
-        return unheard(now, node).or(() -> members.get(node).peer().fitness().unsure(node));
+        return staleReport(now, node).or(() -> members.get(node).peer().health().unsure(node));
     }
 
     /** The peer's last report may predate a fault that has hit both nodes. */
-    private Optional<String> unheard(Moment now, NodeName node) {
+    private Optional<String> staleReport(Moment now, NodeName node) {
         boolean heard =
-                members.get(node).peer().heardLately(now) && !condition.health().unplugged();
+                members.get(node).peer().recentlySeen(now) && !condition.health().unplugged();
         return heard ? Optional.empty() : Optional.of("no recent heartbeat from " + node);
     }
 
@@ -676,10 +683,10 @@ final class Electorate {
     }
 
     /** A peer's handover of the group to this node. */
-    Optional<Handing> handedToUs(GroupName group) {
+    Optional<Handover> handedToUs(GroupName group) {
         return members.values().stream()
-                .flatMap(member -> member.handing(group).stream())
-                .filter(handing -> handing.to().equals(self()))
+                .flatMap(member -> member.handover(group).stream())
+                .filter(handover -> handover.to().equals(self()))
                 .findFirst();
     }
 }

@@ -51,21 +51,21 @@ public final class Fence {
     }
 
     private final NodeName victim;
-    private final Supplier<FenceId> numbers;
+    private final Supplier<FenceId> ids;
     private final Outbox outbox;
     private State state = new State.Idle();
     private Optional<FenceId> underWay = Optional.empty();
     private String reason = "";
     private String waitsFor = "";
-    private boolean provenOtherwise;
-    private boolean ordered;
+    private boolean unconditional;
+    private boolean manual;
     private Moment evidenceFrom = Moment.LONG_AGO;
     private long failures;
     private String lastFailure = "";
 
-    public Fence(NodeName victim, Supplier<FenceId> numbers, Outbox outbox) {
+    public Fence(NodeName victim, Supplier<FenceId> ids, Outbox outbox) {
         this.victim = victim;
-        this.numbers = numbers;
+        this.ids = ids;
         this.outbox = outbox;
     }
 
@@ -79,38 +79,38 @@ public final class Fence {
      * @param why passed to the fence device, as an argument of a fence script
      * @param waitsFor why the first attempt is delayed; may be empty
      */
-    public void want(Moment from, String why, String waitsFor) {
+    public void schedule(Moment from, String why, String waitsFor) {
         failures = 0;
         lastFailure = "";
         reason = why;
         this.waitsFor = waitsFor;
-        provenOtherwise = false;
-        ordered = false;
+        unconditional = false;
+        manual = false;
         enter(new State.Due(from));
     }
 
     /** Fences immediately, even if heartbeats arrive: the victim has requested it. */
-    public void ask(Moment now, String why) {
-        want(now, why, "");
-        provenOtherwise = true;
+    public void requestByVictim(Moment now, String why) {
+        schedule(now, why, "");
+        unconditional = true;
     }
 
     /** Fences immediately, even if heartbeats arrive: an operator has requested it. */
-    public void order(Moment now) {
+    public void requestByOperator(Moment now) {
         if (!running()) {
-            ask(now, "an operator asked for it");
+            requestByVictim(now, "an operator asked for it");
         }
-        ordered = true;
+        manual = true;
     }
 
     /** Whether the next attempt is based only on the victim's silence. */
     boolean dueForSilence() {
-        return state instanceof State.Due && !provenOtherwise;
+        return state instanceof State.Due && !unconditional;
     }
 
     /** Whether an operator requested this fencing, in which case nothing else cancels it. */
-    public boolean ordered() {
-        return ordered;
+    public boolean manual() {
+        return manual;
     }
 
     public boolean running() {
@@ -125,7 +125,7 @@ public final class Fence {
     /** The only place where the state changes; aborts a running attempt. */
     private void enter(State next) {
         if (running()) {
-            underWay.ifPresent(attempt -> outbox.add(new Action.EndFence(attempt)));
+            underWay.ifPresent(attempt -> outbox.add(new Action.CancelFence(attempt)));
         }
         if (next instanceof State.Running(FenceId attempt)) {
             underWay = Optional.of(attempt);
@@ -155,8 +155,8 @@ public final class Fence {
                 Duration pause = pauseAfter(failures);
                 failures++;
                 // An operator's request covers one attempt.
-                provenOtherwise &= !ordered;
-                ordered = false;
+                unconditional &= !manual;
+                manual = false;
                 lastFailure = result.reason();
                 waitsFor = "";
                 outbox.decide(
@@ -187,7 +187,7 @@ public final class Fence {
         if (!now.reached(nextAt()) || underWay.isPresent()) {
             return;
         }
-        FenceId attempt = numbers.get();
+        FenceId attempt = ids.get();
 
         enter(new State.Running(attempt));
         outbox.add(new Action.Fence(attempt, victim, reason, device.limit()));
@@ -198,7 +198,7 @@ public final class Fence {
         if (!(state instanceof State.Due(Moment from))) {
             return Moment.NEVER;
         }
-        return provenOtherwise ? from : Moment.later(from, evidenceFrom);
+        return unconditional ? from : Moment.later(from, evidenceFrom);
     }
 
     public Moment wakeAt() {
@@ -234,7 +234,7 @@ public final class Fence {
 
     /** The wait after a stall, during which the victim's silence proves nothing. */
     public Optional<Wait> waits(Moment now) {
-        return pending() && !running() && late(now)
+        return pending() && !running() && stalledRecently(now)
                 ? Optional.of(
                         Wait.until(
                                 evidenceFrom,
@@ -244,11 +244,13 @@ public final class Fence {
                 : Optional.empty();
     }
 
-    private boolean late(Moment now) {
-        return !provenOtherwise && !now.reached(evidenceFrom);
+    private boolean stalledRecently(Moment now) {
+        return !unconditional && !now.reached(evidenceFrom);
     }
 
     private String waitsFor(Moment now) {
-        return late(now) ? "this node stalled and must first listen for a full deadtime" : waitsFor;
+        return stalledRecently(now)
+                ? "this node stalled and must first listen for a full deadtime"
+                : waitsFor;
     }
 }

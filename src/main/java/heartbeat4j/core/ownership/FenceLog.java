@@ -21,10 +21,10 @@ import java.util.Optional;
 /** Log messages, reports and refusals about fencing, for clusters of any size. */
 public final class FenceLog {
     /** The reason passed to the fence device for a dead node. Scripts may match it. */
-    public static final String DEAD = "it is dead and may still run something";
+    public static final String REASON_DEAD = "it is dead and may still run something";
 
     /** The reason passed to the fence device for a node that requests it. Scripts may match it. */
-    public static final String ASKS = "it asks for it: something of it does not stop";
+    public static final String REASON_REQUESTED = "it asks for it: something of it does not stop";
 
     private FenceLog() {}
 
@@ -52,7 +52,7 @@ public final class FenceLog {
     }
 
     /** Why the first attempt is delayed; empty if it is not. */
-    public static String goesFirst(Duration wait) {
+    public static String delayReason(Duration wait) {
         return wait.isZero() ? "" : "the peer may fence first, if it is alive";
     }
 
@@ -107,7 +107,7 @@ public final class FenceLog {
     }
 
     /** Logs an operator's confirmation that the node is off. */
-    public static void vouched(Outbox outbox, NodeName node) {
+    public static void confirmedByOperator(Outbox outbox, NodeName node) {
         outbox.decide(
                 WARN,
                 "Fencing of node %s confirmed by an operator".formatted(node),

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * Decides when and by which node a peer is fenced. With a fence device, a dead peer that may be
  * running resources blocks takeover until it is known to be off. The first node in ha.cf that is
  * ready and has quorum fences it; the others wait for the result in that node's heartbeats and
- * repeat it in theirs. In a pair each node could fence the other, so {@link FenceTurn} decides who
+ * repeat it in theirs. In a pair each node could fence the other, so {@link FenceDelay} decides who
  * goes first.
  */
 public final class Fences {
@@ -44,13 +44,13 @@ public final class Fences {
     private final Transmitter transmitter;
     private final Outbox outbox;
     private final Map<NodeName, Fence> fences = new TreeMap<>();
-    private final Map<NodeName, Generation> lives = new TreeMap<>();
+    private final Map<NodeName, Generation> fencedGenerations = new TreeMap<>();
     private final SortedMap<NodeName, Generation> stored = new TreeMap<>();
-    private final Optional<FenceTurn> turn;
+    private final Optional<FenceDelay> turn;
     private List<GroupName> held = List.of();
     private boolean holdsAll;
     private Policy policy;
-    private Moment punctualSince = Moment.NEVER;
+    private Moment stallFreeSince = Moment.NEVER;
     private long attempts;
     private boolean silent;
 
@@ -63,7 +63,7 @@ public final class Fences {
             Outbox outbox,
             Moment now) {
         boolean first = policy.nodes().getFirst().equals(policy.self());
-        this.turn = electorate.onlyPeer().map(_ -> new FenceTurn(first, health, now));
+        this.turn = electorate.onlyPeer().map(_ -> new FenceDelay(first, health, now));
         this.policy = policy;
         this.electorate = electorate;
         this.groupsHeldBy = groupsHeldBy;
@@ -98,7 +98,7 @@ public final class Fences {
             // The peer was fenced while it was alive, so its silence is expected.
             return;
         }
-        if (member.left() || certain(member)) {
+        if (member.left() || runsNothing(member)) {
             FenceLog.report(transmitter, outbox, member.name(), "unneeded");
         } else if (policy.fence().isEmpty()) {
             FenceLog.unprotected(transmitter, outbox, member.name());
@@ -111,11 +111,11 @@ public final class Fences {
     }
 
     void beginStep(StallDetector pulse) {
-        punctualSince = pulse.punctualSince();
+        stallFreeSince = pulse.punctualSince();
     }
 
     /** Stops sending reports in this generation, even for attempts that finish later. */
-    void fallSilent() {
+    void stopReporting() {
         silent = true;
         if (turn.isPresent()) {
             // The only peer is about to take over.
@@ -134,13 +134,13 @@ public final class Fences {
         holdsAll = all;
         if (!groups.equals(held)) {
             held = groups;
-            turn.ifPresent(it -> it.tellsAnew(now));
+            turn.ifPresent(it -> it.groupsChanged(now));
         }
     }
 
     /** Whether the peer is known to run nothing: it was fenced, or it reported so. */
-    boolean certain(PeerOwnershipState member) {
-        return member.off() || (holdsAll && !delays() && !member.asHeard().mayHold());
+    boolean runsNothing(PeerOwnershipState member) {
+        return member.off() || (holdsAll && !delays() && !member.asOnlyPeer().mayHold());
     }
 
     /**
@@ -165,7 +165,7 @@ public final class Fences {
                                     ? mayFence(now, policy.self())
                                     : fencer(now, member).equals(ours()));
             settle(now, member, ours, undecided);
-            if (turn.isEmpty() && (fenceable || member.peer().fence().able())) {
+            if (turn.isEmpty() && (fenceable || member.peer().fence().hasDevice())) {
                 store(member);
             }
         }
@@ -178,7 +178,7 @@ public final class Fences {
                 // A node that does not receive the victim's request does not act on it.
                 .filter(
                         node ->
-                                !victim.asksForFence()
+                                !victim.requestsFencing()
                                         || electorate
                                                 .member(node)
                                                 .filter(it -> it.misses(victim.name()))
@@ -191,7 +191,7 @@ public final class Fences {
             return electorate.willing() && electorate.quorate(now) && policy.fence().isPresent();
         }
         PeerOwnershipState member = electorate.member(node).orElseThrow();
-        return member.ready() && member.peer().fence().able() && !member.asksForFence();
+        return member.ready() && member.peer().fence().hasDevice() && !member.requestsFencing();
     }
 
     private void store(PeerOwnershipState member) {
@@ -210,7 +210,7 @@ public final class Fences {
                                 each ->
                                         each != member
                                                 && each.present()
-                                                && each.peer().fence().able()));
+                                                && each.peer().fence().hasDevice()));
     }
 
     /**
@@ -233,11 +233,11 @@ public final class Fences {
         }
         if (member.off()
                 || needsOwnProof(member)
-                || !(member.peer().dead() || member.asksForFence())) {
+                || !(member.peer().dead() || member.requestsFencing())) {
             return;
         }
         Optional<Generation> known = reportedOff(member);
-        if (known.filter(life -> !beyond(member.generation(), life)).isPresent()) {
+        if (known.filter(generation -> !newer(member.generation(), generation)).isPresent()) {
             member.confirmOff(known.get());
             outbox.decide(
                     INFO, "Node %s is off".formatted(member.name()), "another node has fenced it");
@@ -247,13 +247,13 @@ public final class Fences {
     /** The newest generation of it that another node reports as fenced or shut down. */
     private Optional<Generation> reportedOff(PeerOwnershipState member) {
         return electorate.members().stream()
-                .flatMap(teller -> teller.silent(member.name()).stream())
+                .flatMap(reporter -> reporter.silent(member.name()).stream())
                 .filter(FencingState.Silent::off)
                 .map(FencingState.Silent::generation)
                 .max(Comparator.naturalOrder());
     }
 
-    private static boolean beyond(Generation one, Generation other) {
+    private static boolean newer(Generation one, Generation other) {
         return one.compareTo(other) > 0;
     }
 
@@ -263,14 +263,14 @@ public final class Fences {
         }
         // If the peer was off, another node has seen a newer generation of it.
         member.returned();
-        if (member.asksForFence()) {
+        if (member.requestsFencing()) {
             return true;
         }
-        boolean lost = member.peer().dead() && !electorate.heardElsewhere(member);
+        boolean lost = member.peer().dead() && !electorate.reachableElsewhere(member);
         // Without majority voting, the peer may have taken groups since its last report; and a peer
         // that holds nothing may be about to fence this node.
         boolean open = !electorate.majority().decides() && (!holdsAll || delays());
-        return lost && (open || member.asHeard().mayHold() || wantedElsewhere(member));
+        return lost && (open || member.asOnlyPeer().mayHold() || wantedElsewhere(member));
     }
 
     private boolean delays() {
@@ -279,15 +279,15 @@ public final class Fences {
 
     /** Whether the peer was fenced or has shut down, and no newer generation is known. */
     private boolean settled(PeerOwnershipState member) {
-        Generation life = member.off() ? member.offUpTo() : member.peer().generation();
-        return (member.off() || member.left()) && !beyond(lastLife(member), life);
+        Generation generation = member.off() ? member.offUpTo() : member.peer().generation();
+        return (member.off() || member.left()) && !newer(lastGeneration(member), generation);
     }
 
     /** The peer's newest generation, seen here or reported by another node. */
-    private Generation lastLife(PeerOwnershipState member) {
+    private Generation lastGeneration(PeerOwnershipState member) {
         Stream<Generation> told =
                 electorate.members().stream()
-                        .flatMap(teller -> teller.silent(member.name()).stream())
+                        .flatMap(reporter -> reporter.silent(member.name()).stream())
                         .map(FencingState.Silent::generation);
         return Stream.concat(Stream.of(member.generation()), told)
                 .max(Comparator.naturalOrder())
@@ -297,7 +297,7 @@ public final class Fences {
     /** Whether a node waits for the peer to be fenced, whichever generation that node knows. */
     private boolean wantedElsewhere(PeerOwnershipState member) {
         return electorate.members().stream()
-                .flatMap(teller -> teller.silent(member.name()).stream())
+                .flatMap(reporter -> reporter.silent(member.name()).stream())
                 .anyMatch(word -> !word.off());
     }
 
@@ -305,11 +305,11 @@ public final class Fences {
         Fence fence = fences.get(member.name());
         boolean pending = fence != null && fence.pending();
         // A node that returns and asks to be fenced is fenced for that reason, without a delay.
-        if (ours && (!pending || (member.asksForFence() && fence.dueForSilence()))) {
+        if (ours && (!pending || (member.requestsFencing() && fence.dueForSilence()))) {
             fence = of(member.name());
             begin(now, member, fence);
             pending = true;
-        } else if (!ours && pending && !goesOn(member, fence)) {
+        } else if (!ours && pending && !continues(member, fence)) {
             outbox.decide(
                     INFO,
                     "Fencing of node %s cancelled".formatted(member.name()),
@@ -322,15 +322,15 @@ public final class Fences {
         }
         if (pending && !undecided && policy.fence().isPresent()) {
             if (!fence.running()) {
-                lives.put(member.name(), lastLife(member));
+                fencedGenerations.put(member.name(), lastGeneration(member));
             }
             fence.settle(now, evidence(member), policy.fence().get());
         }
     }
 
     /** A manual or running attempt continues even if another node becomes responsible. */
-    private static boolean goesOn(PeerOwnershipState member, Fence fence) {
-        return fence.ordered() || (fence.running() && !member.peer().alive());
+    private static boolean continues(PeerOwnershipState member, Fence fence) {
+        return fence.manual() || (fence.running() && !member.peer().alive());
     }
 
     private void begin(Moment now, PeerOwnershipState member, Fence fence) {
@@ -342,20 +342,20 @@ public final class Fences {
                     member.name(),
                     "",
                     "it requested fencing because a resource failed to stop");
-            fence.ask(now, FenceLog.ASKS);
+            fence.requestByVictim(now, FenceLog.REASON_REQUESTED);
             return;
         }
         int theirs = groupsHeldBy.applyAsInt(member);
         Duration wait =
-                turn.map(it -> it.wait(device, member.asHeard(), held.size(), theirs))
+                turn.map(it -> it.wait(device, member.asOnlyPeer(), held.size(), theirs))
                         .orElse(Duration.ZERO);
         FenceLog.beginsAfter(outbox, device, member.name(), wait);
-        fence.want(now.plus(wait), FenceLog.DEAD, FenceLog.goesFirst(wait));
+        fence.schedule(now.plus(wait), FenceLog.REASON_DEAD, FenceLog.delayReason(wait));
     }
 
     /** When the peer's silence is conclusive: one deadtime after this node's last stall. */
     private Moment evidence(PeerOwnershipState member) {
-        return punctualSince.plus(member.peer().deadtime());
+        return stallFreeSince.plus(member.peer().deadtime());
     }
 
     private Fence of(NodeName node) {
@@ -369,8 +369,8 @@ public final class Fences {
     // ---- events ----
 
     /** Records the advertised deadtime. Only a pair needs it; larger clusters choose one fencer. */
-    public void tells(Moment now, Duration deadtime) {
-        turn.ifPresent(it -> it.tells(now, deadtime));
+    public void deadtimeAdvertised(Moment now, Duration deadtime) {
+        turn.ifPresent(it -> it.deadtimeAdvertised(now, deadtime));
     }
 
     /** Applies the result of a fencing attempt. */
@@ -382,7 +382,7 @@ public final class Fences {
                     electorate
                             .member(fence.victim())
                             .orElseThrow()
-                            .confirmOff(lives.get(fence.victim()));
+                            .confirmOff(fencedGenerations.get(fence.victim()));
                 }
             }
         }
@@ -406,19 +406,19 @@ public final class Fences {
         if (member.isEmpty()) {
             return FenceLog.notAwaited(node);
         }
-        FenceLog.vouched(outbox, node);
+        FenceLog.confirmedByOperator(outbox, node);
         report(node, FenceResult.Verdict.OK);
         Optional.ofNullable(fences.get(node)).ifPresent(Fence::confirm);
-        member.get().confirmOff(lastLife(member.get()));
+        member.get().confirmOff(lastGeneration(member.get()));
         return Optional.empty();
     }
 
     /** Fences a node at an operator's request, even if it is alive; returns the refusal, if any. */
-    public Optional<String> order(Moment now, NodeName node) {
+    public Optional<String> requestByOperator(Moment now, NodeName node) {
         Optional<String> refusal = FenceLog.refusal(policy, node);
         if (refusal.isEmpty()) {
             FenceLog.announce(outbox, node);
-            of(node).order(now);
+            of(node).requestByOperator(now);
         }
         return refusal;
     }
@@ -429,10 +429,10 @@ public final class Fences {
         if (member.off()) {
             return "no: it has been fenced and has sent no heartbeat since";
         }
-        if (member.peer().dead() && turn.isPresent() && certain(member)) {
+        if (member.peer().dead() && turn.isPresent() && runsNothing(member)) {
             return "no: it is known to run no resources";
         }
-        if (member.peer().dead() && electorate.heardElsewhere(member)) {
+        if (member.peer().dead() && electorate.reachableElsewhere(member)) {
             return "no: another node still receives its heartbeats";
         }
         if (!electorate.quorate(now)) {
@@ -446,7 +446,7 @@ public final class Fences {
             return by.map(other -> "no: %s is responsible for fencing it".formatted(other))
                     .orElse("no: no node with a fence device is ready");
         }
-        return member.asksForFence()
+        return member.requestsFencing()
                 ? "yes: it has requested fencing"
                 : FenceLog.advice(now, member.peer(), member.left(), evidence(member));
     }
@@ -467,16 +467,16 @@ public final class Fences {
     // ---- queries ----
 
     /** The fencing state of the peers that await fencing, are fenced or have shut down. */
-    public List<FencingState.Silent> words() {
-        List<FencingState.Silent> words = new ArrayList<>();
+    public List<FencingState.Silent> reportEntries() {
+        List<FencingState.Silent> reportEntries = new ArrayList<>();
         for (PeerOwnershipState member : electorate.members()) {
             boolean nothing = member.off() || member.left();
             if (nothing || member.awaitsFence()) {
-                Generation life = member.off() ? member.offUpTo() : member.generation();
-                words.add(new FencingState.Silent(member.name(), life, nothing));
+                Generation generation = member.off() ? member.offUpTo() : member.generation();
+                reportEntries.add(new FencingState.Silent(member.name(), generation, nothing));
             }
         }
-        return words;
+        return reportEntries;
     }
 
     /**
@@ -489,11 +489,11 @@ public final class Fences {
         for (PeerOwnershipState member : electorate.members()) {
             if (turn.isEmpty() && member.present()) {
                 Generation current = member.peer().generation();
-                if (beyond(member.generation(), current)) {
+                if (newer(member.generation(), current)) {
                     used.add(new OwnershipReport.Echo(member.name(), member.generation(), 0));
                 }
                 reportedOff(member)
-                        .filter(off -> !beyond(current, off))
+                        .filter(off -> !newer(current, off))
                         .ifPresent(
                                 off ->
                                         used.add(

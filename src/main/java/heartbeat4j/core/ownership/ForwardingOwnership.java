@@ -37,22 +37,22 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public List<GroupName> coming() {
-        return rules().coming();
+    public List<GroupName> incomingGroups() {
+        return rules().incomingGroups();
     }
 
     @Override
-    public List<GroupName> inheritance(Peer silent) {
-        return rules().inheritance(silent);
+    public List<GroupName> takeoverGroups(Peer silent) {
+        return rules().takeoverGroups(silent);
     }
 
     @Override
-    public Moment inherited(Peer silent, Moment death) {
-        return rules().inherited(silent, death);
+    public Moment takeoverAt(Peer silent, Moment death) {
+        return rules().takeoverAt(silent, death);
     }
 
     @Override
-    public Optional<String> begin(Holdings scope, Motive motive, String because) {
+    public Optional<String> begin(Holdings scope, MoveReason motive, String because) {
         return rules().begin(scope, motive, because);
     }
 
@@ -67,7 +67,7 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public Optional<String> move(Event.Order.Move order) {
+    public Optional<String> move(Event.OperatorCommand.Move order) {
         return rules().move(order);
     }
 
@@ -82,8 +82,8 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public void heedPings(boolean home, boolean away) {
-        rules().heedPings(home, away);
+    public void setPingLimits(boolean home, boolean away) {
+        rules().setPingLimits(home, away);
     }
 
     @Override
@@ -102,13 +102,13 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public PeerAcknowledgements listeners() {
-        return rules().listeners();
+    public PeerAcknowledgements acknowledgements() {
+        return rules().acknowledgements();
     }
 
     @Override
-    public Duration gathers() {
-        return rules().gathers();
+    public Duration batchDelay() {
+        return rules().batchDelay();
     }
 
     @Override
@@ -122,8 +122,8 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public HealthReport fitness(HealthReport alone) {
-        return rules().fitness(alone);
+    public HealthReport healthReport(HealthReport alone) {
+        return rules().healthReport(alone);
     }
 
     @Override
@@ -132,8 +132,8 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public boolean bySides() {
-        return rules().bySides();
+    public boolean usesLegacyProtocol() {
+        return rules().usesLegacyProtocol();
     }
 
     @Override

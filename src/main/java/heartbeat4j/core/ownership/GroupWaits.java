@@ -47,7 +47,7 @@ final class GroupWaits {
     }
 
     private Optional<Wait> of(Candidacy candidacy) {
-        String what = candidacy.bundle().are() + " not acquired";
+        String what = candidacy.bundle().asSubject() + " not acquired";
         return switch (candidacy.stance()) {
             case IDLE -> next(candidacy) ? awaitedDead(candidacy, what) : Optional.empty();
             case ASKING, FOUND ->

@@ -13,7 +13,11 @@ import java.util.Collection;
 
 /** Applies the ownership part of a peer's heartbeat, and marks the groups to be evaluated again. */
 record HeartbeatReader(
-        Electorate electorate, Sides sides, Moves moves, DirtyGroups review, RuleContext context) {
+        Electorate electorate,
+        ResourceSets sides,
+        Moves moves,
+        DirtyGroups review,
+        RuleContext context) {
 
     void read(
             Policy policy,
@@ -21,22 +25,25 @@ record HeartbeatReader(
             PeerOwnershipState member,
             long sequence,
             Body.Status status) {
-        if (status.voice().isEmpty()) {
+        if (status.ownership().isEmpty()) {
             if (status.state().equals(Peer.ACTIVE) && policy.nodes().size() > 2) {
                 reportIncompatible(member);
             }
             return;
         }
-        OwnershipReport voice = status.voice().get();
+        OwnershipReport voice = status.ownership().get();
         // The peer may not know yet that the groups, or the way they move, have changed.
         boolean readable =
                 voice.runs().isEmpty()
                         && (electorate.onlyPeer().isEmpty()
-                                || voice.words().stream()
-                                        .allMatch(word -> Bundle.called(policy, word.group())));
+                                || voice.entries().stream()
+                                        .allMatch(
+                                                word ->
+                                                        Bundle.matchesPolicy(
+                                                                policy, word.group())));
         if (readable) {
             Collection<GroupName> news =
-                    member.told(
+                    member.applyReport(
                             sequence,
                             bundles.summarize(voice),
                             policy.self(),
@@ -48,7 +55,7 @@ record HeartbeatReader(
         }
         if (sequence == member.peer().lastStatusSequence()) {
             status.claim().ifPresent(sides::claimed);
-            member.toldFiles(status.files(), readable);
+            member.applyDigest(status.files(), readable);
             review.of(electorate.relay().receive(member));
             if (voice.connectivity().filter(Connectivity::renewing).isPresent()) {
                 electorate.renewal().answerWith(electorate.nextBeat());
@@ -57,7 +64,7 @@ record HeartbeatReader(
     }
 
     private void reportIncompatible(PeerOwnershipState member) {
-        if (!member.plain()) {
+        if (!member.isHeartbeat3()) {
             context.outbox()
                     .announce(
                             ERROR,
@@ -65,7 +72,7 @@ record HeartbeatReader(
                                             .formatted(member.name())
                                     + " than two nodes, all must run heartbeat4j with the"
                                     + " same node list");
-            member.heardPlain();
+            member.markHeartbeat3();
         }
     }
 }

@@ -89,8 +89,8 @@ final class HeldGroups {
     static Moment votedAt(Electorate electorate, Candidacy candidacy) {
         List<Moment> votes = new ArrayList<>(List.of(Moment.NEVER));
         for (PeerOwnershipState member : electorate.members()) {
-            if (member.promised(candidacy.name(), electorate.self(), 0, 0)) {
-                votes.add(member.heardUsAt());
+            if (member.hasVoted(candidacy.name(), electorate.self(), 0, 0)) {
+                votes.add(member.acknowledgedAt());
             }
         }
         votes.sort(Collections.reverseOrder());

@@ -11,7 +11,7 @@ import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.membership.ClientPrograms;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.membership.PingWatch;
+import heartbeat4j.core.membership.PingMonitor;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
@@ -52,7 +52,7 @@ public final class Ipfail {
 
     private final Transmitter transmitter;
     private final Outbox outbox;
-    private final PingWatch pings;
+    private final PingMonitor pings;
     private final OwnershipProtocol takeover;
     private final Optional<Peer> other;
     private Policy policy;
@@ -61,8 +61,8 @@ public final class Ipfail {
     private int counted;
     private Moment roseAt = new Moment(0);
     private Moment failbackFrom = Moment.NEVER;
-    private boolean tellAgain;
-    private long lastWord;
+    private boolean resendCount;
+    private long lastSequence;
     private PingBalance balance = PingBalance.UNKNOWN;
     private boolean fellToBalance;
     private int countedWhenMore;
@@ -74,7 +74,7 @@ public final class Ipfail {
             Policy policy,
             Transmitter transmitter,
             Outbox outbox,
-            PingWatch pings,
+            PingMonitor pings,
             OwnershipProtocol takeover) {
         this.policy = policy;
         this.transmitter = transmitter;
@@ -94,7 +94,7 @@ public final class Ipfail {
 
     /** Answers whether a client program is connected; the built-in ipfail counts as one. */
     public Body.ClientAnswer answer(Body.ClientQuery query, ClientPrograms clients) {
-        return joined && query.client().equals(IpfailWord.CLIENT)
+        return joined && query.client().equals(IpfailMessage.CLIENT)
                 ? new Body.ClientAnswer(query.client(), query.asker(), "online")
                 : clients.answer(query);
     }
@@ -103,7 +103,7 @@ public final class Ipfail {
 
     /** Discards the peer's count after it started, died or returned. */
     public void forget() {
-        lastWord = 0;
+        lastSequence = 0;
         unknown();
     }
 
@@ -112,26 +112,26 @@ public final class Ipfail {
         balance = PingBalance.UNKNOWN;
         otherCount = OptionalInt.empty();
         failbackFrom = Moment.NEVER;
-        tellAgain = true;
-        keepEverything();
+        resendCount = true;
+        cancelHandover();
     }
 
-    public void peerChangedLife(Membership.LifeChange change) {
-        if (change != Membership.LifeChange.NONE) {
+    public void peerGenerationChanged(Membership.PeerChange change) {
+        if (change != Membership.PeerChange.NONE) {
             forget();
         }
     }
 
     /** Cancels any scheduled handover, for example on an operator command. */
-    public void keepEverything() {
+    public void cancelHandover() {
         giveUp = Optional.empty();
         tried = Optional.empty();
     }
 
     /** Treats the messages of hb_standby and hb_takeover as operator commands. */
-    public void scriptOrdered(String type) {
+    public void scriptCommand(String type) {
         if (type.equals("ask_resources") || type.equals("hb_takeover")) {
-            keepEverything();
+            cancelHandover();
         }
     }
 
@@ -146,18 +146,18 @@ public final class Ipfail {
                 && step == Body.AskResources.Step.ME) {
             givenAll(message);
         }
-        Optional<IpfailWord> word = IpfailWord.of(message);
+        Optional<IpfailMessage> ipfailMessage = IpfailMessage.of(message);
         long sequence = message.header().sequence();
         // A reordered message carries an obsolete count.
-        if (word.isPresent() && sequence > lastWord) {
-            lastWord = sequence;
-            heard(word.get());
+        if (ipfailMessage.isPresent() && sequence > lastSequence) {
+            lastSequence = sequence;
+            receive(ipfailMessage.get());
         }
     }
 
     /** The peer releases everything, on an operator command or because its count is lower. */
     private void givenAll(Message message) {
-        keepEverything();
+        cancelHandover();
         if (sent(message)) {
             otherCount = OptionalInt.empty();
             reachMore();
@@ -170,22 +170,22 @@ public final class Ipfail {
                 .anyMatch(
                         text ->
                                 text.name().equals("from_id")
-                                        && text.value().equals(IpfailWord.CLIENT));
+                                        && text.value().equals(IpfailMessage.CLIENT));
     }
 
-    private void heard(IpfailWord word) {
-        switch (word) {
-            case IpfailWord.Joined _ -> {
+    private void receive(IpfailMessage ipfailMessage) {
+        switch (ipfailMessage) {
+            case IpfailMessage.Joined _ -> {
                 unknown();
-                waitForWord();
+                awaitPeerCount();
             }
-            case IpfailWord.Left _ -> {
+            case IpfailMessage.Left _ -> {
                 unknown();
-                tellAgain = false;
+                resendCount = false;
             }
-            case IpfailWord.PingCount(int answering) -> compare(answering);
-            case IpfailWord.YouAreDead _ -> toldOfMore();
-            case IpfailWord.AbortGiveUp _ -> {
+            case IpfailMessage.PingCount(int answering) -> compare(answering);
+            case IpfailMessage.YouAreDead _ -> peerReachesMore();
+            case IpfailMessage.AbortGiveUp _ -> {
                 // The peer's count is equal. It has risen if the message with that count is still
                 // late.
                 boolean rose = otherCount.orElse(counted) < counted;
@@ -196,10 +196,10 @@ public final class Ipfail {
     }
 
     /** Unless the peer has reported a higher count, it may be answering an obsolete count. */
-    private void toldOfMore() {
+    private void peerReachesMore() {
         if (otherCount.isPresent() && otherCount.getAsInt() <= counted) {
             otherCount = OptionalInt.empty();
-            tellAgain = true;
+            resendCount = true;
             return;
         }
         balance = PingBalance.WE_REACH_FEWER;
@@ -213,15 +213,15 @@ public final class Ipfail {
         if (counted > answering) {
             reachMore();
             // Cancel a pending failback too: the peer is no longer the better node.
-            keepEverything();
-            say(new IpfailWord.YouAreDead());
+            cancelHandover();
+            send(new IpfailMessage.YouAreDead());
             outbox.decide(
                     INFO, "Telling other node that we have more visible ping nodes.", counts());
         } else if (counted < answering) {
             balance = PingBalance.WE_REACH_FEWER;
             arm(Holdings.ALL, counts());
         } else {
-            say(new IpfailWord.AbortGiveUp());
+            send(new IpfailMessage.AbortGiveUp());
             balanced(rose);
         }
     }
@@ -259,7 +259,7 @@ public final class Ipfail {
 
     private Duration delay() {
         Duration usual = policy.timing().keepalives(2);
-        boolean ours = takeover.other().map(OnlyPeer::ours).orElse(true);
+        boolean ours = takeover.other().map(OnlyPeer::isHeartbeat4j).orElse(true);
         return ours ? usual : Durations.longer(usual, C_DELAY_MIN);
     }
 
@@ -280,16 +280,16 @@ public final class Ipfail {
         if (!joined) {
             joined = true;
             counted = pings.answering();
-            tellAgain = true;
-            waitForWord();
-            announce(new IpfailWord.Joined());
+            resendCount = true;
+            awaitPeerCount();
+            announce(new IpfailMessage.Joined());
         }
         if (pings.answering() != counted) {
             roseAt = pings.answering() > counted ? now : roseAt;
             counted = pings.answering();
-            tellAgain = true;
+            resendCount = true;
         }
-        tell();
+        sendCount();
         if (tried.isPresent() && takeover.handOverIdle()) {
             giveUp = stillHeld() ? tried.map(this::later) : giveUp;
             tried = Optional.empty();
@@ -322,14 +322,14 @@ public final class Ipfail {
         return takeover.handOverIdle() && takeover.holdsBack(due.scope()).isPresent();
     }
 
-    private static Motive motive(GiveUp due) {
-        return due.scope() == Holdings.ALL ? Motive.PING_NODES : Motive.FAILBACK;
+    private static MoveReason motive(GiveUp due) {
+        return due.scope() == Holdings.ALL ? MoveReason.PING_NODES : MoveReason.FAILBACK;
     }
 
-    private void tell() {
-        if (tellAgain && other.map(Ipfail::listens).orElse(false)) {
-            tellAgain = false;
-            say(new IpfailWord.PingCount(counted));
+    private void sendCount() {
+        if (resendCount && other.map(Ipfail::listens).orElse(false)) {
+            resendCount = false;
+            send(new IpfailMessage.PingCount(counted));
         }
     }
 
@@ -337,15 +337,18 @@ public final class Ipfail {
         return peer.alive() && peer.state().equals(Peer.ACTIVE);
     }
 
-    private void say(IpfailWord word) {
-        transmitter.sendTo(other.get(), word.body(), word.texts());
+    private void send(IpfailMessage ipfailMessage) {
+        transmitter.sendTo(other.get(), ipfailMessage.body(), ipfailMessage.texts());
     }
 
     /** Sends the message to all nodes and to the local handlers. */
-    private void announce(IpfailWord word) {
+    private void announce(IpfailMessage ipfailMessage) {
         Message sent =
                 transmitter.sendForScript(
-                        word.body(), Optional.empty(), NodeUuid.UNKNOWN, word.texts());
+                        ipfailMessage.body(),
+                        Optional.empty(),
+                        NodeUuid.UNKNOWN,
+                        ipfailMessage.texts());
         outbox.add(new Action.RunHandler("hbapi-clstat", sent));
     }
 
@@ -353,12 +356,12 @@ public final class Ipfail {
     void leave() {
         if (joined) {
             joined = false;
-            announce(new IpfailWord.Left());
+            announce(new IpfailMessage.Left());
             forget();
         }
     }
 
-    private void waitForWord() {
+    private void awaitPeerCount() {
         failbackFrom = now.plus(delay()).plus(ANSWER_TIME.multipliedBy(2));
     }
 
@@ -378,7 +381,7 @@ public final class Ipfail {
             return true;
         }
         if (failbackFrom.equals(Moment.NEVER) && other.map(Ipfail::listens).orElse(false)) {
-            waitForWord();
+            awaitPeerCount();
         }
         return switch (balance) {
             case WE_REACH_MORE -> false;
@@ -388,7 +391,7 @@ public final class Ipfail {
     }
 
     /** The ping node counts for status output; empty without ping nodes. */
-    public String words() {
+    public String describe() {
         if (pings.count() == 0) {
             return "";
         }
@@ -396,7 +399,7 @@ public final class Ipfail {
     }
 
     private String counts() {
-        return here() + "; " + otherWords();
+        return here() + "; " + describePeer();
     }
 
     private String here() {
@@ -404,7 +407,7 @@ public final class Ipfail {
                 .formatted(pings.answering(), pings.count());
     }
 
-    private String otherWords() {
+    private String describePeer() {
         String name = other.map(peer -> peer.name().text()).orElse("no peer");
         if (otherCount.isPresent()) {
             return "%s reaches %d".formatted(name, otherCount.getAsInt());

@@ -13,16 +13,16 @@ import java.util.function.Predicate;
  * @param informed the peer has reported its state to this generation of this node
  * @param ready the peer would accept a handover
  * @param left the peer has stopped everything and takes nothing more in its current generation
- * @param words one entry per resource set; none while the peer may be running anything
+ * @param entries one entry per resource set; none while the peer may be running anything
  * @param mayStart the groups that the peer cannot have taken unnoticed; this node starts no others
  */
 public record LegacyPeerReport(
         boolean informed,
         boolean ready,
         boolean left,
-        List<OwnershipReport.Word> words,
+        List<OwnershipReport.Entry> entries,
         Predicate<GroupName> mayStart) {
     public LegacyPeerReport {
-        words = List.copyOf(words);
+        entries = List.copyOf(entries);
     }
 }

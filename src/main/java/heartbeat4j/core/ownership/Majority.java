@@ -18,14 +18,14 @@ import java.util.function.Predicate;
  */
 final class Majority {
     private final Collection<PeerOwnershipState> members;
-    private final VoteLease term;
+    private final VoteLease lease;
     private Policy policy;
     private Moment lastQuorumUntil = Moment.NEVER;
 
-    Majority(Policy policy, Collection<PeerOwnershipState> members, VoteLease term) {
+    Majority(Policy policy, Collection<PeerOwnershipState> members, VoteLease lease) {
         this.policy = policy;
         this.members = members;
-        this.term = term;
+        this.lease = lease;
     }
 
     void setPolicy(Policy changed) {
@@ -50,7 +50,7 @@ final class Majority {
 
     /** When the peer's vote and acknowledgement expire. */
     Moment reliedOnUntil(PeerOwnershipState voter) {
-        return term.reliedOnUntil(voter.heardBeat(), voter.heardUsAt());
+        return lease.reliedOnUntil(voter.acknowledged(), voter.acknowledgedAt());
     }
 
     /** Until when the peers' votes, plus this node's if given, suffice. */
@@ -72,13 +72,13 @@ final class Majority {
         if (!decides()) {
             return Moment.NEVER;
         }
-        List<Moment> hearing = new ArrayList<>(List.of(Moment.NEVER));
+        List<Moment> inContact = new ArrayList<>(List.of(Moment.NEVER));
         for (PeerOwnershipState member : members) {
             if (member.informed()) {
-                hearing.add(reliedOnUntil(member));
+                inContact.add(reliedOnUntil(member));
             }
         }
-        return last(hearing);
+        return last(inContact);
     }
 
     /** As {@link #quorateUntil}, and remembers it for {@link #expired}. */
@@ -102,25 +102,25 @@ final class Majority {
     }
 
     boolean quorate(Moment now) {
-        return !decides() || 1 + hearing(now) >= votesNeeded();
+        return !decides() || 1 + inContact(now) >= votesNeeded();
     }
 
-    private int hearing(Moment now) {
-        int hearing = 0;
+    private int inContact(Moment now) {
+        int inContact = 0;
         for (PeerOwnershipState member : members) {
             if (member.informed() && !now.reached(reliedOnUntil(member))) {
-                hearing++;
+                inContact++;
             }
         }
-        return hearing;
+        return inContact;
     }
 
     /** The number of nodes in contact and the number required, for messages. */
-    String words(Moment now) {
+    String describe(Moment now) {
 
         return "%d of %d nodes in contact, %s"
                 .formatted(
-                        1 + hearing(now),
+                        1 + inContact(now),
                         policy.nodes().size(),
                         decides() ? votesNeeded() + " required" : "none required (quorum off)");
     }

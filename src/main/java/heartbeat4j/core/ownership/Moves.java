@@ -9,7 +9,7 @@ import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
-import heartbeat4j.core.message.OwnershipReport.Handing;
+import heartbeat4j.core.message.OwnershipReport.Handover;
 import heartbeat4j.core.message.OwnershipReport.Stance;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.step.Action;
@@ -49,14 +49,14 @@ public final class Moves {
     /**
      * Hands groups over to the best other node; returns the refusal, if any.
      *
-     * @param ordered an operator requested the move, so the groups do not fail back
+     * @param manual an operator requested the move, so the groups do not fail back
      */
     Optional<String> giveAway(
-            Moment now, Phase phase, List<Candidacy> groups, boolean ordered, String because) {
+            Moment now, Phase phase, List<Candidacy> groups, boolean manual, String because) {
         List<Candidacy> owned =
                 groups.stream().filter(each -> each.stance() == Stance.OWNING).toList();
         if (!phase.stable()) {
-            return Optional.of("this node is " + phase.word());
+            return Optional.of("this node is " + phase.label());
         }
         Optional<PeerOwnershipState> other = electorate.onlyPeer();
         if (electorate.members().isEmpty()) {
@@ -66,7 +66,7 @@ public final class Moves {
             return Optional.of(
                     "node %s is not available to take over".formatted(other.orElseThrow().name()));
         }
-        if (other.isPresent() && groups.stream().anyMatch(this::changesHands)) {
+        if (other.isPresent() && groups.stream().anyMatch(this::inHandover)) {
             return Optional.of("a handover is in progress");
         }
         if (owned.isEmpty()) {
@@ -77,19 +77,19 @@ public final class Moves {
         }
         List<Candidacy> movable = new ArrayList<>();
         for (Candidacy candidacy : owned) {
-            if (candidacy.nextOwner(now, ordered).isPresent()) {
+            if (candidacy.nextOwner(now, manual).isPresent()) {
                 movable.add(candidacy);
             }
         }
         Optional<String> barred =
                 electorate.admin().refusal(owned, other.map(PeerOwnershipState::name));
-        if (barred.isPresent() && (ordered || movable.isEmpty())) {
+        if (barred.isPresent() && (manual || movable.isEmpty())) {
             return barred;
         }
         if (movable.isEmpty()) {
             return Optional.of("no other node can take over now");
         }
-        movable.forEach(each -> each.release(now, each.nextOwner(now, ordered), because));
+        movable.forEach(each -> each.release(now, each.nextOwner(now, manual), because));
         return Optional.empty();
     }
 
@@ -98,12 +98,13 @@ public final class Moves {
      *
      * @param scope the argument of hb_takeover, which the peer interprets
      */
-    Optional<String> fetch(Moment now, Phase phase, String scope, List<Candidacy> groups) {
+    Optional<String> requestTakeover(
+            Moment now, Phase phase, String scope, List<Candidacy> groups) {
         if (electorate.onlyPeer().filter(PeerOwnershipState::present).isEmpty()) {
             return Optional.of("there is no other node to take over from");
         }
         if (!phase.stable()) {
-            return Optional.of("this node is in transition: " + phase.word());
+            return Optional.of("this node is in transition: " + phase.label());
         }
         Optional<String> barred =
                 electorate.admin().refusal(groups, Optional.of(electorate.self()));
@@ -114,17 +115,17 @@ public final class Moves {
         return barred;
     }
 
-    private boolean changesHands(Candidacy candidacy) {
+    private boolean inHandover(Candidacy candidacy) {
         return candidacy.stance() == Stance.RELEASING
                 || (candidacy.stance() != Stance.OWNING
                         && electorate.handedToUs(candidacy.name()).isPresent());
     }
 
     /** Handles the only peer's request for these groups. */
-    void otherWants(Moment now, Phase phase, List<Candidacy> groups) {
-        PeerOwnershipState asker = electorate.onlyPeer().orElseThrow();
-        groups.forEach(each -> asker.wants(each.name()));
-        NodeName other = asker.name();
+    void takeoverRequested(Moment now, Phase phase, List<Candidacy> groups) {
+        PeerOwnershipState requester = electorate.onlyPeer().orElseThrow();
+        groups.forEach(each -> requester.wants(each.name()));
+        NodeName other = requester.name();
         giveAway(now, phase, groups, true, other + " requested the handover with hb_takeover")
                 .ifPresent(
                         refusal ->
@@ -135,9 +136,9 @@ public final class Moves {
     }
 
     /** Requests these groups from their owners; returns the refusal, if any. */
-    Optional<String> fetch(Phase phase, List<Candidacy> groups) {
+    Optional<String> requestTakeover(Phase phase, List<Candidacy> groups) {
         if (!phase.stable()) {
-            return Optional.of("this node is " + phase.word());
+            return Optional.of("this node is " + phase.label());
         }
         List<Candidacy> foreign =
                 groups.stream().filter(each -> each.stance() == Stance.IDLE).toList();
@@ -153,10 +154,10 @@ public final class Moves {
     }
 
     /** Executes {@code ha move}; returns the refusal, if any. */
-    Optional<String> order(Moment now, Phase phase, Event.Order.Move order) {
+    Optional<String> order(Moment now, Phase phase, Event.OperatorCommand.Move order) {
         Candidacy candidacy = candidacies.apply(order.group()).orElse(null);
         if (candidacy == null) {
-            return Optional.of(order.group().notAmong(electorate.groups()));
+            return Optional.of(order.group().notFoundMessage(electorate.groups()));
         }
         if (candidacy.bundle().excludes(order.to(), order.group())) {
             return Optional.of(
@@ -183,18 +184,18 @@ public final class Moves {
     }
 
     /** Requests a part without which this node cannot take what a peer is handing over. */
-    void takeAlong(GroupName part, Handing handing) {
+    void takeAlong(GroupName part, Handover handing) {
         String reason = "it shares a resource with a group that moves";
         transmitter.send(new Body.MoveRequest(part, handing.to(), handing.left(), reason));
     }
 
     private Optional<String> refusal(Moment now, Phase phase, Candidacy candidacy, NodeName to) {
         if (!phase.stable()) {
-            return Optional.of("this node is " + phase.word());
+            return Optional.of("this node is " + phase.label());
         }
         Bundle bundle = candidacy.bundle();
         if (bundle.empty()
-                || (bundle.wholeSide() && bundle.groups().size() > bundle.parts().size())) {
+                || (bundle.wholeResourceSet() && bundle.groups().size() > bundle.parts().size())) {
             return Optional.of(TOGETHER.formatted("\"groups_move alone\" is not set in ha.cf"));
         }
         GroupName group = bundle.names().getFirst();
@@ -223,7 +224,7 @@ public final class Moves {
     }
 
     /** Handles a move command that a peer has forwarded. */
-    void wanted(Moment now, Phase phase, NodeName asker, Body.MoveRequest request) {
+    void moveRequested(Moment now, Phase phase, NodeName requester, Body.MoveRequest request) {
         Candidacy candidacy = candidacies.apply(request.group()).orElse(null);
         if (candidacy == null || candidacy.stance() != Stance.OWNING) {
             return;
@@ -233,7 +234,7 @@ public final class Moves {
             outbox.announce(
                     WARN,
                     "move of %s to %s, requested on %s, ignored: %s"
-                            .formatted(request.group(), request.to(), asker, refusal.get()));
+                            .formatted(request.group(), request.to(), requester, refusal.get()));
             return;
         }
         handOver(now, candidacy, request.to(), request.left(), request.reason());
@@ -242,7 +243,7 @@ public final class Moves {
     private static void handOver(
             Moment now, Candidacy candidacy, NodeName to, Duration left, String reason) {
         String because = "moved by an operator" + (reason.isEmpty() ? "" : ": " + reason);
-        candidacy.release(now, Optional.of(new Handing(to, true, left)), because);
+        candidacy.release(now, Optional.of(new Handover(to, true, left)), because);
     }
 
     /** Sends hb_takeover to the peer and to the local handlers. */
@@ -258,7 +259,7 @@ public final class Moves {
 
     /** The refusal of an invalid hb_takeover argument, if any. */
     public static Optional<String> unknown(String scope) {
-        return Holdings.asked(scope).isPresent()
+        return Holdings.parseRequest(scope).isPresent()
                 ? Optional.empty()
                 : Optional.of(
                         "unknown resource set \"%s\"; use all, local, foreign or failback"

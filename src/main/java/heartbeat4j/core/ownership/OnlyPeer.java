@@ -16,20 +16,20 @@ public interface OnlyPeer {
     boolean left();
 
     /** Whether the peer's last report acknowledged this generation of this node. */
-    boolean hasTold();
+    boolean hasReported();
 
     /** Whether the peer may be running or acquiring a resource, or has not reported otherwise. */
     boolean mayHold();
 
     /** Whether the peer has acknowledged a heartbeat sent at or after this time. */
-    boolean heardUsSince(Moment moment);
+    boolean acknowledgedSince(Moment moment);
 
     /** The time of the last two-way contact, according to the peer's acknowledgements. */
-    Moment inTouchAt();
+    Moment lastContactAt();
 
     /** Whether the peer is active and sends no heartbeat4j fields, so runs Heartbeat 3. */
-    boolean plain();
+    boolean isHeartbeat3();
 
     /** Whether the peer is known to run heartbeat4j. */
-    boolean ours();
+    boolean isHeartbeat4j();
 }

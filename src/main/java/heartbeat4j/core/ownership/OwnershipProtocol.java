@@ -38,10 +38,10 @@ public interface OwnershipProtocol {
     /**
      * Called first in every step.
      *
-     * @param pulse whether this node has stalled, in which case peer reports may be stale
+     * @param stalls whether this node has stalled, in which case peer reports may be stale
      * @param event the event that this step handles
      */
-    void beginStep(Moment moment, StallDetector pulse, Event event);
+    void beginStep(Moment moment, StallDetector stalls, Event event);
 
     void setPolicy(Policy changed);
 
@@ -52,29 +52,29 @@ public interface OwnershipProtocol {
 
     void peerDied(Peer peer);
 
-    void peerChangedLife(Peer peer, Membership.LifeChange change);
+    void peerGenerationChanged(Peer peer, Membership.PeerChange change);
 
     // ---- expected takeovers ----
 
     /** The groups that peers are about to hand over to this node. */
-    List<GroupName> coming();
+    List<GroupName> incomingGroups();
 
     /** The groups that this node would take over if the peer were dead. */
-    List<GroupName> inheritance(Peer silent);
+    List<GroupName> takeoverGroups(Peer silent);
 
     /**
      * The earliest time at which this node may take over from the peer.
      *
      * @param death when the peer will be declared dead
      */
-    Moment inherited(Peer silent, Moment death);
+    Moment takeoverAt(Peer silent, Moment death);
 
     void arrived(Message message);
 
     // ---- operator commands ----
 
     /** Hands groups over; returns the refusal, if any. The scope is from this node's viewpoint. */
-    Optional<String> begin(Holdings scope, Motive motive, String because);
+    Optional<String> begin(Holdings scope, MoveReason motive, String because);
 
     /** Why an automatic move of these groups is postponed. */
     Optional<String> holdsBack(Holdings scope);
@@ -83,7 +83,7 @@ public interface OwnershipProtocol {
     Optional<String> askForTakeover(String scope);
 
     /** Moves one group to one node; returns the refusal, if any. */
-    Optional<String> move(Event.Order.Move order);
+    Optional<String> move(Event.OperatorCommand.Move order);
 
     void leave(String why);
 
@@ -96,7 +96,7 @@ public interface OwnershipProtocol {
      * @param home groups may fail back
      * @param away groups may move to a healthier node
      */
-    void heedPings(boolean home, boolean away);
+    void setPingLimits(boolean home, boolean away);
 
     // ---- evaluation ----
 
@@ -109,12 +109,12 @@ public interface OwnershipProtocol {
     List<Wait> waits();
 
     /** Which of this node's heartbeats the live peers have acknowledged. */
-    PeerAcknowledgements listeners();
+    PeerAcknowledgements acknowledgements();
 
     // ---- queries ----
 
     /** How long changes are batched after a heartbeat, since every node answers each heartbeat. */
-    default Duration gathers() {
+    default Duration batchDelay() {
         return Duration.ZERO;
     }
 
@@ -125,7 +125,7 @@ public interface OwnershipProtocol {
     Body.Status heartbeat(String state, Duration deadtime);
 
     /** Adds this protocol's fields to the node's health report. */
-    default HealthReport fitness(HealthReport alone) {
+    default HealthReport healthReport(HealthReport alone) {
         return alone;
     }
 
@@ -135,7 +135,7 @@ public interface OwnershipProtocol {
     }
 
     /** Whether the only peer knows only local and foreign resource sets. */
-    default boolean bySides() {
+    default boolean usesLegacyProtocol() {
         return false;
     }
 
@@ -173,7 +173,7 @@ public interface OwnershipProtocol {
      * to a peer that has taken over, and that peer would restart.
      */
     default boolean silent() {
-        return phase().rejoins() && bySides();
+        return phase().rejoins() && usesLegacyProtocol();
     }
 
     default boolean active() {

@@ -7,11 +7,11 @@ import java.util.Optional;
 /**
  * Which of this node's heartbeats the live peers have acknowledged.
  *
- * @param heardBeat the newest sequence number that all of them have acknowledged; 0 for none
- * @param hasty a Heartbeat 3 peer, which takes over after its own deadtime whatever this node
- *     requests
+ * @param acknowledged the newest sequence number that all of them have acknowledged; 0 for none
+ * @param heartbeat3Peer a Heartbeat 3 peer, which takes over after its own deadtime whatever this
+ *     node requests
  */
-public record PeerAcknowledgements(long heardBeat, Optional<NodeName> hasty) {
+public record PeerAcknowledgements(long acknowledged, Optional<NodeName> heartbeat3Peer) {
     /** The sequence number that stands for "no live peer". */
     public static final long NOBODY = Long.MAX_VALUE;
 

@@ -31,13 +31,13 @@ import java.util.Set;
 
 /** What a peer has reported about each group, and whether it receives this node's heartbeats. */
 final class PeerOwnershipState implements OnlyPeer {
-    private static final Map<GroupName, OwnershipReport.Word> NOTHING = new LinkedHashMap<>();
+    private static final Map<GroupName, OwnershipReport.Entry> NOTHING = new LinkedHashMap<>();
 
     /** In place of the haresources checksum of a peer that has not sent one. */
     private static final String NO_CHECKSUM = "-";
 
     /** The part of the peer's state that affects all groups, for change detection. */
-    record Standing(
+    record Summary(
             boolean alive,
             boolean informed,
             boolean believed,
@@ -49,27 +49,28 @@ final class PeerOwnershipState implements OnlyPeer {
             boolean awaitsTiebreak,
             boolean abstains,
             boolean plain,
-            Duration patience,
-            HealthReport fitness) {}
+            Duration voteTimeout,
+            HealthReport healthReport) {}
 
     /**
      * The peer's last reported votes; they stay valid after it shuts down or falls silent.
      *
-     * @param life the peer's generation, counted from the first one seen
-     * @param heardBeat the newest local heartbeat that it had acknowledged
+     * @param incarnation the peer's generation, counted from the first one seen
+     * @param acknowledged the newest local heartbeat that it had acknowledged
      */
-    private record Votes(long life, long heardBeat, Map<GroupName, OwnershipReport.Word> words) {}
+    private record Votes(
+            long incarnation, long acknowledged, Map<GroupName, OwnershipReport.Entry> entries) {}
 
     private final Peer peer;
     private Optional<OnlyPeer> translated = Optional.empty();
-    private Optional<OwnershipReport> voice = Optional.empty();
-    private Map<GroupName, OwnershipReport.Word> words = NOTHING;
-    private List<OwnershipReport.Word> handings = List.of();
+    private Optional<OwnershipReport> ownershipReport = Optional.empty();
+    private Map<GroupName, OwnershipReport.Entry> entries = NOTHING;
+    private List<OwnershipReport.Entry> handovers = List.of();
     private Votes votes = new Votes(0, 0, NOTHING);
-    private long life;
+    private long incarnation;
     private boolean informed;
     private boolean believed;
-    private Moment speaksSince = Moment.NEVER;
+    private Moment reportingSince = Moment.NEVER;
     private boolean left;
     private boolean off;
     private Generation offUpTo = Generation.UNKNOWN;
@@ -81,16 +82,16 @@ final class PeerOwnershipState implements OnlyPeer {
     private Optional<Report> relayed = Optional.empty();
     private Generation knownOtherwise = Generation.UNKNOWN;
     private boolean plain;
-    private long toldBy;
-    private long heardBeat;
-    private Moment heardUsAt = Moment.LONG_AGO;
+    private long reportSequence;
+    private long acknowledged;
+    private Moment acknowledgedAt = Moment.LONG_AGO;
     private Policy policy;
-    private Duration patience;
+    private Duration voteTimeout;
 
-    PeerOwnershipState(Peer peer, Policy policy, Duration patience) {
+    PeerOwnershipState(Peer peer, Policy policy, Duration voteTimeout) {
         this.peer = peer;
         this.policy = policy;
-        this.patience = patience;
+        this.voteTimeout = voteTimeout;
     }
 
     void setPolicy(Policy changed) {
@@ -111,12 +112,12 @@ final class PeerOwnershipState implements OnlyPeer {
         return translated.isPresent();
     }
 
-    OnlyPeer asHeard() {
+    OnlyPeer asOnlyPeer() {
         return translated.orElse(this);
     }
 
-    Standing standing(Moment now) {
-        return new Standing(
+    Summary summary(Moment now) {
+        return new Summary(
                 peer.alive(),
                 informed,
                 believed,
@@ -128,8 +129,8 @@ final class PeerOwnershipState implements OnlyPeer {
                 awaitsTiebreak,
                 abstains,
                 plain,
-                patience,
-                peer.fitness());
+                voteTimeout,
+                peer.health());
     }
 
     /** Whether the peer is alive and its report acknowledges this generation of this node. */
@@ -152,7 +153,7 @@ final class PeerOwnershipState implements OnlyPeer {
 
     /** Its present generation has been reporting for at least that long. */
     boolean reportsFor(Moment now, Duration time) {
-        return !speaksSince.equals(Moment.NEVER) && now.reached(speaksSince.plus(time));
+        return !reportingSince.equals(Moment.NEVER) && now.reached(reportingSince.plus(time));
     }
 
     /** Whether taking a group requires this peer's vote when no majority decides. */
@@ -172,13 +173,13 @@ final class PeerOwnershipState implements OnlyPeer {
                         && !translated()
                         && present()
                         && deaf(now)
-                        && (voice.filter(it -> !it.quorate()).isPresent()
+                        && (ownershipReport.filter(it -> !it.quorate()).isPresent()
                                 || mustFenceUs(now, ours));
     }
 
     private boolean mustFenceUs(Moment now, Generation ours) {
         // An attempt that has already reset this machine may still be confirmed, until its timeout.
-        boolean timedOut = policy.fence().filter(it -> peer.deafFor(now, it.limit())).isPresent();
+        boolean timedOut = policy.fence().filter(it -> peer.oneWayFor(now, it.limit())).isPresent();
         return peer.fence().silent().stream()
                 .filter(it -> it.node().equals(policy.self()) && !it.off())
                 .anyMatch(it -> timedOut || it.generation().equals(ours));
@@ -200,28 +201,28 @@ final class PeerOwnershipState implements OnlyPeer {
     }
 
     @Override
-    public boolean hasTold() {
+    public boolean hasReported() {
         return informed;
     }
 
     @Override
-    public boolean heardUsSince(Moment moment) {
-        return heardUsAt.reached(moment);
+    public boolean acknowledgedSince(Moment moment) {
+        return acknowledgedAt.reached(moment);
     }
 
     @Override
-    public Moment inTouchAt() {
-        return heardUsAt;
+    public Moment lastContactAt() {
+        return acknowledgedAt;
     }
 
     @Override
-    public boolean ours() {
+    public boolean isHeartbeat4j() {
         return !plain;
     }
 
     /** Whether the peer is active but sends no ownership report, as Heartbeat 3 does. */
     @Override
-    public boolean plain() {
+    public boolean isHeartbeat3() {
         return plain;
     }
 
@@ -276,11 +277,11 @@ final class PeerOwnershipState implements OnlyPeer {
     }
 
     /** Records that fencing or an operator has confirmed the end of all generations up to this. */
-    void confirmOff(Generation life) {
+    void confirmOff(Generation incarnation) {
         off = true;
-        offUpTo = life;
+        offUpTo = incarnation;
         awaitsFence = false;
-        forgetWords();
+        forgetReport();
     }
 
     /** The peer's heartbeats have resumed. */
@@ -295,13 +296,13 @@ final class PeerOwnershipState implements OnlyPeer {
     }
 
     /** Whether this peer last reported the node as fenced or shut down. */
-    boolean callsOff(NodeName node) {
+    boolean reportsOff(NodeName node) {
         return peer.fence().silent().stream().anyMatch(it -> it.off() && it.node().equals(node));
     }
 
     /** Whether the peer requests fencing because one of its resources failed to stop. */
-    boolean asksForFence() {
-        return peer.alive() && peer.fence().me();
+    boolean requestsFencing() {
+        return peer.alive() && peer.fence().requestsFencing();
     }
 
     @Override
@@ -311,7 +312,7 @@ final class PeerOwnershipState implements OnlyPeer {
 
     private boolean holdsAny() {
         return haresources.equals(Holder.UNDEFINED)
-                || words.values().stream().anyMatch(word -> word.stance().inTheRace());
+                || entries.values().stream().anyMatch(entry -> entry.stance().holdsVotes());
     }
 
     /** See {@link Holder#haresources}. */
@@ -333,7 +334,7 @@ final class PeerOwnershipState implements OnlyPeer {
      *
      * @param readable this node could tell which groups the heartbeat reports on
      */
-    void toldFiles(ConfigDigest files, boolean readable) {
+    void applyDigest(ConfigDigest files, boolean readable) {
         boolean reloading = files.held().filter(held -> !held.runs().isEmpty()).isPresent();
         haresources =
                 reloading || !readable
@@ -343,14 +344,14 @@ final class PeerOwnershipState implements OnlyPeer {
 
     /** From its last heartbeat; absent from an earlier release. */
     Optional<Connectivity> connectivity() {
-        return voice.flatMap(OwnershipReport::connectivity);
+        return ownershipReport.flatMap(OwnershipReport::connectivity);
     }
 
     /** It receives heartbeats from this node, but none from that one. */
     boolean misses(NodeName node) {
         return informed()
-                && voice.orElseThrow().heard().size() < policy.nodes().size() - 1
-                && voice.orElseThrow().echo(node).isEmpty();
+                && ownershipReport.orElseThrow().echoes().size() < policy.nodes().size() - 1
+                && ownershipReport.orElseThrow().echo(node).isEmpty();
     }
 
     /** Its newest report, for nodes that do not receive its heartbeats. */
@@ -358,18 +359,19 @@ final class PeerOwnershipState implements OnlyPeer {
         if (!believed || relayed.isPresent()) {
             return relayed.filter(_ -> believed);
         }
-        List<OwnershipReport.Word> claims =
-                words.values().stream()
-                        .filter(it -> it.stance().inTheRace())
+        List<OwnershipReport.Entry> claims =
+                entries.values().stream()
+                        .filter(it -> it.stance().holdsVotes())
                         .map(
                                 it ->
-                                        new OwnershipReport.Word(
+                                        new OwnershipReport.Entry(
                                                 it.group(),
                                                 it.stance(),
                                                 Optional.empty(),
                                                 Optional.empty()))
                         .toList();
-        return Optional.of(new Report(name(), peer.generation(), toldBy, haresources, claims));
+        return Optional.of(
+                new Report(name(), peer.generation(), reportSequence, haresources, claims));
     }
 
     /** Accepts a newer report of this peer from another node; returns the groups it changes. */
@@ -377,7 +379,7 @@ final class PeerOwnershipState implements OnlyPeer {
         boolean ended =
                 (off || left) && report.generation().compareTo(off ? offUpTo : generation()) <= 0;
         boolean newer =
-                peer.isNews(report.generation(), report.beat())
+                peer.isNewer(report.generation(), report.beat())
                         && relayed.map(it -> report.follows(it.generation(), it.beat()))
                                 .orElse(true);
         if (!fenceable || !peer.dead() || ended || !newer) {
@@ -386,13 +388,13 @@ final class PeerOwnershipState implements OnlyPeer {
         returnedElsewhere();
         relayed = Optional.of(report);
         haresources = report.haresources();
-        believed |= speaksOn(now);
+        believed |= keepsReporting(now);
         if (believed || report.generation().compareTo(knownOtherwise) > 0) {
             knownOtherwise = report.generation();
         }
-        Map<GroupName, OwnershipReport.Word> before = words;
+        Map<GroupName, OwnershipReport.Entry> before = entries;
         keep(report.claims());
-        return differences(before, words);
+        return differences(before, entries);
     }
 
     /** This peer's fencing entry for a node that it does not reach. */
@@ -404,7 +406,7 @@ final class PeerOwnershipState implements OnlyPeer {
 
     /** Whether the peer can be assumed to run nothing, regardless of any votes. */
     boolean gone(Moment now) {
-        boolean silent = peer.dead() && now.reached(peer.lastStatus().plus(patience()));
+        boolean silent = peer.dead() && now.reached(peer.lastStatus().plus(voteTimeout()));
         return left || off || (silent && !unclean() && !awaitsTiebreak);
     }
 
@@ -417,96 +419,105 @@ final class PeerOwnershipState implements OnlyPeer {
     Moment goneAt() {
         return left || off || unclean() || awaitsTiebreak
                 ? Moment.NEVER
-                : peer.lastStatus().plus(patience());
+                : peer.lastStatus().plus(voteTimeout());
     }
 
     /** Starts a new peer generation: its earlier reports are void, but votes for it remain. */
-    void beginLife() {
-        forgetWords();
-        life++;
+    void beginGeneration() {
+        forgetReport();
+        incarnation++;
         left = false;
         off = false;
         plain = false;
-        toldBy = 0;
-        heardBeat = 0;
+        reportSequence = 0;
+        acknowledged = 0;
     }
 
     void leave() {
         left = true;
-        forgetWords();
+        forgetReport();
     }
 
-    private void forgetWords() {
+    private void forgetReport() {
         relayed = Optional.empty();
         abstains = false;
-        voice = Optional.empty();
-        words = NOTHING;
-        handings = List.of();
+        ownershipReport = Optional.empty();
+        entries = NOTHING;
+        handovers = List.of();
         informed = false;
         believed = false;
-        speaksSince = Moment.NEVER;
+        reportingSince = Moment.NEVER;
     }
 
-    void heardPlain() {
+    void markHeartbeat3() {
         plain = true;
     }
 
     /** Applies a report unless a newer one is known; returns the groups that it changes. */
-    Collection<GroupName> told(long sequence, OwnershipReport said, NodeName self, Transmitter we) {
-        if (sequence <= toldBy || left || off) {
+    Collection<GroupName> applyReport(
+            long sequence, OwnershipReport incoming, NodeName self, Transmitter we) {
+        if (sequence <= reportSequence || left || off) {
             return List.of();
         }
-        toldBy = sequence;
+        reportSequence = sequence;
         plain = false;
         Collection<GroupName> news = List.of();
-        if (voice.isEmpty() || relayed.isPresent() || !said.words().equals(voice.get().words())) {
-            Map<GroupName, OwnershipReport.Word> before = words;
-            keep(said.words());
-            news = differences(before, words);
+        if (ownershipReport.isEmpty()
+                || relayed.isPresent()
+                || !incoming.entries().equals(ownershipReport.get().entries())) {
+            Map<GroupName, OwnershipReport.Entry> before = entries;
+            keep(incoming.entries());
+            news = differences(before, entries);
         }
-        voice = Optional.of(said);
+        ownershipReport = Optional.of(incoming);
         relayed = Optional.empty();
-        patience = said.patience();
+        voteTimeout = incoming.voteTimeout();
         Optional<OwnershipReport.Echo> echo =
-                said.echo(self).filter(it -> it.generation().equals(we.generation()));
+                incoming.echo(self).filter(it -> it.generation().equals(we.generation()));
         informed = echo.isPresent();
-        believed |= speaksOn(peer.lastStatus()) || informed;
-        peer.hears(peer.lastStatus(), informed);
+        believed |= keepsReporting(peer.lastStatus()) || informed;
+        peer.setReceivesUs(peer.lastStatus(), informed);
         if (informed) {
-            heardBeat = echo.get().beat();
-            Moment at = we.beatAt(heardBeat);
-            heardUsAt = at.equals(Moment.NEVER) ? heardUsAt : Moment.later(heardUsAt, at);
+            acknowledged = echo.get().beat();
+            Moment at = we.beatAt(acknowledged);
+            acknowledgedAt =
+                    at.equals(Moment.NEVER) ? acknowledgedAt : Moment.later(acknowledgedAt, at);
         }
-        votes = new Votes(life, heardBeat, informed ? words : NOTHING);
+        votes = new Votes(incarnation, acknowledged, informed ? entries : NOTHING);
         return news;
     }
 
     /** Applies a translated report. Its votes hold for this step; a dead peer's entries remain. */
-    void told(Moment now, LegacyPeerReport said) {
+    void applyReport(Moment now, LegacyPeerReport incoming) {
         if (off || !peer.alive()) {
             return;
         }
-        left = said.left();
-        patience = peer.fitness().patience().orElse(VoteLease.waitOf(policy));
-        keep(said.words());
-        voice =
+        left = incoming.left();
+        voteTimeout = peer.health().tiebreakWait().orElse(VoteLease.waitOf(policy));
+        keep(incoming.entries());
+        ownershipReport =
                 Optional.of(
-                        new OwnershipReport(said.ready(), true, patience, List.of(), said.words()));
-        informed = said.informed();
-        believed = !words.isEmpty();
-        heardUsAt = now;
-        votes = new Votes(life, Long.MAX_VALUE, informed ? words : NOTHING);
+                        new OwnershipReport(
+                                incoming.ready(),
+                                true,
+                                voteTimeout,
+                                List.of(),
+                                incoming.entries()));
+        informed = incoming.informed();
+        believed = !entries.isEmpty();
+        acknowledgedAt = now;
+        votes = new Votes(incarnation, Long.MAX_VALUE, informed ? entries : NOTHING);
     }
 
-    private void keep(List<OwnershipReport.Word> said) {
-        words = new LinkedHashMap<>();
-        said.forEach(word -> words.putIfAbsent(word.group(), word));
-        handings = words.values().stream().filter(it -> it.handing().isPresent()).toList();
+    private void keep(List<OwnershipReport.Entry> incoming) {
+        entries = new LinkedHashMap<>();
+        incoming.forEach(entry -> entries.putIfAbsent(entry.group(), entry));
+        handovers = entries.values().stream().filter(it -> it.handover().isPresent()).toList();
     }
 
     private static Collection<GroupName> differences(
-            Map<GroupName, OwnershipReport.Word> before,
-            Map<GroupName, OwnershipReport.Word> after) {
+            Map<GroupName, OwnershipReport.Entry> before,
+            Map<GroupName, OwnershipReport.Entry> after) {
         Set<GroupName> groups = new LinkedHashSet<>(before.keySet());
         groups.addAll(after.keySet());
         groups.removeIf(group -> Objects.equals(before.get(group), after.get(group)));
@@ -514,8 +525,8 @@ final class PeerOwnershipState implements OnlyPeer {
     }
 
     /** A counter that increases with each new generation of the peer. */
-    long life() {
-        return life;
+    long incarnation() {
+        return incarnation;
     }
 
     /**
@@ -523,52 +534,52 @@ final class PeerOwnershipState implements OnlyPeer {
      * peer fails.
      *
      * @param since the vote must acknowledge at least this local heartbeat
-     * @param inLife the vote must come from this generation of the peer or a later one
+     * @param minIncarnation the vote must come from this generation of the peer or a later one
      */
-    boolean promised(GroupName group, NodeName node, long since, long inLife) {
-        OwnershipReport.Word word = votes.words().get(group);
-        return word != null
-                && votes.heardBeat() >= since
-                && votes.life() >= inLife
-                && word.vote().equals(Optional.of(node));
+    boolean hasVoted(GroupName group, NodeName node, long since, long minIncarnation) {
+        OwnershipReport.Entry entry = votes.entries().get(group);
+        return entry != null
+                && votes.acknowledged() >= since
+                && votes.incarnation() >= minIncarnation
+                && entry.vote().equals(Optional.of(node));
     }
 
     /**
      * A delayed heartbeat may be the first that this generation receives. So a peer's report counts
      * once it acknowledges this node, or once the peer has kept reporting for a vote timeout.
      */
-    private boolean speaksOn(Moment heardAt) {
-        speaksSince = Moment.earlier(speaksSince, heardAt);
-        return heardAt.reached(speaksSince.plus(patience()));
+    private boolean keepsReporting(Moment heardAt) {
+        reportingSince = Moment.earlier(reportingSince, heardAt);
+        return heardAt.reached(reportingSince.plus(voteTimeout()));
     }
 
     /**
      * The silence after which the peer has stopped its groups and its virtual IPs may be probed.
      */
-    Duration patience() {
+    Duration voteTimeout() {
         // If ownership does not depend on vote leases, it is enough that the peer is dead.
-        boolean told = VoteLease.counts(policy) || !peer.known();
+        boolean applyReport = VoteLease.counts(policy) || !peer.known();
         return Durations.longer(
                 peer.addressesGone(policy).orElse(Duration.ZERO),
-                told ? patience : peer.deadtime());
+                applyReport ? voteTimeout : peer.deadtime());
     }
 
     /** The sequence number of the newest local heartbeat that the peer has acknowledged. */
-    long heardBeat() {
-        return heardBeat;
+    long acknowledged() {
+        return acknowledged;
     }
 
     /** When the newest acknowledged local heartbeat was sent. */
-    Moment heardUsAt() {
-        return heardUsAt;
+    Moment acknowledgedAt() {
+        return acknowledgedAt;
     }
 
     /**
      * The peer's reported stance, valid until it is gone, even if it does not receive this node.
      */
     Stance stance(Moment now, GroupName group) {
-        OwnershipReport.Word word = words.get(group);
-        return word == null || gone(now) ? Stance.IDLE : word.stance();
+        OwnershipReport.Entry entry = entries.get(group);
+        return entry == null || gone(now) ? Stance.IDLE : entry.stance();
     }
 
     /** Whether the peer may be running the group; one that has not reported may run anything. */
@@ -579,28 +590,28 @@ final class PeerOwnershipState implements OnlyPeer {
             return true;
         }
         Stance stance = stance(now, group);
-        return awaitsFence ? stance.inTheRace() : stance.occupies();
+        return awaitsFence ? stance.holdsVotes() : stance.occupies();
     }
 
     Optional<NodeName> vote(GroupName group) {
-        return word(group).flatMap(OwnershipReport.Word::vote);
+        return entry(group).flatMap(OwnershipReport.Entry::vote);
     }
 
     /** Clears the peer's recent start failure, because the peer requests the group itself. */
     void wants(GroupName group) {
-        OwnershipReport.Word last = words.get(group);
+        OwnershipReport.Entry last = entries.get(group);
         if (last != null && last.stance() == Stance.UNFIT) {
-            words.put(
+            entries.put(
                     group,
-                    new OwnershipReport.Word(group, Stance.IDLE, last.vote(), last.handing()));
+                    new OwnershipReport.Entry(group, Stance.IDLE, last.vote(), last.handover()));
         }
     }
 
     /** The groups that the peer last reported running or stopping. */
     List<GroupName> occupied() {
-        return words.values().stream()
-                .filter(word -> word.stance().occupies())
-                .map(OwnershipReport.Word::group)
+        return entries.values().stream()
+                .filter(entry -> entry.stance().occupies())
+                .map(OwnershipReport.Entry::group)
                 .toList();
     }
 
@@ -611,33 +622,33 @@ final class PeerOwnershipState implements OnlyPeer {
 
     /** It reports no heartbeats from this node, for too long to be a network delay. */
     boolean deaf(Moment now) {
-        return believed && peer.deafFor(now, policy.timing().keepalives(Peer.DEAF_BEATS));
+        return believed && peer.oneWayFor(now, policy.timing().keepalives(Peer.RECONNECT_BEATS));
     }
 
     boolean handsOver() {
-        return !handings.isEmpty();
+        return !handovers.isEmpty();
     }
 
-    Optional<OwnershipReport.Handing> handing(GroupName group) {
-        return word(group).flatMap(OwnershipReport.Word::handing);
+    Optional<OwnershipReport.Handover> handover(GroupName group) {
+        return entry(group).flatMap(OwnershipReport.Entry::handover);
     }
 
     /** The groups that the peer is handing over to the node. */
     List<GroupName> handedTo(NodeName node) {
         return informed()
-                ? handings.stream()
-                        .filter(word -> word.handing().orElseThrow().to().equals(node))
-                        .map(OwnershipReport.Word::group)
+                ? handovers.stream()
+                        .filter(entry -> entry.handover().orElseThrow().to().equals(node))
+                        .map(OwnershipReport.Entry::group)
                         .toList()
                 : List.of();
     }
 
-    private Optional<OwnershipReport.Word> word(GroupName group) {
-        return informed() ? Optional.ofNullable(words.get(group)) : Optional.empty();
+    private Optional<OwnershipReport.Entry> entry(GroupName group) {
+        return informed() ? Optional.ofNullable(entries.get(group)) : Optional.empty();
     }
 
-    Optional<OwnershipReport> voice() {
-        return informed() ? voice : Optional.empty();
+    Optional<OwnershipReport> ownershipReport() {
+        return informed() ? ownershipReport : Optional.empty();
     }
 
     /** Whether the peer reports that it takes groups and has quorum. */
@@ -648,12 +659,14 @@ final class PeerOwnershipState implements OnlyPeer {
     /** Why the peer would not take a group: a predicate, as in "bob is dead". */
     Optional<String> unready() {
         if (!informed()) {
-            return Optional.of(peer.dead() || off ? "is dead" : left ? "has shut down" : unheard());
+            return Optional.of(
+                    peer.dead() || off ? "is dead" : left ? "has shut down" : noReportReason());
         }
-        return unready(voice.orElseThrow().ready(), voice.orElseThrow().quorate());
+        return unready(
+                ownershipReport.orElseThrow().ready(), ownershipReport.orElseThrow().quorate());
     }
 
-    private String unheard() {
+    private String noReportReason() {
         if (!peer.alive()) {
             return "has sent no heartbeat yet";
         }

@@ -62,7 +62,7 @@ final class PeerWatchdogs {
         Duration longest = ownWait;
         for (PeerOwnershipState member : electorate.members()) {
             if (state(member) != SelfFenceState.OFF) {
-                longest = Durations.longer(longest, member.patience());
+                longest = Durations.longer(longest, member.voteTimeout());
                 unconfigured.remove(member.name());
             } else if (policy.quorum().selfFence() && member.peer().heard()) {
                 noteUnconfigured(now, member);
@@ -79,8 +79,8 @@ final class PeerWatchdogs {
 
     private void noteUnconfigured(Moment now, PeerOwnershipState member) {
         Unconfigured known = unconfigured.get(member.name());
-        if (known == null || known.generation() != member.life()) {
-            unconfigured.put(member.name(), new Unconfigured(member.life(), now));
+        if (known == null || known.generation() != member.incarnation()) {
+            unconfigured.put(member.name(), new Unconfigured(member.incarnation(), now));
             outbox.announce(
                     WARN,
                     "%s runs without self_fence watchdog; add the directive to its ha.cf"
@@ -102,7 +102,7 @@ final class PeerWatchdogs {
                 doubt |= !member.informed() && !member.left() && !member.off();
             }
         }
-        return doubt ? forgetfulVoter(now, electorate.longestPatience()) : Optional.empty();
+        return doubt ? forgetfulVoter(now, electorate.longestVoteTimeout()) : Optional.empty();
     }
 
     /** An earlier release does not store the wait that it has promised. */

@@ -69,7 +69,7 @@ public sealed interface Phase {
         };
     }
 
-    default String word() {
+    default String label() {
         return switch (this) {
             case Init _ -> "not yet active";
             case Starting _ -> "waiting to be told what the other node holds";

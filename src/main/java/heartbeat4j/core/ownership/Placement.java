@@ -19,16 +19,16 @@ import java.util.stream.Stream;
  * Computes which node a group belongs on, and why. The voting, the observer and {@code ha explain}
  * all use it.
  *
- * @param places the allowed owners, in haresources order
+ * @param candidates the allowed owners, in haresources order
  */
-public record Placement(List<Place> places) {
+public record Placement(List<Candidate> candidates) {
     /**
      * One allowed owner of the group.
      *
      * @param unable why the node would not take it now, such as "is dead"
-     * @param points the node's health penalty
+     * @param penalty the node's health penalty
      */
-    public record Place(NodeName node, boolean owns, Optional<String> unable, int points) {
+    public record Candidate(NodeName node, boolean owns, Optional<String> unable, int penalty) {
         boolean able() {
             return unable.isEmpty();
         }
@@ -37,13 +37,13 @@ public record Placement(List<Place> places) {
     /** The rule that produced a verdict. */
     public enum Rule {
         /** The group has several owners. */
-        DOUBLED,
+        DUAL_OWNER,
         /** The group has no owner. */
         UNOWNED,
         /** The owner keeps the group. */
         STAYS,
         /** The group fails back to the preferred node. */
-        GOES_HOME
+        FAILS_BACK
     }
 
     /** The node on which the group belongs, with the reason for operators. */
@@ -54,52 +54,54 @@ public record Placement(List<Place> places) {
     }
 
     /** Sorts the healthiest node first; equally healthy nodes keep their order. */
-    static List<NodeName> byFitness(List<NodeName> order, ToIntFunction<NodeName> points) {
+    static List<NodeName> byHealth(List<NodeName> order, ToIntFunction<NodeName> penalty) {
         List<NodeName> sorted = new ArrayList<>(order);
-        sorted.sort(Comparator.comparingInt(points));
+        sorted.sort(Comparator.comparingInt(penalty));
         return sorted;
     }
 
     /** The eligible nodes, best first. */
-    Stream<NodeName> takers(List<NodeName> order) {
-        Map<NodeName, Place> byName = new LinkedHashMap<>();
-        places.forEach(place -> byName.put(place.node(), place));
-        return byFitness(order, node -> byName.get(node).points()).stream()
+    Stream<NodeName> eligible(List<NodeName> order) {
+        Map<NodeName, Candidate> byName = new LinkedHashMap<>();
+        candidates.forEach(candidate -> byName.put(candidate.node(), candidate));
+        return byHealth(order, node -> byName.get(node).penalty()).stream()
                 .filter(node -> byName.get(node).able());
     }
 
     /** The verdict when equally healthy nodes take over in haresources order. */
     public Optional<Verdict> verdict(Function<NodeName, Optional<String>> stays) {
-        return verdict(places.stream().map(Place::node).toList(), stays);
+        return verdict(candidates.stream().map(Candidate::node).toList(), stays);
     }
 
     /** The owner that keeps the group: the first one, except that unhealthy nodes come last. */
     Optional<NodeName> keeper() {
-        return places.stream()
-                .filter(Place::owns)
-                .min(Comparator.comparing(place -> place.points() == HealthPenalty.UNFIT))
-                .map(Place::node);
+        return candidates.stream()
+                .filter(Candidate::owns)
+                .min(
+                        Comparator.comparing(
+                                candidate -> candidate.penalty() == HealthPenalty.UNHEALTHY))
+                .map(Candidate::node);
     }
 
     /**
      * The failback target: the first node before the owner that is eligible, not unhealthy, and has
      * no higher penalty.
      */
-    Optional<NodeName> home(NodeName owner) {
+    Optional<NodeName> failbackTarget(NodeName owner) {
         int now =
-                places.stream()
+                candidates.stream()
                         .filter(it -> it.node().equals(owner))
-                        .mapToInt(Place::points)
+                        .mapToInt(Candidate::penalty)
                         .findFirst()
-                        .orElse(HealthPenalty.UNFIT);
-        return places.stream()
-                .takeWhile(place -> !place.node().equals(owner))
+                        .orElse(HealthPenalty.UNHEALTHY);
+        return candidates.stream()
+                .takeWhile(candidate -> !candidate.node().equals(owner))
                 .filter(
-                        place ->
-                                place.able()
-                                        && place.points() < HealthPenalty.UNFIT
-                                        && place.points() <= now)
-                .map(Place::node)
+                        candidate ->
+                                candidate.able()
+                                        && candidate.penalty() < HealthPenalty.UNHEALTHY
+                                        && candidate.penalty() <= now)
+                .map(Candidate::node)
                 .findFirst();
     }
 
@@ -114,20 +116,20 @@ public record Placement(List<Place> places) {
         return keeper().map(owner -> owned(owner, stays))
                 .or(
                         () ->
-                                takers(order)
+                                eligible(order)
                                         .findFirst()
                                         .map(node -> new Verdict(node, Rule.UNOWNED, whyOn(node))));
     }
 
     private Verdict owned(NodeName owner, Function<NodeName, Optional<String>> stays) {
-        if (places.stream().filter(Place::owns).count() > 1) {
+        if (candidates.stream().filter(Candidate::owns).count() > 1) {
             return new Verdict(
                     owner,
-                    Rule.DOUBLED,
+                    Rule.DUAL_OWNER,
                     "it has more than one owner, and %s has priority".formatted(owner));
         }
-        NodeName first = places.getFirst().node();
-        if (home(owner).filter(first::equals).isEmpty()) {
+        NodeName first = candidates.getFirst().node();
+        if (failbackTarget(owner).filter(first::equals).isEmpty()) {
             return new Verdict(owner, Rule.STAYS, whyOn(owner));
         }
         return stays.apply(owner)
@@ -136,13 +138,13 @@ public record Placement(List<Place> places) {
                         () ->
                                 new Verdict(
                                         first,
-                                        Rule.GOES_HOME,
+                                        Rule.FAILS_BACK,
                                         "auto_failback on: preferred node %s is available again"
                                                 .formatted(first)));
     }
 
     private String whyOn(NodeName node) {
-        Place first = places.getFirst();
+        Candidate first = candidates.getFirst();
         if (first.node().equals(node)) {
             return node
                     + " is the preferred node in haresources"
@@ -151,7 +153,7 @@ public record Placement(List<Place> places) {
         return "preferred node "
                 + first.node()
                 + " "
-                + first.unable().orElseGet(() -> "is " + HealthPenalty.words(first.points()));
+                + first.unable().orElseGet(() -> "is " + HealthPenalty.describe(first.penalty()));
     }
 
     /** Why a group does not fail back to an eligible node, as far as any node can know. */

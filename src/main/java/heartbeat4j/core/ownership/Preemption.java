@@ -5,7 +5,7 @@ import heartbeat4j.core.NodeName;
 import heartbeat4j.core.groups.FlapDamping;
 import heartbeat4j.core.groups.GroupRunner;
 import heartbeat4j.core.message.HealthPenalty;
-import heartbeat4j.core.message.OwnershipReport.Handing;
+import heartbeat4j.core.message.OwnershipReport.Handover;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -16,18 +16,18 @@ import java.util.Optional;
  */
 final class Preemption {
     /** A decision to move the group to a node. */
-    record Move(NodeName to, Motive motive, String because) {}
+    record Move(NodeName to, MoveReason motive, String because) {}
 
     private final Candidacy candidacy;
     private final Electorate electorate;
 
-    private final Stay stay = new Stay();
+    private final ManualPlacement stay = new ManualPlacement();
     private final FlapDamping damping = new FlapDamping();
-    private int borne;
-    private boolean arrives;
-    private Optional<NodeName> home = Optional.empty();
-    private Moment homeWellSince = Moment.NEVER;
-    private String keptFor = "";
+    private int toleratedLead;
+    private boolean arriving;
+    private Optional<NodeName> failback = Optional.empty();
+    private Moment targetHealthySince = Moment.NEVER;
+    private String holdReason = "";
     private Moment retryAt = Moment.LONG_AGO;
 
     Preemption(Candidacy candidacy, Electorate electorate) {
@@ -41,11 +41,11 @@ final class Preemption {
     }
 
     /** This node now owns the group, possibly through a handover. */
-    void begin(Moment now, Optional<Handing> given) {
-        arrives = given.isPresent();
-        boolean ordered = given.filter(Handing::moved).isPresent();
-        stay.begin(now, ordered, given.map(Handing::left).orElse(Duration.ZERO));
-        borne = ordered ? lead(now) : 0;
+    void begin(Moment now, Optional<Handover> given) {
+        arriving = given.isPresent();
+        boolean manual = given.filter(Handover::manual).isPresent();
+        stay.begin(now, manual, given.map(Handover::left).orElse(Duration.ZERO));
+        toleratedLead = manual ? lead(now) : 0;
     }
 
     /** A handover has failed at a stop: the group is restarted here before the next attempt. */
@@ -56,13 +56,13 @@ final class Preemption {
     /** This node no longer owns the group. */
     void end() {
         stay.end();
-        keptFor = "";
-        home = Optional.empty();
-        homeWellSince = Moment.NEVER;
+        holdReason = "";
+        failback = Optional.empty();
+        targetHealthySince = Moment.NEVER;
     }
 
     /** A reload has changed the group's preferred node in a pair. */
-    void rehomed(NodeName to) {
+    void preferredChanged(NodeName to) {
         if (to.equals(electorate.self())) {
             stay.end();
         } else {
@@ -70,29 +70,29 @@ final class Preemption {
         }
     }
 
-    boolean staysByOrder() {
+    boolean manuallyPlaced() {
         return stay.endless();
     }
 
     /** Why the owner keeps the group although the preferred node could take it. */
     Optional<String> whyAway(NodeName owner) {
         boolean here = owner.equals(electorate.self());
-        if (here && stay.ordered()) {
+        if (here && stay.manual()) {
             return Optional.of("moved there by an operator");
         }
         return here && electorate.failsBack()
-                ? Optional.of(keptFor).filter(why -> !why.isEmpty())
+                ? Optional.of(holdReason).filter(why -> !why.isEmpty())
                 : Optional.of(Placement.stays(electorate.failback(), owner));
     }
 
     /** The flap damping message; may be empty. */
-    String heldWords(Moment now) {
-        return damping.words(now, electorate.flaps());
+    String dampingMessage(Moment now) {
+        return damping.describe(now, electorate.flaps());
     }
 
     /** How much lower the penalty of the best other node is; 0 if it is not. */
     private int lead(Moment now) {
-        if (electorate.points(electorate.self(), candidacy) == 0) {
+        if (electorate.penalty(electorate.self(), candidacy) == 0) {
             return 0;
         }
         return electorate
@@ -106,86 +106,91 @@ final class Preemption {
      * Returns the move that is due. A group that was handed over must run here before it moves on,
      * because the previous owner waits for that.
      */
-    Optional<Move> judge(Moment now, boolean runs) {
-        arrives &= !runs;
-        if (arrives) {
+    Optional<Move> evaluate(Moment now, boolean runs) {
+        arriving &= !runs;
+        if (arriving) {
             return Optional.empty();
         }
-        String keptBefore = keptFor;
-        keptFor = "";
+        String keptBefore = holdReason;
+        holdReason = "";
         int lead = lead(now);
-        borne = Math.min(borne, lead);
-        Optional<Move> move = lead > borne ? toTheFittest(now, lead) : home(now);
-        if (keptFor.isEmpty() && move.isPresent() && !now.reached(retryAt)) {
-            keptFor = "its last stop failed";
+        toleratedLead = Math.min(toleratedLead, lead);
+        Optional<Move> move = lead > toleratedLead ? toHealthiest(now, lead) : failback(now);
+        if (holdReason.isEmpty() && move.isPresent() && !now.reached(retryAt)) {
+            holdReason = "its last stop failed";
         }
-        if (move.isPresent() && !keptFor.isEmpty()) {
+        if (move.isPresent() && !holdReason.isEmpty()) {
             if (keptBefore.isEmpty()) {
-                candidacy.tell(
+                candidacy.logDecision(
                         "%s not handed over to %s"
-                                .formatted(candidacy.bundle().are(), move.get().to()),
-                        keptFor);
+                                .formatted(candidacy.bundle().asSubject(), move.get().to()),
+                        holdReason);
             }
             return Optional.empty();
         }
         return move;
     }
 
-    private Optional<Move> toTheFittest(Moment now, int lead) {
+    private Optional<Move> toHealthiest(Moment now, int lead) {
         NodeName other = electorate.bestOther(now, candidacy).orElseThrow();
         // Leaving an unhealthy node is mandatory, so flap damping does not apply.
-        String held = lead == HealthPenalty.UNFIT ? "" : damping.words(now, electorate.flaps());
-        keptFor =
+        String held =
+                lead == HealthPenalty.UNHEALTHY ? "" : damping.describe(now, electorate.flaps());
+        holdReason =
                 held.isEmpty()
                         ? electorate
                                 .unsure(now, other)
                                 .or(() -> electorate.pingsAgainst(other, false))
                                 .orElse("")
                         : held;
-        return Optional.of(new Move(other, Motive.HEALTH, electorate.because(other, candidacy)));
+        return Optional.of(
+                new Move(other, MoveReason.HEALTH, electorate.because(other, candidacy)));
     }
 
     /** Failback is optional: it waits while the group is flapping or the target is no better. */
-    private Optional<Move> home(Moment now) {
-        Optional<NodeName> before = home;
-        home = electorate.bestBefore(now, candidacy);
-        homeWellSince = home.isEmpty() ? Moment.NEVER : home.equals(before) ? homeWellSince : now;
-        if (home.isEmpty() || stay.holds(now) || !(stay.over() || electorate.failsBack())) {
+    private Optional<Move> failback(Moment now) {
+        Optional<NodeName> before = failback;
+        failback = electorate.failbackTarget(now, candidacy);
+        targetHealthySince =
+                failback.isEmpty()
+                        ? Moment.NEVER
+                        : failback.equals(before) ? targetHealthySince : now;
+        if (failback.isEmpty() || stay.holds(now) || !(stay.expired() || electorate.failsBack())) {
             return Optional.empty();
         }
-        NodeName to = home.get();
-        String held = damping.words(now, electorate.flaps());
-        keptFor =
+        NodeName to = failback.get();
+        String held = damping.describe(now, electorate.flaps());
+        holdReason =
                 held.isEmpty()
                         ? electorate
                                 .worse(now, to)
                                 .or(() -> electorate.pingsAgainst(to, true))
-                                .or(() -> stay.over() ? Optional.empty() : notYet(now, to))
+                                .or(() -> stay.expired() ? Optional.empty() : notYet(now, to))
                                 .orElse("")
                         : held;
         return Optional.of(
                 new Move(
                         to,
-                        Motive.FAILBACK,
-                        stay.over()
+                        MoveReason.FAILBACK,
+                        stay.expired()
                                 ? "its placement on this node has expired"
                                 : "auto_failback: preferred node %s is available again"
                                         .formatted(to)));
     }
 
     private Optional<String> notYet(Moment now, NodeName to) {
-        return electorate.homecoming().held(now, to, homeWellSince);
+        return electorate.failbackSchedule().held(now, to, targetHealthySince);
     }
 
     /** Whether a move is held back, for example until the target's health is known. */
     boolean undecided() {
-        return !keptFor.isEmpty();
+        return !holdReason.isEmpty();
     }
 
     /** Why the group does not move to the node now, whatever favours the move. */
     Optional<String> heldBack(Moment now, NodeName to) {
         return held(now)
-                ? Optional.of(damping.words(now, electorate.flaps()))
+                ? Optional.of(damping.describe(now, electorate.flaps()))
                 : electorate.unready(now, to, candidacy);
     }
 
@@ -201,15 +206,15 @@ final class Preemption {
         if (!now.reached(retryAt)) {
             wake = Moment.earlier(wake, retryAt);
         }
-        Moment well = electorate.homecoming().wakeAt(now, homeWellSince);
+        Moment well = electorate.failbackSchedule().wakeAt(now, targetHealthySince);
         return Moment.earlier(Moment.earlier(wake, well), stay.wakeAt(now));
     }
 
     /** Why the group stays here, for status output; may be empty. */
-    String words(Moment now) {
-        String held = damping.words(now, electorate.flaps());
-        String against = electorate.against(candidacy);
-        String why = held.isEmpty() ? keptFor : held;
+    String describe(Moment now) {
+        String held = damping.describe(now, electorate.flaps());
+        String against = electorate.healthProblems(candidacy);
+        String why = held.isEmpty() ? holdReason : held;
         if (against.isEmpty() || !why.isEmpty()) {
             return against.isEmpty() ? why : against + "; " + why;
         }

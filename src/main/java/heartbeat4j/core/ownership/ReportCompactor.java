@@ -1,7 +1,7 @@
 package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.NodeName;
-import heartbeat4j.core.groups.FileSums;
+import heartbeat4j.core.groups.ConfigChecksums;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.message.OwnershipReport;
@@ -23,12 +23,13 @@ import java.util.TreeMap;
  */
 public final class ReportCompactor {
     /** Shorter reports are not encoded: they fit into one frame and stay readable. */
-    private static final int WORDS_MIN = 9;
+    private static final int ENTRIES_MIN = 9;
 
     /** A cached report in both forms; nearly every heartbeat repeats the previous one. */
-    private record Twins(List<OwnershipReport.Word> words, Optional<OwnershipReport.Runs> runs) {}
+    private record Cached(
+            List<OwnershipReport.Entry> entries, Optional<OwnershipReport.Runs> runs) {}
 
-    private final Map<NodeName, Twins> last = new TreeMap<>();
+    private final Map<NodeName, Cached> last = new TreeMap<>();
     private final NodeName self;
     private List<GroupName> list;
     private String sum;
@@ -43,45 +44,45 @@ public final class ReportCompactor {
         Bundle.of(changed, changed.groups())
                 .forEach(it -> sorted.put(it.spread() + " " + it.name(), it.name()));
         list = List.copyOf(sorted.values());
-        sum = FileSums.sum(list.toString());
+        sum = ConfigChecksums.sum(list.toString());
         last.clear();
     }
 
     /** Encodes the report; use only if all peers have the same group list. */
-    public Body.Status shorten(Body.Status beat) {
-        List<OwnershipReport.Word> words =
-                beat.voice().map(OwnershipReport::words).orElse(List.of());
-        if (words.size() < WORDS_MIN || list.size() > OwnershipReport.WORDS_MAX) {
+    public Body.Status encode(Body.Status beat) {
+        List<OwnershipReport.Entry> entries =
+                beat.ownership().map(OwnershipReport::entries).orElse(List.of());
+        if (entries.size() < ENTRIES_MIN || list.size() > OwnershipReport.ENTRIES_MAX) {
             return beat;
         }
-        Twins twins =
+        Cached cached =
                 last.compute(
                         self,
                         (_, was) ->
-                                was != null && was.words().equals(words)
+                                was != null && was.entries().equals(entries)
                                         ? was
-                                        : new Twins(words, runs(words)));
-        return twins.runs()
-                .map(runs -> beat.withVoice(beat.voice().orElseThrow().saying(runs)))
+                                        : new Cached(entries, runs(entries)));
+        return cached.runs()
+                .map(runs -> beat.withOwnership(beat.ownership().orElseThrow().withEntries(runs)))
                 .orElse(beat);
     }
 
     /** Absent if an entry refers to a group that is not in the list. */
-    private Optional<OwnershipReport.Runs> runs(List<OwnershipReport.Word> words) {
-        Map<GroupName, OwnershipReport.Word> unsaid = new LinkedHashMap<>();
-        words.forEach(word -> unsaid.put(word.group(), word));
+    private Optional<OwnershipReport.Runs> runs(List<OwnershipReport.Entry> entries) {
+        Map<GroupName, OwnershipReport.Entry> remaining = new LinkedHashMap<>();
+        entries.forEach(entry -> remaining.put(entry.group(), entry));
         List<OwnershipReport.Run> runs = new ArrayList<>();
         for (GroupName group : list) {
-            OwnershipReport.Word word =
+            OwnershipReport.Entry entry =
                     Objects.requireNonNullElse(
-                            unsaid.remove(group), OwnershipReport.Word.nothing(group));
-            boolean goesOn = !runs.isEmpty() && runs.getLast().of(group).equals(word);
+                            remaining.remove(group), OwnershipReport.Entry.nothing(group));
+            boolean goesOn = !runs.isEmpty() && runs.getLast().of(group).equals(entry);
             int before = goesOn ? runs.removeLast().groups() : 0;
             runs.add(
                     new OwnershipReport.Run(
-                            before + 1, word.stance(), word.vote(), word.handing()));
+                            before + 1, entry.stance(), entry.vote(), entry.handover()));
         }
-        return unsaid.isEmpty()
+        return remaining.isEmpty()
                 ? Optional.of(new OwnershipReport.Runs(sum, runs))
                 : Optional.empty();
     }
@@ -90,37 +91,37 @@ public final class ReportCompactor {
      * Decodes the report. One that uses another list is left as it is: its sender will notice the
      * mismatch and send full reports.
      */
-    public Message writeOut(Message message) {
+    public Message decode(Message message) {
         if (!(message.body() instanceof Body.Status beat)) {
             return message;
         }
         Optional<OwnershipReport.Runs> runs =
-                beat.voice()
+                beat.ownership()
                         .flatMap(OwnershipReport::runs)
                         .filter(it -> it.list().equals(sum) && it.groups() == list.size());
         if (runs.isEmpty()) {
             return message;
         }
-        Twins twins =
+        Cached cached =
                 last.compute(
                         message.header().source(),
                         (_, was) ->
                                 was != null && was.runs().equals(runs)
                                         ? was
-                                        : new Twins(words(runs.get()), runs));
+                                        : new Cached(entries(runs.get()), runs));
         return new Message(
                 message.header(),
-                beat.withVoice(beat.voice().orElseThrow().saying(twins.words())),
+                beat.withOwnership(beat.ownership().orElseThrow().withEntries(cached.entries())),
                 message.extra());
     }
 
-    private List<OwnershipReport.Word> words(OwnershipReport.Runs runs) {
-        List<OwnershipReport.Word> words = new ArrayList<>();
+    private List<OwnershipReport.Entry> entries(OwnershipReport.Runs runs) {
+        List<OwnershipReport.Entry> entries = new ArrayList<>();
         for (OwnershipReport.Run run : runs.all()) {
-            list.subList(words.size(), words.size() + run.groups())
-                    .forEach(group -> words.add(run.of(group)));
+            list.subList(entries.size(), entries.size() + run.groups())
+                    .forEach(group -> entries.add(run.of(group)));
         }
-        words.removeIf(OwnershipReport.Word::empty);
-        return List.copyOf(words);
+        entries.removeIf(OwnershipReport.Entry::empty);
+        return List.copyOf(entries);
     }
 }

@@ -60,7 +60,7 @@ final class ReportRelay {
         for (PeerOwnershipState member : electorate.members()) {
             if (member.fenceable()
                     && electorate.any(each -> each != member && each.misses(member.name()))
-                    && (member.present() || electorate.heardElsewhere(member))) {
+                    && (member.present() || electorate.reachableElsewhere(member))) {
                 member.report().ifPresent(reports::add);
             }
         }
@@ -107,8 +107,8 @@ final class ReportRelay {
      * owner that still relies on its previous generation's vote.
      */
     private boolean listsAll(Moment now, PeerOwnershipState peer) {
-        return peer.heardBeat() >= reloadedFrom
-                && peer.reportsFor(now, electorate.longestPatience());
+        return peer.acknowledged() >= reloadedFrom
+                && peer.reportsFor(now, electorate.longestVoteTimeout());
     }
 
     /**

@@ -10,6 +10,6 @@ public record RuleContext(
         Transmitter transmitter,
         Outbox outbox,
         ResourceTable resources,
-        ConfigConsistency accord,
-        OwnCondition condition,
-        Stage stage) {}
+        ConfigConsistency consistency,
+        LocalCondition condition,
+        PhaseTracker stage) {}

@@ -286,7 +286,7 @@ public final class SelfFence {
      */
     boolean awaitsOwnVote(Moment now, Moment found, Electorate electorate, Candidacy candidacy) {
         return backs(now, electorate, candidacy)
-                && !now.reached(found.plus(electorate.longestPatience()));
+                && !now.reached(found.plus(electorate.longestVoteTimeout()));
     }
 
     /** Whether the given peer, or this node if none is given, reports an unarmed watchdog. */

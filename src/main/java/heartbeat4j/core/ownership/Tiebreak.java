@@ -7,7 +7,7 @@ import heartbeat4j.core.Durations;
 import heartbeat4j.core.Formats;
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.membership.Peer;
-import heartbeat4j.core.membership.TiebreakerWatch;
+import heartbeat4j.core.membership.TiebreakerMonitor;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.step.Outbox;
 import heartbeat4j.core.step.Wait;
@@ -25,30 +25,30 @@ import java.util.function.BooleanSupplier;
  */
 final class Tiebreak {
     private final Optional<OnlyPeer> other;
-    private final BooleanSupplier certain;
-    private final TiebreakerWatch watch;
+    private final BooleanSupplier runsNothing;
+    private final TiebreakerMonitor watch;
     private final Outbox outbox;
     private final Moment began;
     private Policy policy;
     private Moment listensUntil = Moment.LONG_AGO;
-    private boolean said;
+    private boolean logged;
     private boolean warned;
 
     /**
      * Created once per generation.
      *
-     * @param certain whether the silent peer is known to run nothing
+     * @param runsNothing whether the silent peer is known to run nothing
      */
     Tiebreak(
             Policy policy,
             Optional<OnlyPeer> other,
-            BooleanSupplier certain,
-            TiebreakerWatch watch,
+            BooleanSupplier runsNothing,
+            TiebreakerMonitor watch,
             Outbox outbox,
             Moment began) {
         this.policy = policy;
         this.other = other;
-        this.certain = certain;
+        this.runsNothing = runsNothing;
         this.watch = watch;
         this.outbox = outbox;
         this.began = began;
@@ -70,7 +70,7 @@ final class Tiebreak {
     }
 
     /** The wait that each heartbeat advertises; see {@link #wait}. */
-    Optional<Duration> patience() {
+    Optional<Duration> advertisedWait() {
         return inForce() ? Optional.of(policy.tiebreakWait()) : Optional.empty();
     }
 
@@ -86,7 +86,7 @@ final class Tiebreak {
         if (!inForce()) {
             return Moment.NEVER;
         }
-        Moment touch = Moment.later(other.orElseThrow().inTouchAt(), watch.newest());
+        Moment touch = Moment.later(other.orElseThrow().lastContactAt(), watch.newest());
         return Moment.later(touch, began).plus(hold());
     }
 
@@ -99,13 +99,13 @@ final class Tiebreak {
 
     /** The time after its last heartbeat by which an isolated peer has stopped its groups. */
     private Duration wait(Peer peer) {
-        Duration told = peer.fitness().patience().orElse(policy.tiebreakWait());
+        Duration told = peer.health().tiebreakWait().orElse(policy.tiebreakWait());
         return Durations.longer(peer.addressesGone(policy).orElse(Duration.ZERO), told);
     }
 
     /** Whether the peer is silent and may be running its groups. */
     private boolean concerns(OnlyPeer node) {
-        return inForce() && node.peer().dead() && !node.left() && !certain.getAsBoolean();
+        return inForce() && node.peer().dead() && !node.left() && !runsNothing.getAsBoolean();
     }
 
     /** Whether the silent peer must be neither taken over from nor fenced yet. */
@@ -179,18 +179,18 @@ final class Tiebreak {
         boolean missed = other.filter(this::concerns).isPresent();
         if (missed && !won(now)) {
             // When the network returns, a ping reply may overtake the heartbeat of the new owner.
-            listensUntil = now.plus(policy.timing().keepalives(Peer.DEAF_BEATS));
+            listensUntil = now.plus(policy.timing().keepalives(Peer.RECONNECT_BEATS));
         }
-        if (missed && undecided(now) != said) {
+        if (missed && undecided(now) != logged) {
             outbox.decide(
-                    said ? INFO : WARN,
-                    said
+                    logged ? INFO : WARN,
+                    logged
                             ? "The tie-breaker is reachable"
                             : "Takeover from %s is delayed".formatted(other.get().name()),
-                    words(now));
+                    describe(now));
         }
-        said = missed && undecided(now);
-        if (inForce() && !warned && other.get().plain()) {
+        logged = missed && undecided(now);
+        if (inForce() && !warned && other.get().isHeartbeat3()) {
             warned = true;
             outbox.announce(
                     WARN,
@@ -201,7 +201,7 @@ final class Tiebreak {
     }
 
     /** The tie-breaker counts for messages; empty without a tie-breaker. */
-    String words(Moment now) {
+    String describe(Moment now) {
         return inForce()
                 ? "%d of %d tie-breakers reachable, %d required"
                         .formatted(reached(now), watch.policy().addresses().size(), needed())

@@ -22,10 +22,10 @@ final class VoteRenewal {
     private long answeredBy;
 
     /** Sets when this node loses its right to own groups unless a heartbeat is acknowledged. */
-    void expiresAt(Moment moment, Duration patience) {
+    void expiresAt(Moment moment, Duration voteTimeout) {
         expiry = moment;
         // Without loss an acknowledgement is at most two keepalives old: 52 % of the shortest term.
-        window = Durations.part(Durations.times(VoteLease.holdOf(patience), 2), 5);
+        window = Durations.part(Durations.times(VoteLease.holdOf(voteTimeout), 2), 5);
     }
 
     /** Records that a peer waits for the heartbeat with this sequence number. */

@@ -22,12 +22,12 @@ import java.util.TreeMap;
  */
 final class Voter {
     private final Electorate electorate;
-    private final Moment born;
+    private final Moment startedAt;
     private final Map<GroupName, NodeName> votes = new LinkedHashMap<>();
 
-    Voter(Electorate electorate, Moment born) {
+    Voter(Electorate electorate, Moment startedAt) {
         this.electorate = electorate;
-        this.born = born;
+        this.startedAt = startedAt;
     }
 
     Optional<NodeName> vote(GroupName group) {
@@ -47,7 +47,7 @@ final class Voter {
             if (before != null && free(now, group, before, own)) {
                 votes.remove(group);
             }
-            if (!votes.containsKey(group) && votes.size() < OwnershipReport.WORDS_MAX) {
+            if (!votes.containsKey(group) && votes.size() < OwnershipReport.ENTRIES_MAX) {
                 choose(now, group, Optional.ofNullable(own.get(group)), free)
                         .ifPresent(node -> votes.put(group, node));
             }
@@ -61,7 +61,10 @@ final class Voter {
         Set<GroupName> names = new LinkedHashSet<>(own.keySet());
         names.addAll(votes.keySet());
         for (PeerOwnershipState member : electorate.members()) {
-            member.voice().ifPresent(said -> said.words().forEach(word -> names.add(word.group())));
+            member.ownershipReport()
+                    .ifPresent(
+                            reported ->
+                                    reported.entries().forEach(word -> names.add(word.group())));
         }
         return names;
     }
@@ -69,12 +72,12 @@ final class Voter {
     private boolean free(
             Moment now, GroupName group, NodeName node, Map<GroupName, Candidacy> own) {
         if (node.equals(electorate.self())) {
-            return !own.containsKey(group) || !own.get(group).stance().inTheRace();
+            return !own.containsKey(group) || !own.get(group).stance().holdsVotes();
         }
         Optional<PeerOwnershipState> member = electorate.member(node);
         return member.isEmpty()
                 || member.get().gone(now)
-                || (member.get().believed() && !member.get().stance(now, group).inTheRace());
+                || (member.get().believed() && !member.get().stance(now, group).holdsVotes());
     }
 
     /**
@@ -85,7 +88,7 @@ final class Voter {
         boolean told =
                 electorate.members().stream().allMatch(each -> each.informed() || each.gone(now));
         // An earlier vote for a node that may still run the group binds until that node is off.
-        boolean over = now.reached(born.plus(electorate.longestPatience()));
+        boolean over = now.reached(startedAt.plus(electorate.longestVoteTimeout()));
         return told || (over && !electorate.any(each -> unaccounted(now, each)));
     }
 
@@ -96,7 +99,7 @@ final class Voter {
 
     /** When the votes of the previous generation expire. */
     Moment wakeAt(Moment now) {
-        Moment at = born.plus(electorate.longestPatience());
+        Moment at = startedAt.plus(electorate.longestVoteTimeout());
         return now.reached(at) ? Moment.NEVER : at;
     }
 
@@ -106,7 +109,7 @@ final class Voter {
      */
     private Optional<NodeName> choose(
             Moment now, GroupName group, Optional<Candidacy> own, boolean free) {
-        if (own.filter(it -> it.stance().inTheRace()).isEmpty()
+        if (own.filter(it -> it.stance().holdsVotes()).isEmpty()
                 && !electorate.wantedByOther(now, group)) {
             return Optional.empty();
         }
@@ -123,11 +126,11 @@ final class Voter {
                 .filter(
                         node ->
                                 !first.containsKey(Stance.RELEASING)
-                                        || hears(node, first.get(Stance.RELEASING)));
+                                        || receives(node, first.get(Stance.RELEASING)));
     }
 
     /** A candidate waits for another node's stop only if it receives that node's heartbeats. */
-    private boolean hears(NodeName candidate, NodeName other) {
+    private boolean receives(NodeName candidate, NodeName other) {
         return electorate.member(candidate).filter(it -> it.misses(other)).isEmpty();
     }
 
@@ -137,9 +140,9 @@ final class Voter {
             return own.map(Candidacy::stance).orElse(Stance.IDLE);
         }
         PeerOwnershipState member = electorate.member(node).orElseThrow();
-        Stance said = member.stance(now, group);
-        boolean asks = said == Stance.ASKING || said == Stance.FOUND;
-        boolean early = said == Stance.ASKING && electorate.believedOff(now, node);
-        return early || (asks && !member.informed()) ? Stance.IDLE : said;
+        Stance reported = member.stance(now, group);
+        boolean asks = reported == Stance.ASKING || reported == Stance.FOUND;
+        boolean early = reported == Stance.ASKING && electorate.believedOff(now, node);
+        return early || (asks && !member.informed()) ? Stance.IDLE : reported;
     }
 }

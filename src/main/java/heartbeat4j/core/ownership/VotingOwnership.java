@@ -44,7 +44,7 @@ import java.util.function.Predicate;
  */
 public final class VotingOwnership implements OwnershipProtocol {
     /** The batching delay per answer that one peer reads from another; 16 nodes have 210. */
-    private static final Duration GATHERING = Duration.ofMillis(1);
+    private static final Duration BATCH_DELAY = Duration.ofMillis(1);
 
     private final Transmitter transmitter;
     private final Outbox outbox;
@@ -53,24 +53,25 @@ public final class VotingOwnership implements OwnershipProtocol {
     private final Checks checks;
     private final Voter voter;
     private final Moves moves;
-    private final Sides sides;
+    private final ResourceSets sides;
     private final HeartbeatReader heartbeats;
     private final Fences fences;
     private final Tiebreak tiebreak;
     private final DirtyGroups dirty = new DirtyGroups();
     private final Candidacies candidacies;
     private Policy policy;
-    private final Stage stage;
+    private final PhaseTracker stage;
     private Moment now;
     private boolean wasQuorate;
 
-    private List<OwnershipReport.Word> said = List.of();
+    private List<OwnershipReport.Entry> entries = List.of();
     private Predicate<GroupName> mayStart = _ -> true;
 
     /**
      * Creates the protocol, which first waits for the local resources to be probed.
      *
-     * @param translated the only peer, if it uses Heartbeat 3's protocol; see {@link #hear}
+     * @param translated the only peer, if it uses Heartbeat 3's protocol; see {@link
+     *     #applyLegacyReport}
      */
     public VotingOwnership(
             Policy policy,
@@ -78,7 +79,7 @@ public final class VotingOwnership implements OwnershipProtocol {
             Optional<OnlyPeer> translated,
             RuleContext context,
             Moment now) {
-        OwnCondition own = context.condition();
+        LocalCondition own = context.condition();
         this.policy = policy;
         this.outbox = context.outbox();
         this.transmitter = context.transmitter();
@@ -86,11 +87,11 @@ public final class VotingOwnership implements OwnershipProtocol {
         this.checks = own.checks();
         this.now = now;
         this.stage = context.stage();
-        this.electorate = new Electorate(policy, peers, context.accord(), transmitter, own);
+        this.electorate = new Electorate(policy, peers, context.consistency(), transmitter, own);
         Optional<PeerOwnershipState> only = electorate.onlyPeer();
         translated.ifPresent(it -> only.orElseThrow().translate(it));
         this.candidacies = new Candidacies(policy, electorate, resources, outbox);
-        this.sides = new Sides(electorate, candidacies.all(), resources, outbox);
+        this.sides = new ResourceSets(electorate, candidacies.all(), resources, outbox);
         this.voter = new Voter(electorate, now);
         this.moves = new Moves(electorate, candidacies::of, transmitter, outbox);
         this.heartbeats = new HeartbeatReader(electorate, sides, moves, dirty, context);
@@ -103,17 +104,17 @@ public final class VotingOwnership implements OwnershipProtocol {
                         transmitter,
                         outbox,
                         now);
-        BooleanSupplier certain = () -> fences.certain(only.orElseThrow());
+        BooleanSupplier certain = () -> fences.runsNothing(only.orElseThrow());
         this.tiebreak = new Tiebreak(policy, other(), certain, own.tiebreaker(), outbox, now);
         bundle();
     }
 
     /** Applies changes of haresources. */
     private void bundle() {
-        if (candidacies.follow(now, policy, phase())) {
+        if (candidacies.syncWithConfig(now, policy, phase())) {
             checks.colocate(policy);
             dirty.all();
-            tellFences();
+            updateFences();
         }
     }
 
@@ -130,21 +131,21 @@ public final class VotingOwnership implements OwnershipProtocol {
     public void beginStep(Moment moment, StallDetector pulse, Event event) {
         now = moment;
         fences.beginStep(pulse);
-        dirty.happened(event);
+        dirty.onEvent(event);
         if (event instanceof Event.ScriptEnds) {
             dirty.of(
-                    said.stream()
+                    entries.stream()
                             .filter(word -> word.stance() != Stance.IDLE)
-                            .map(OwnershipReport.Word::group)
+                            .map(OwnershipReport.Entry::group)
                             .toList());
         }
         // Expire votes first: the end of one script must not start the next without a majority.
         boolean lapsed = false;
         for (Candidacy each : candidacies.all()) {
-            lapsed |= now.reached(each.lookAt()) && each.lapse(now, ownVote(each));
+            lapsed |= now.reached(each.evaluateAt()) && each.expireVotes(now, ownVote(each));
         }
         if (lapsed) {
-            want();
+            applyTargets();
         }
     }
 
@@ -156,7 +157,7 @@ public final class VotingOwnership implements OwnershipProtocol {
     @Override
     public boolean retire() {
         fences.end();
-        return sides.within(Holdings.FOREIGN).stream().anyMatch(Candidacy::staysByOrder);
+        return sides.within(Holdings.FOREIGN).stream().anyMatch(Candidacy::manuallyPlaced);
     }
 
     // ---- events ----
@@ -173,8 +174,8 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public void peerChangedLife(Peer peer, Membership.LifeChange change) {
-        if (change != Membership.LifeChange.NONE) {
+    public void peerGenerationChanged(Peer peer, Membership.PeerChange change) {
+        if (change != Membership.PeerChange.NONE) {
             candidacies.all().forEach(each -> each.reconsider(now));
         }
         switch (change) {
@@ -184,33 +185,33 @@ public final class VotingOwnership implements OwnershipProtocol {
                 // The peer may still be serving groups that this node has taken over.
                 electorate.renewal().answerWith(electorate.nextBeat());
             }
-            case FIRST_HEARD, RESTARTED -> {
+            case FIRST_SEEN, RESTARTED -> {
                 PeerOwnershipState member = electorate.member(peer.name()).orElseThrow();
-                member.beginLife();
+                member.beginGeneration();
                 candidacies.all().forEach(each -> each.voterRestarted(member));
             }
         }
     }
 
     @Override
-    public List<GroupName> coming() {
+    public List<GroupName> incomingGroups() {
         return candidacies.bundles().groupsOf(electorate.handedToUs());
     }
 
     @Override
-    public List<GroupName> inheritance(Peer silent) {
+    public List<GroupName> takeoverGroups(Peer silent) {
         return candidacies.all().stream()
                 .filter(
                         each ->
                                 concerns(silent)
                                         && !leaving()
-                                        && electorate.inherits(now, each, silent.name()))
+                                        && electorate.isSuccessor(now, each, silent.name()))
                 .flatMap(each -> each.bundle().names().stream())
                 .toList();
     }
 
     @Override
-    public Moment inherited(Peer silent, Moment death) {
+    public Moment takeoverAt(Peer silent, Moment death) {
         return electorate
                 .member(silent.name())
                 .map(member -> Moment.later(death, member.goneAt()))
@@ -229,10 +230,10 @@ public final class VotingOwnership implements OwnershipProtocol {
                             message.header().sequence(),
                             status);
             case Body.MoveRequest request -> {
-                moves.wanted(now, phase(), member.name(), request);
+                moves.moveRequested(now, phase(), member.name(), request);
                 dirty.all();
             }
-            case Body.TakeoverRequest(String scope) -> otherWants(scope);
+            case Body.TakeoverRequest(String scope) -> takeoverRequested(scope);
             case Body.ShutdownDone _ -> left(member);
             case Body.Ack _,
                     Body.Retransmit _,
@@ -254,17 +255,17 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     /** Applies the translated report of a peer that uses Heartbeat 3's protocol. */
-    public void hear(LegacyPeerReport translation) {
-        electorate.onlyPeer().orElseThrow().told(now, translation);
+    public void applyLegacyReport(LegacyPeerReport translation) {
+        electorate.onlyPeer().orElseThrow().applyReport(now, translation);
         mayStart = translation.mayStart();
         dirty.all();
     }
 
     /** Handles hb_takeover in a pair; larger clusters request each group by name. */
-    private void otherWants(String scope) {
-        Optional<Holdings> theirs = Holdings.asked(scope);
+    private void takeoverRequested(String scope) {
+        Optional<Holdings> theirs = Holdings.parseRequest(scope);
         if (theirs.isPresent() && electorate.onlyPeer().isPresent()) {
-            moves.otherWants(now, phase(), sides.within(theirs.get().swapped()));
+            moves.takeoverRequested(now, phase(), sides.within(theirs.get().swapped()));
             dirty.all();
         }
     }
@@ -280,12 +281,12 @@ public final class VotingOwnership implements OwnershipProtocol {
     // ---- operator commands ----
 
     @Override
-    public Optional<String> begin(Holdings scope, Motive motive, String because) {
+    public Optional<String> begin(Holdings scope, MoveReason motive, String because) {
         dirty.all();
         return scope == Holdings.NONE
                 ? Optional.of(Moves.NOTHING)
                 : moves.giveAway(
-                        now, phase(), sides.within(scope), motive == Motive.ORDER, because);
+                        now, phase(), sides.within(scope), motive == MoveReason.OPERATOR, because);
     }
 
     @Override
@@ -301,23 +302,23 @@ public final class VotingOwnership implements OwnershipProtocol {
 
     @Override
     public Optional<String> askForTakeover(String scope) {
-        List<Candidacy> groups = sides.within(Holdings.asked(scope).orElse(Holdings.NONE));
+        List<Candidacy> groups = sides.within(Holdings.parseRequest(scope).orElse(Holdings.NONE));
         return Moves.unknown(scope)
                 .or(
                         () ->
                                 policy.nodes().size() <= 2
-                                        ? moves.fetch(now, phase(), scope, groups)
-                                        : moves.fetch(phase(), groups));
+                                        ? moves.requestTakeover(now, phase(), scope, groups)
+                                        : moves.requestTakeover(phase(), groups));
     }
 
     @Override
-    public Optional<String> move(Event.Order.Move order) {
+    public Optional<String> move(Event.OperatorCommand.Move order) {
         return moves.order(now, phase(), order);
     }
 
     @Override
     public void leave(String why) {
-        if (stage.leavesOpenly()) {
+        if (stage.shuttingDown()) {
             return;
         }
         stage.enter(new Phase.Leaving(false, phase().joined(), why), why);
@@ -331,17 +332,17 @@ public final class VotingOwnership implements OwnershipProtocol {
         }
         stage.enter(new Phase.Leaving(true, phase().joined(), why), why);
         outbox.add(new Action.DropAddresses());
-        fences.fallSilent();
-        electorate.lookAtSelf(false);
+        fences.stopReporting();
+        electorate.updateSelf(false);
         candidacies.all().forEach(each -> each.settle(now, ownVote(each), true));
-        want();
+        applyTargets();
     }
 
     @Override
-    public void heedPings(boolean home, boolean away) {
+    public void setPingLimits(boolean home, boolean away) {
         // Ping nodes affect placement only in a pair.
         if (electorate.onlyPeer().isPresent()) {
-            electorate.heedPings(home, away);
+            electorate.setPingLimits(home, away);
         }
     }
 
@@ -351,7 +352,7 @@ public final class VotingOwnership implements OwnershipProtocol {
     public void settle(boolean communicationUp) {
         bundle();
         settlePhase(communicationUp);
-        electorate.lookAtSelf(willing());
+        electorate.updateSelf(willing());
         settleTiebreak();
         settleAdmin();
         if (phase() instanceof Phase.Init
@@ -362,12 +363,12 @@ public final class VotingOwnership implements OwnershipProtocol {
         fences.settle(now, tiebreak.undecided(now));
         electorate.relay().settle(now);
         Optional<PeerOwnershipState> partner = electorate.onlyPeer().filter(_ -> phase().stable());
-        partner.ifPresent(other -> sides.tellLoss(now, other));
-        tellQuorum();
-        judge();
-        want();
+        partner.ifPresent(other -> sides.logPeerLoss(now, other));
+        logQuorum();
+        evaluate();
+        applyTargets();
         partner.filter(other -> !other.translated())
-                .ifPresent(other -> sides.tellHandOver(other, this::settledHere));
+                .ifPresent(other -> sides.logHandover(other, this::settledHere));
         resources.settle(now);
         electorate.selfFence().settle(now, electorate, candidacies.all());
         candidacies.forgetRemoved();
@@ -416,39 +417,39 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     /** Updates the votes and candidacies of the groups that may have changed. */
-    private void judge() {
+    private void evaluate() {
         boolean chooses = phase().joined() && voter.mayChoose(now);
-        DirtyGroups.Circumstances circumstances =
-                electorate.circumstances(now, phase(), willing(), chooses);
+        DirtyGroups.GlobalInputs circumstances =
+                electorate.globalInputs(now, phase(), willing(), chooses);
         boolean all = dirty.begin(now, circumstances, policy.timing());
-        Set<GroupName> groups = new LinkedHashSet<>(dirty.news());
+        Set<GroupName> groups = new LinkedHashSet<>(dirty.changed());
         if (all) {
             groups.addAll(voter.named(candidacies.byName()));
         } else {
             candidacies.all().stream()
-                    .filter(each -> each.underWay() || now.reached(each.lookAt()))
+                    .filter(each -> each.inProgress() || now.reached(each.evaluateAt()))
                     .forEach(each -> groups.add(each.name()));
         }
         if (groups.isEmpty() && phase().joined()) {
             return;
         }
-        List<Candidacy> judged =
+        List<Candidacy> evaluated =
                 candidacies.all().stream().filter(each -> groups.contains(each.name())).toList();
-        judged.forEach(each -> groups.addAll(each.bundle().parts()));
+        evaluated.forEach(each -> groups.addAll(each.bundle().parts()));
         boolean changed = true;
         // A stance and this node's vote depend on each other; each changes once or twice.
         for (int i = 0; changed && i < 4; i++) {
             changed = voter.settle(now, groups, chooses, candidacies.byPart());
-            for (Candidacy candidacy : judged) {
-                changed |= candidacy.settle(now, ownVote(candidacy), ends(candidacy));
+            for (Candidacy candidacy : evaluated) {
+                changed |= candidacy.settle(now, ownVote(candidacy), mustRelease(candidacy));
             }
         }
-        judged.forEach(each -> each.judged(now, ownVote(each)));
-        List<OwnershipReport.Word> words = candidacies.words(voter, phase(), policy.pair());
-        checks.setFailedStarts(candidacies.bundles().groupsOf(words, Stance.UNFIT::equals));
-        if (!words.equals(said)) {
-            said = List.copyOf(words);
-            tellFences();
+        evaluated.forEach(each -> each.scheduleEvaluation(now, ownVote(each)));
+        List<OwnershipReport.Entry> current = candidacies.entries(voter, phase(), policy.pair());
+        checks.setFailedStarts(candidacies.bundles().groupsOf(current, Stance.UNFIT::equals));
+        if (!current.equals(entries)) {
+            entries = List.copyOf(current);
+            updateFences();
         }
     }
 
@@ -456,9 +457,9 @@ public final class VotingOwnership implements OwnershipProtocol {
         return candidacies.bundles().groupsOf(member.occupied()).size();
     }
 
-    private void tellFences() {
+    private void updateFences() {
         boolean all = candidacies.all().stream().allMatch(each -> each.stance() == Stance.OWNING);
-        fences.holds(now, candidacies.bundles().groupsOf(said, Stance::occupies), all);
+        fences.holds(now, candidacies.bundles().groupsOf(entries, Stance::occupies), all);
     }
 
     /** Whether this node takes groups, given a majority. */
@@ -468,7 +469,7 @@ public final class VotingOwnership implements OwnershipProtocol {
                 && electorate.selfFence().unarmed().isEmpty();
     }
 
-    private void want() {
+    private void applyTargets() {
         if (phase().joined() || leaving()) {
             // A node that shuts down stops everything that runs here, whichever node owned it.
             candidacies.all().stream()
@@ -491,7 +492,7 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     /** Whether this node must release the bundle regardless of votes. */
-    private boolean ends(Candidacy candidacy) {
+    private boolean mustRelease(Candidacy candidacy) {
         return leaving()
                 || !candidacies.configured(candidacy)
                 || electorate.selfFence().unarmed().isPresent()
@@ -524,17 +525,17 @@ public final class VotingOwnership implements OwnershipProtocol {
         }
         candidacies.all().stream()
                 .filter(candidacy -> !candidacy.released())
-                .forEach(candidacy -> candidacy.found(now, stage.keepsByOrder()));
+                .forEach(candidacy -> candidacy.found(now, stage.keepsManualMoves()));
         stage.joins(electorate.translated() ? new Phase.Starting() : new Phase.Stable());
     }
 
-    private void tellQuorum() {
+    private void logQuorum() {
         boolean quorate = electorate.quorate(now);
         if (phase().joined() && quorate != wasQuorate && policy.nodes().size() > 2) {
             outbox.decide(
                     quorate ? INFO : ERROR,
                     quorate ? "This node has quorum." : "This node has lost quorum.",
-                    electorate.majority().words(now));
+                    electorate.majority().describe(now));
             wasQuorate = quorate;
         }
     }
@@ -547,7 +548,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         wake = Moment.earlier(wake, fences.wakeAt());
         wake = Moment.earlier(wake, tiebreak.wakeAt(now, holdsAnything()));
         for (Candidacy candidacy : candidacies.all()) {
-            wake = Moment.earlier(wake, candidacy.lookAt());
+            wake = Moment.earlier(wake, candidacy.evaluateAt());
         }
         return Moment.earlier(wake, stage.wakeAt());
     }
@@ -555,10 +556,10 @@ public final class VotingOwnership implements OwnershipProtocol {
     // ---- queries ----
 
     @Override
-    public Duration gathers() {
+    public Duration batchDelay() {
         long peers = electorate.members().size();
         return Durations.shorter(
-                Durations.times(GATHERING, peers * (peers - 1)),
+                Durations.times(BATCH_DELAY, peers * (peers - 1)),
                 Durations.part(policy.timing().keepalive(), 2));
     }
 
@@ -566,7 +567,7 @@ public final class VotingOwnership implements OwnershipProtocol {
     public Moment extraBeatAt(Moment lastBeat) {
         return Moment.later(
                 electorate.renewal().dueAt(now, lastBeat, transmitter.lastBeat()),
-                lastBeat.plus(gathers()));
+                lastBeat.plus(batchDelay()));
     }
 
     @Override
@@ -575,12 +576,12 @@ public final class VotingOwnership implements OwnershipProtocol {
                 state,
                 OptionalLong.of(deadtime.toMillis()),
                 true,
-                speaks().flatMap(_ -> sides.claim(settledHere())),
-                speaks().map(_ -> electorate.voice(now, said)));
+                reportablePhase().flatMap(_ -> sides.claim(settledHere())),
+                reportablePhase().map(_ -> electorate.ownReport(now, entries)));
     }
 
     /** Nothing is reported before the resources have been probed. */
-    private Optional<Phase> speaks() {
+    private Optional<Phase> reportablePhase() {
         return phase().joined() || resources.probed() ? Optional.of(phase()) : Optional.empty();
     }
 
@@ -590,18 +591,18 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public HealthReport fitness(HealthReport alone) {
+    public HealthReport healthReport(HealthReport alone) {
         return new HealthReport(
                 alone.health(),
-                alone.unfit(),
-                tiebreak.patience(),
-                alone.points(),
+                alone.failedStarts(),
+                tiebreak.advertisedWait(),
+                alone.penalty(),
                 alone.undecided());
     }
 
     @Override
     public String tiebreakers() {
-        return tiebreak.words(now);
+        return tiebreak.describe(now);
     }
 
     @Override
@@ -633,7 +634,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         return policy.nodes().size() > 2
                 ? Optional.of(
                         new Status.Quorate(
-                                electorate.quorate(now), electorate.majority().words(now)))
+                                electorate.quorate(now), electorate.majority().describe(now)))
                 : Optional.empty();
     }
 
@@ -643,13 +644,13 @@ public final class VotingOwnership implements OwnershipProtocol {
     }
 
     @Override
-    public PeerAcknowledgements listeners() {
-        return electorate.listeners();
+    public PeerAcknowledgements acknowledgements() {
+        return electorate.acknowledgements();
     }
 
     @Override
     public Optional<OnlyPeer> other() {
-        return electorate.onlyPeer().map(PeerOwnershipState::asHeard);
+        return electorate.onlyPeer().map(PeerOwnershipState::asOnlyPeer);
     }
 
     @Override
@@ -657,7 +658,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         return fences;
     }
 
-    public Sides sides() {
+    public ResourceSets sides() {
         return sides;
     }
 }

@@ -40,13 +40,13 @@ public sealed interface AddressLease {
     int RESTART_SECONDS = 30;
 
     /** How late the event loop may be without losing an address. */
-    Duration ROOM = Duration.ofMillis(500);
+    Duration LOOP_SLACK = Duration.ofMillis(500);
 
     /** How many heartbeats the peers may have missed before this node stalls. */
     int LOST_HEARTBEATS = 2;
 
     /** A renewal is skipped if it would follow its heartbeat by more than this. */
-    Duration HAND_OVER = Duration.ofMillis(100);
+    Duration RENEWAL_DELAY_MAX = Duration.ofMillis(100);
 
     /** The effective lease if peers acquire addresses without probing. */
     default OptionalInt seconds(Timing timing) {
@@ -56,13 +56,13 @@ public sealed interface AddressLease {
     /**
      * The effective lease; empty for none.
      *
-     * @param asked all peers probe for an address before they acquire it
+     * @param peersProbe all peers probe for an address before they acquire it
      */
-    default OptionalInt seconds(Timing timing, boolean asked) {
+    default OptionalInt seconds(Timing timing, boolean peersProbe) {
         return switch (this) {
-            case Auto _ when asked -> {
+            case Auto _ when peersProbe -> {
                 long deadtime = Math.min(timing.deadtime().toSeconds(), SECONDS_MAX);
-                yield OptionalInt.of(Math.max((int) deadtime, least(timing.keepalive())));
+                yield OptionalInt.of(Math.max((int) deadtime, minSeconds(timing.keepalive())));
             }
             case Auto _ -> longest(timing);
             case Off _ -> OptionalInt.empty();
@@ -73,7 +73,7 @@ public sealed interface AddressLease {
     private static OptionalInt longest(Timing timing) {
         for (int lost = LOST_HEARTBEATS; lost >= 0; lost--) {
             int longest = longest(SECONDS_MAX, timing.deadtime().minus(timing.keepalives(lost)));
-            if (longest >= least(timing.keepalive())) {
+            if (longest >= minSeconds(timing.keepalive())) {
                 return OptionalInt.of(longest);
             }
         }
@@ -81,9 +81,9 @@ public sealed interface AddressLease {
     }
 
     /** The longest lease that has expired by the time a peer may take over without waiting. */
-    private static int longest(int wanted, Duration patience) {
-        int longest = (int) Math.min(patience.toSeconds(), wanted);
-        while (longest > 0 && gone(longest).compareTo(patience) > 0) {
+    private static int longest(int wanted, Duration takeoverAfter) {
+        int longest = (int) Math.min(takeoverAfter.toSeconds(), wanted);
+        while (longest > 0 && expiredAfter(longest).compareTo(takeoverAfter) > 0) {
             longest--;
         }
         return longest;
@@ -99,11 +99,11 @@ public sealed interface AddressLease {
     }
 
     /** The minimum lease: with less, one missed renewal would lose the address. */
-    static int least(Duration keepalive) {
-        return whole(keepalive.plus(keepalive).plus(ROOM));
+    static int minSeconds(Duration keepalive) {
+        return ceilSeconds(keepalive.plus(keepalive).plus(LOOP_SLACK));
     }
 
-    private static int whole(Duration duration) {
+    private static int ceilSeconds(Duration duration) {
         long seconds = duration.plusNanos(999_999_999).toSeconds();
         return (int) Math.min(seconds, SECONDS_MAX + 1L);
     }
@@ -114,10 +114,10 @@ public sealed interface AddressLease {
      * at most once a second, rounds a check up by a quarter of a second, and fires timers late by
      * up to an eighth of their length. Half a second is added for a busy CPU.
      */
-    static Duration gone(long seconds) {
+    static Duration expiredAfter(long seconds) {
         Duration valid = Duration.ofSeconds(seconds);
         Duration late = Duration.ofMillis(250 + valid.toMillis() / 8);
-        Duration look = Durations.longer(late, Duration.ofSeconds(1));
-        return valid.plus(look).plusMillis(500).plus(HAND_OVER);
+        Duration kernelDelay = Durations.longer(late, Duration.ofSeconds(1));
+        return valid.plus(kernelDelay).plusMillis(500).plus(RENEWAL_DELAY_MAX);
     }
 }

@@ -23,12 +23,12 @@ public record Check(
     public static final int WEIGHT_MAX = 253;
 
     /** The maximum of fall and rise; larger values are rejected. */
-    public static final int ROW_MAX = 1000;
+    public static final int STREAK_MAX = 1000;
 
     public Check {
         groups = List.copyOf(groups);
-        check(1 <= fall && fall <= ROW_MAX, "%s: fall %d", name, fall);
-        check(1 <= rise && rise <= ROW_MAX, "%s: rise %d", name, rise);
+        check(1 <= fall && fall <= STREAK_MAX, "%s: fall %d", name, fall);
+        check(1 <= rise && rise <= STREAK_MAX, "%s: rise %d", name, rise);
         check(
                 weight.isEmpty() || (1 <= weight.getAsInt() && weight.getAsInt() <= WEIGHT_MAX),
                 "%s: weight %s",

@@ -27,7 +27,7 @@ public enum GroupMoves {
      * Lines can therefore separate only if each has an address and all use the same interfaces; a
      * failure separates them only if they contain nothing but addresses.
      */
-    public static GroupMoves usual(int nodes, List<Group> groups) {
+    public static GroupMoves defaultFor(int nodes, List<Group> groups) {
         boolean several = groups.stream().map(Group::preferred).distinct().count() < groups.size();
         boolean few = nodes > 2 || groups.size() <= ALONE_IN_A_PAIR_MAX;
         if (!several || !few) {

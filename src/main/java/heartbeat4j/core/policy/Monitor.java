@@ -32,9 +32,9 @@ public record Monitor(
     public Monitor {
         check(interval.isPositive(), "%s: interval %s", group, interval);
         check(timeout.isPositive(), "%s: timeout %s", group, timeout);
-        check(1 <= fall && fall <= Check.ROW_MAX, "%s: fall %d", group, fall);
-        check(1 <= rise && rise <= Check.ROW_MAX, "%s: rise %d", group, rise);
-        check(0 <= restarts && restarts <= Check.ROW_MAX, "%s: %d restarts", group, restarts);
+        check(1 <= fall && fall <= Check.STREAK_MAX, "%s: fall %d", group, fall);
+        check(1 <= rise && rise <= Check.STREAK_MAX, "%s: rise %d", group, rise);
+        check(0 <= restarts && restarts <= Check.STREAK_MAX, "%s: %d restarts", group, restarts);
         check(!grace.isNegative(), "%s: grace %s", group, grace);
     }
 

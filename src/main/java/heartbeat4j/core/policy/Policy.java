@@ -23,7 +23,7 @@ import java.util.Optional;
  * @param flaps how often a group may move before optional moves are suppressed
  * @param tiebreaker decides between two nodes that have lost contact
  * @param health this node's health checks and monitors
- * @param asks this node probes for conflicts before it acquires an address
+ * @param probesAddresses this node probes for conflicts before it acquires an address
  * @param moves whether the groups of a node stay together
  */
 public record Policy(
@@ -42,7 +42,7 @@ public record Policy(
         FlapLimit flaps,
         Tiebreaker tiebreaker,
         HealthRules health,
-        boolean asks,
+        boolean probesAddresses,
         GroupMoves moves) {
     public Policy {
         nodes = List.copyOf(nodes);
@@ -139,7 +139,7 @@ public record Policy(
                 flaps,
                 tiebreaker,
                 health,
-                asks,
+                probesAddresses,
                 otherMoves);
     }
 }

@@ -32,14 +32,14 @@ public record AddressArgument(
 
     /** Empty for other resource types, and if those scripts would reject surplus arguments. */
     public static Optional<AddressArgument> of(Resource resource) {
-        List<String> words = resource.arguments();
-        boolean ours = SCRIPTS.contains(resource.script());
-        if (words.isEmpty() || !(ours || resource.script().equals(SCRIPT_V6))) {
+        List<String> arguments = resource.arguments();
+        boolean v4Script = SCRIPTS.contains(resource.script());
+        if (arguments.isEmpty() || !(v4Script || resource.script().equals(SCRIPT_V6))) {
             return Optional.empty();
         }
         // haresources splits "2001:db8::10" into two arguments at the "::".
-        boolean v6 = !ours || SLASHES.split(words.getFirst(), 2)[0].contains(":");
-        return v6 ? Optional.of(read(String.join("::", words), true)) : v4(words);
+        boolean v6 = !v4Script || SLASHES.split(arguments.getFirst(), 2)[0].contains(":");
+        return v6 ? Optional.of(read(String.join("::", arguments), true)) : v4(arguments);
     }
 
     /** Returns a copy with another interface. */
@@ -48,13 +48,13 @@ public record AddressArgument(
     }
 
     /** Files that Heartbeat accepts may have "::" before the broadcast address. */
-    private static Optional<AddressArgument> v4(List<String> words) {
+    private static Optional<AddressArgument> v4(List<String> arguments) {
         List<String> parts =
-                words.stream().flatMap(word -> Arrays.stream(word.split("::"))).toList();
-        boolean sound =
+                arguments.stream().flatMap(word -> Arrays.stream(word.split("::"))).toList();
+        boolean valid =
                 parts.size() == 1
                         || (parts.size() == 2 && DOTTED.matcher(parts.getLast()).matches());
-        return sound ? Optional.of(read(String.join("/", parts), false)) : Optional.empty();
+        return valid ? Optional.of(read(String.join("/", parts), false)) : Optional.empty();
     }
 
     private static AddressArgument read(String text, boolean v6) {

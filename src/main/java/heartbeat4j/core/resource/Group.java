@@ -42,11 +42,11 @@ public record Group(GroupName name, List<NodeName> order, List<Resource> resourc
     /** Parses a line of haresources; empty if it is malformed. */
     public static Optional<Group> parse(GroupName name, String line) {
         List<String> words = Arrays.stream(line.strip().split("\\s+")).toList();
-        boolean sound =
+        boolean valid =
                 words.size() > 1
                         && NodeName.isValid(words.getFirst())
                         && words.stream().noneMatch(word -> word.replace(":", "").isEmpty());
-        return sound
+        return valid
                 ? Optional.of(
                         new Group(
                                 name,

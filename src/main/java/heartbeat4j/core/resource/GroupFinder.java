@@ -35,7 +35,7 @@ public final class GroupFinder {
     public static String problem(List<Group> groups, String name) {
         List<GroupName> found = matches(groups, name).stream().map(Group::name).toList();
         return found.isEmpty()
-                ? new GroupName(name).notAmong(groups.stream().map(Group::name).toList())
+                ? new GroupName(name).notFoundMessage(groups.stream().map(Group::name).toList())
                 : "%s occurs in %d groups; name one of %s".formatted(name, found.size(), found);
     }
 }

@@ -32,7 +32,7 @@ public record GroupName(String text) implements Comparable<GroupName> {
     }
 
     /** The error message for a group name that is not in haresources. */
-    public String notAmong(Collection<GroupName> groups) {
+    public String notFoundMessage(Collection<GroupName> groups) {
         return "there is no group %s; haresources has %s".formatted(this, groups);
     }
 }

@@ -8,9 +8,9 @@ import static heartbeat4j.core.Invariants.check;
  * @param exitCode 0 to 255; meaningless when it timed out
  * @param timedOut it was killed, with its process group, at its time limit
  * @param output the last part of its standard output, for status; bounded by the runner
- * @param complaint the last line of its standard error or why it could not be run; may be empty
+ * @param errorLine the last line of its standard error or why it could not be run; may be empty
  */
-public record ScriptResult(int exitCode, boolean timedOut, String output, String complaint) {
+public record ScriptResult(int exitCode, boolean timedOut, String output, String errorLine) {
     /** The shell's exit code for a command that could not be executed. */
     public static final int NOT_EXECUTED = 126;
 
@@ -37,6 +37,6 @@ public record ScriptResult(int exitCode, boolean timedOut, String output, String
     public String explained(Verb verb) {
         String how =
                 timedOut ? verb.word() + " timed out and was killed" : "Return code " + exitCode;
-        return complaint.isEmpty() ? how : how + " (" + complaint + ")";
+        return errorLine.isEmpty() ? how : how + " (" + errorLine + ")";
     }
 }

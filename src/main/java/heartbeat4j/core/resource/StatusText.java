@@ -48,11 +48,11 @@ public final class StatusText {
 
     static boolean saysStopped(String output) {
         return output.lines().noneMatch(StatusText::running)
-                && (output.lines().anyMatch(StatusText::denies)
+                && (output.lines().anyMatch(StatusText::reportsDown)
                         || DOWN.matcher(output.strip()).matches());
     }
 
-    private static boolean denies(String line) {
+    private static boolean reportsDown(String line) {
         return NOT_RUNNING.matcher(line).find() || STOPPED.matcher(line).find();
     }
 }

@@ -120,7 +120,7 @@ public record Status(
      *
      * @param claimed this node is the one that should run it
      * @param reason why it is in this state, a sentence
-     * @param standing its owners; absent with a peer that reports only local and foreign sets
+     * @param ownership its owners; absent with a peer that reports only local and foreign sets
      * @param wanted absent while no node would take it
      */
     public record GroupView(
@@ -129,7 +129,7 @@ public record Status(
             boolean claimed,
             GroupState state,
             String reason,
-            Optional<Standing> standing,
+            Optional<Ownership> ownership,
             Optional<Wanted> wanted,
             List<ResourceView> resources) {
         public GroupView {
@@ -144,10 +144,10 @@ public record Status(
 
         public GroupView because(String words) {
             return new GroupView(
-                    name, preferred, claimed, state, words, standing, wanted, resources);
+                    name, preferred, claimed, state, words, ownership, wanted, resources);
         }
 
-        public GroupView placed(Optional<Standing> told, Optional<Wanted> where) {
+        public GroupView placed(Optional<Ownership> told, Optional<Wanted> where) {
             return new GroupView(name, preferred, claimed, state, reason, told, where, resources);
         }
     }
@@ -160,8 +160,8 @@ public record Status(
      *
      * @param words this node's pending action on the group, and its votes; may be empty
      */
-    public record Standing(List<NodeName> owners, String words) {
-        public Standing {
+    public record Ownership(List<NodeName> owners, String words) {
+        public Ownership {
             owners = List.copyOf(owners);
         }
     }
@@ -227,20 +227,22 @@ public record Status(
      * @param tiebreaker how many tie-breakers this node reaches; empty if none is configured
      * @param waits the pending decisions with their reasons, and configuration mismatches with
      *     peers
-     * @param unheard by node, the likely cause of missing heartbeats in either direction, if known
+     * @param diagnoses by node, the likely cause of missing heartbeats in either direction, if
+     *     known
      */
     public record Condition(
             int health,
             String words,
             String tiebreaker,
             List<String> waits,
-            SortedMap<String, String> unheard) {
+            SortedMap<String, String> diagnoses) {
         /** The condition of a node with nothing to report. */
-        public static final Condition WELL = new Condition(0, "", "", List.of(), new TreeMap<>());
+        public static final Condition HEALTHY =
+                new Condition(0, "", "", List.of(), new TreeMap<>());
 
         public Condition {
             waits = List.copyOf(waits);
-            unheard = new TreeMap<>(unheard);
+            diagnoses = new TreeMap<>(diagnoses);
         }
     }
 
@@ -251,7 +253,7 @@ public record Status(
      *     resource
      * @param good absent before the first result
      * @param since the time in that state
-     * @param row consecutive results that contradict the state, which changes at {@code fall} or
+     * @param streak consecutive results that contradict the state, which changes at {@code fall} or
      *     {@code rise}
      * @param words the details of the last result; may be empty
      * @param answered the age of the last result; absent before the first
@@ -260,7 +262,7 @@ public record Status(
             Check check,
             Optional<Boolean> good,
             Optional<Duration> since,
-            int row,
+            int streak,
             String words,
             Optional<Duration> answered) {}
 

@@ -55,7 +55,7 @@ public sealed interface Action {
      * These groups may have to start here at that moment, so slow preparation without side effects
      * may begin now.
      */
-    record Foresee(List<GroupName> groups, Moment from) implements Action {}
+    record PrepareTakeover(List<GroupName> groups, Moment from) implements Action {}
 
     /** A live peer is stopping these groups to hand them over to this node. */
     record AwaitHandOver(List<GroupName> groups) implements Action {}
@@ -67,7 +67,7 @@ public sealed interface Action {
     record Fence(FenceId attempt, NodeName node, String reason, Duration limit) implements Action {}
 
     /** Cancel that attempt; its result is no longer needed. */
-    record EndFence(FenceId attempt) implements Action {}
+    record CancelFence(FenceId attempt) implements Action {}
 
     /** Store the newest known generation of each peer for the next daemon, across reboots. */
     record StorePeerGenerations(SortedMap<NodeName, Generation> all) implements Action {}
@@ -96,10 +96,10 @@ public sealed interface Action {
     record RunHandler(String type, Message message) implements Action {}
 
     /** Pass this on to the client programs on this machine. */
-    record TellClients(ClientEvent news) implements Action {}
+    record NotifyClients(ClientEvent event) implements Action {}
 
     /** Run the rc.d handler {@code ifstat} and notify client programs of a link state change. */
-    record TellLink(NodeName node, LinkName link, boolean up) implements Action {}
+    record NotifyLink(NodeName node, LinkName link, boolean up) implements Action {}
 
     /**
      * Notify the operator's programs of this node's new role for a group.
@@ -107,7 +107,7 @@ public sealed interface Action {
      * @param before the previous role; absent in the first notification of this generation
      * @param because a sentence
      */
-    record TellRole(GroupName group, Role role, Optional<Role> before, String because)
+    record NotifyRole(GroupName group, Role role, Optional<Role> before, String because)
             implements Action {}
 
     /** Answer an operator. */

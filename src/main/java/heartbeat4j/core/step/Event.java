@@ -42,8 +42,8 @@ public sealed interface Event {
      *
      * @param echo the extra fields of the request, echoed in the reply
      */
-    record PingAnswered(NodeName node, List<Message.Text> echo) implements Event {
-        public PingAnswered {
+    record PingReplied(NodeName node, List<Message.Text> echo) implements Event {
+        public PingReplied {
             echo = List.copyOf(echo);
         }
     }
@@ -53,7 +53,7 @@ public sealed interface Event {
      *
      * @param detail the value for the evidence's message; may be empty
      */
-    record HostSeen(NodeName node, HostEvidence sign, String detail) implements Event {}
+    record HostSeen(NodeName node, HostEvidence evidence, String detail) implements Event {}
 
     /** A local heartbeat link has lost or regained its carrier. */
     record CarrierChanged(LinkName link, boolean present) implements Event {}
@@ -76,7 +76,7 @@ public sealed interface Event {
      *
      * @param words the details, for operators; may be empty
      */
-    record CheckAnswered(CheckName name, boolean good, String words) implements Event {}
+    record CheckFinished(CheckName name, boolean good, String words) implements Event {}
 
     /** The result of a health check that needs no directive, and exists only while it fails. */
     record BuiltInCheck(Check check, boolean good, String reason) implements Event {}
@@ -118,7 +118,7 @@ public sealed interface Event {
      *
      * @param because a sentence
      */
-    record ObstacleGone(GroupName group, String because) implements Event {}
+    record StartUnblocked(GroupName group, String because) implements Event {}
 
     /** A fencing attempt has ended or was aborted. */
     record FenceFinished(FenceId attempt, FenceResult result) implements Event {}
@@ -133,11 +133,11 @@ public sealed interface Event {
     record WatchdogFailed(String reason) implements WatchdogReport {}
 
     /** An operator has issued a command. */
-    record OperatorAsked(RequestId request, Order order) implements Event {}
+    record CommandReceived(RequestId request, OperatorCommand command) implements Event {}
 
     /** A local script wrote a message to the FIFO; the first field is the type. */
-    record ScriptSaid(List<Message.Text> texts) implements Event {
-        public ScriptSaid {
+    record ScriptMessage(List<Message.Text> texts) implements Event {
+        public ScriptMessage {
             texts = List.copyOf(texts);
         }
     }
@@ -150,13 +150,13 @@ public sealed interface Event {
     }
 
     /** A client program queries whether that client is signed on to another node. */
-    record ClientWanted(NodeName node, String client, String asker) implements Event {}
+    record ClientQueried(NodeName node, String client, String asker) implements Event {}
 
     /** The configuration was reloaded; anything but the node list may have changed. */
     record PolicyChanged(Policy policy) implements Event {}
 
     /** A shutdown of the daemon was requested. */
-    record ShutdownAsked(String why) implements Event {}
+    record ShutdownRequested(String why) implements Event {}
 
     /**
      * An operator requests a planned restart: this daemon exits with all resources running, and the
@@ -164,8 +164,8 @@ public sealed interface Event {
      *
      * @param seconds the longest time that they wait
      */
-    record RestartAsked(RequestId request, int seconds) implements Event {
-        public RestartAsked {
+    record RestartRequested(RequestId request, int seconds) implements Event {
+        public RestartRequested {
             check(
                     1 <= seconds && seconds <= AddressLease.SECONDS_MAX,
                     "a restart within %d s",
@@ -174,22 +174,23 @@ public sealed interface Event {
     }
 
     /** An operator command. */
-    sealed interface Order {
+    sealed interface OperatorCommand {
         /** Give these groups to the other node; the scope is from this node's viewpoint. */
-        record Standby(Holdings scope) implements Order {}
+        record Standby(Holdings scope) implements OperatorCommand {}
 
         /** Take these groups from the other node; all, local, foreign or failback. */
-        record Takeover(String scope) implements Order {}
+        record Takeover(String scope) implements OperatorCommand {}
 
         /**
          * Move one group to a node; for groups that are owned separately.
          *
          * @param left how long the group should stay there; zero means indefinitely
          */
-        record Move(GroupName group, NodeName to, Duration left, String reason) implements Order {}
+        record Move(GroupName group, NodeName to, Duration left, String reason)
+                implements OperatorCommand {}
 
         /** Clear the group's recorded failures on this node. */
-        record Clear(GroupName group) implements Order {}
+        record Clear(GroupName group) implements OperatorCommand {}
 
         /**
          * Switch a cluster-wide setting on or off.
@@ -205,12 +206,12 @@ public sealed interface Event {
                 Optional<Duration> time,
                 String user,
                 long setAt)
-                implements Order {}
+                implements OperatorCommand {}
 
         /** Fence that node now, even if its heartbeats arrive. */
-        record Fence(NodeName node) implements Order {}
+        record Fence(NodeName node) implements OperatorCommand {}
 
         /** The operator confirms that the node is off, although fencing did not report success. */
-        record ConfirmFence(NodeName node) implements Order {}
+        record ConfirmFence(NodeName node) implements OperatorCommand {}
     }
 }

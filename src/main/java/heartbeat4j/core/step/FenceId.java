@@ -6,4 +6,4 @@ import heartbeat4j.core.Generation;
  * Identifies one attempt to fence a node. It includes this node's generation, so that the late
  * result of an attempt confirms nothing to the next generation.
  */
-public record FenceId(Generation life, long attempt) {}
+public record FenceId(Generation generation, long attempt) {}

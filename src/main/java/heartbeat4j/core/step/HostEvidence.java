@@ -28,7 +28,7 @@ public enum HostEvidence {
     }
 
     /** A sentence for operators. */
-    public String words(String detail) {
+    public String describe(String detail) {
         return sentence.formatted(detail);
     }
 }

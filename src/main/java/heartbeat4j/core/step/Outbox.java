@@ -29,13 +29,13 @@ public final class Outbox {
     /** Adds an action ahead of any exit or rejoin that this step has already queued. */
     public void addBeforeEnd(Action action) {
         int end = 0;
-        while (end < actions.size() && !endsLife(actions.get(end))) {
+        while (end < actions.size() && !endsGeneration(actions.get(end))) {
             end++;
         }
         actions.add(end, action);
     }
 
-    private static boolean endsLife(Action action) {
+    private static boolean endsGeneration(Action action) {
         return action instanceof Action.Exit
                 || action instanceof Action.LeaveRunning
                 || action instanceof Action.Rejoin;

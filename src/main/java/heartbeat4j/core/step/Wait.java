@@ -21,7 +21,7 @@ public record Wait(String what, String because, Moment until, boolean certain) {
     }
 
     /** The reason, with the remaining time. */
-    public String words(Moment now) {
+    public String describe(Moment now) {
         return until.equals(Moment.NEVER) || now.reached(until)
                 ? because
                 : because + " in " + Formats.tenths(until.since(now));

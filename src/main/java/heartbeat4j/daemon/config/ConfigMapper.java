@@ -17,7 +17,7 @@ import heartbeat4j.host.process.RespawnedPrograms;
 import heartbeat4j.link.Medium;
 import heartbeat4j.link.PingTarget;
 import heartbeat4j.wire.Compression;
-import heartbeat4j.wire.Sending;
+import heartbeat4j.wire.EncodingOptions;
 
 import java.net.StandardProtocolFamily;
 import java.util.ArrayList;
@@ -59,14 +59,14 @@ public final class ConfigMapper {
         return Keyring.of(keys.signing(), all);
     }
 
-    private static Sending sending(Configuration configuration) {
+    private static EncodingOptions sending(Configuration configuration) {
         Configuration.Wire wire = configuration.wire();
         Compression compression =
                 switch (wire.compression()) {
                     case ZLIB -> Compression.ZLIB;
                     case BZ2 -> Compression.BZ2;
                 };
-        return new Sending(
+        return new EncodingOptions(
                 wire.format() == MessageFormat.CLASSIC,
                 compression,
                 wire.thresholdKilobytes() * 1024,

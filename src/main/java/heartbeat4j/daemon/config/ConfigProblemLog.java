@@ -11,15 +11,15 @@ public final class ConfigProblemLog {
     private ConfigProblemLog() {}
 
     /** Logs the warnings and notes of a valid configuration, and Heartbeat's legacy warning. */
-    public static void say(ConfigResult.Accepted files) {
+    public static void log(ConfigResult.Accepted files) {
         if (files.configuration().policy().failback() == Failback.LEGACY) {
             String line = "Deprecated 'legacy' auto_failback option selected.";
             Log.write(new Notice(Notice.Level.WARN, line, ""));
         }
-        files.problems().forEach(problem -> say(problem));
+        files.problems().forEach(problem -> log(problem));
     }
 
-    public static void say(Problem problem) {
+    public static void log(Problem problem) {
         Notice.Level level =
                 switch (problem.severity()) {
                     case ERROR -> Notice.Level.ERROR;

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 
 /** Finds and validates ldirectord.cf and the load balancer files that haresources names. */
 public final class DirectorFiles {
-    static final String USUAL = "ldirectord.cf";
+    static final String DEFAULT_NAME = "ldirectord.cf";
 
     /** Enough for thousands of real servers; a larger file is rejected. */
     private static final int BYTES_MAX = 4_000_000;
@@ -42,13 +42,17 @@ public final class DirectorFiles {
      * The result of validating one file.
      *
      * @param used whether a group in haresources uses the file
-     * @param words the description of its settings; empty if the file is invalid
+     * @param description the description of its settings; empty if the file is invalid
      */
     public record Verdict(
-            Path file, boolean used, boolean valid, List<Problem> problems, List<String> words) {
+            Path file,
+            boolean used,
+            boolean valid,
+            List<Problem> problems,
+            List<String> description) {
         public Verdict {
             problems = List.copyOf(problems);
-            words = List.copyOf(words);
+            description = List.copyOf(description);
         }
     }
 
@@ -74,10 +78,10 @@ public final class DirectorFiles {
                                             !installed || resource.script().equals("director")));
         }
         List<Verdict> verdicts = new ArrayList<>();
-        used.forEach((file, ours) -> verdicts.add(judged(file, true, ours, live)));
-        Path usual = folder.resolve(USUAL);
+        used.forEach((file, builtIn) -> verdicts.add(validate(file, true, builtIn, live)));
+        Path usual = folder.resolve(DEFAULT_NAME);
         if (!used.containsKey(usual) && Files.isRegularFile(usual)) {
-            verdicts.add(judged(usual, false, !installed, false));
+            verdicts.add(validate(usual, false, !installed, false));
         }
         return verdicts;
     }
@@ -88,7 +92,8 @@ public final class DirectorFiles {
 
     /** Locates the resource's file as ldirectord does. */
     public static Path file(Path folder, Resource resource) {
-        String name = resource.arguments().isEmpty() ? USUAL : resource.arguments().getFirst();
+        String name =
+                resource.arguments().isEmpty() ? DEFAULT_NAME : resource.arguments().getFirst();
         Path below = folder.resolve("conf").resolve(name);
         return !Files.exists(folder.resolve(name)) && Files.exists(below)
                 ? below
@@ -108,9 +113,9 @@ public final class DirectorFiles {
     }
 
     /**
-     * @param ours whether the built-in load balancer reads the file, rather than ldirectord
+     * @param builtIn whether the built-in load balancer reads the file, rather than ldirectord
      */
-    private static Verdict judged(Path file, boolean used, boolean ours, boolean live) {
+    private static Verdict validate(Path file, boolean used, boolean builtIn, boolean live) {
         String name = file.getFileName().toString();
         DirectorFile.Read read;
         try {
@@ -127,14 +132,14 @@ public final class DirectorFiles {
                                     name, 0, Severity.ERROR, "cannot be read: " + e.getMessage());
             return new Verdict(file, used, false, List.of(problem), List.of());
         }
-        List<Problem> findings = new ArrayList<>(read.findings());
+        List<Problem> findings = new ArrayList<>(read.problems());
         boolean valid = read instanceof DirectorFile.Read.Accepted;
-        List<String> words = List.of();
+        List<String> description = List.of();
         List<Problem> firewall = List.of();
         if (read instanceof DirectorFile.Read.Accepted(DirectorFile all, _)) {
-            findings.addAll(ours ? all.limits() : List.of());
-            valid = !ours || all.possible();
-            boolean nftables = ours && used && all.dataPlane() == DataPlaneKind.NFTABLES;
+            findings.addAll(builtIn ? all.limits() : List.of());
+            valid = !builtIn || all.supported();
+            boolean nftables = builtIn && used && all.dataPlane() == DataPlaneKind.NFTABLES;
             firewall = nftables && live ? firewall(name, all) : firewall;
             if (nftables && NFT.stream().noneMatch(Files::isExecutable)) {
                 findings.add(
@@ -145,14 +150,14 @@ public final class DirectorFiles {
                                 "nft is not installed, so the load balancer cannot forward"
                                         + " connections; install nftables"));
             }
-            words = valid ? visible(DirectorExplanation.of(all)) : words;
+            description = valid ? visible(DirectorExplanation.of(all)) : description;
         }
         List<Problem> problems =
                 Stream.concat(
                                 findings.stream().map(finding -> problem(name, finding)).sorted(),
                                 firewall.stream())
                         .toList();
-        return new Verdict(file, used, valid, problems, words);
+        return new Verdict(file, used, valid, problems, description);
     }
 
     private static List<Problem> firewall(String name, DirectorFile file) {

@@ -19,15 +19,15 @@ final class LocalAddresses {
     /** Empty if the netlink query fails. */
     static List<HostAddress> read() {
         try (Netlink netlink = Netlink.open()) {
-            return of(told(netlink.interfaces()), told(netlink.addresses()));
+            return of(valuesOf(netlink.interfaces()), valuesOf(netlink.addresses()));
         } catch (IOException _) {
             return List.of();
         }
     }
 
-    private static <T> List<T> told(NetlinkAnswer<List<T>> answer) {
+    private static <T> List<T> valuesOf(NetlinkAnswer<List<T>> answer) {
         return switch (answer) {
-            case NetlinkAnswer.Told<List<T>>(List<T> list) -> list;
+            case NetlinkAnswer.Success<List<T>>(List<T> list) -> list;
             case NetlinkAnswer.Refused<List<T>> _ -> List.of();
         };
     }

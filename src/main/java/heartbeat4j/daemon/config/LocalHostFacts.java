@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 public final class LocalHostFacts implements HostFacts {
     private static final Path INIT_D = Path.of("/etc/init.d");
 
-    private final Path folder;
+    private final Path directory;
     private final Optional<String> nodeName;
     private final boolean runsAgents;
     private final Map<String, Optional<AgentInterface>> metadata = new HashMap<>();
@@ -41,15 +41,15 @@ public final class LocalHostFacts implements HostFacts {
     /**
      * Creates the facts for a configuration directory on this host.
      *
-     * @param folder the directory of ha.cf, usually /etc/ha.d
+     * @param directory the directory of ha.cf, usually /etc/ha.d
      * @param nodeName overrides this host's name
      */
-    public LocalHostFacts(Path folder, Optional<String> nodeName) {
-        this(folder, nodeName, false);
+    public LocalHostFacts(Path directory, Optional<String> nodeName) {
+        this(directory, nodeName, false);
     }
 
-    LocalHostFacts(Path folder, Optional<String> nodeName, boolean runsAgents) {
-        this.folder = folder;
+    LocalHostFacts(Path directory, Optional<String> nodeName, boolean runsAgents) {
+        this.directory = directory;
         this.nodeName = nodeName;
         this.runsAgents = runsAgents;
     }
@@ -57,7 +57,7 @@ public final class LocalHostFacts implements HostFacts {
     @Override
     public String nodeName() {
         return nodeName.orElseGet(
-                () -> HostFacts.nodeName(HostName.read(), read(folder.resolve("nodeinfo"))));
+                () -> HostFacts.nodeName(HostName.read(), read(directory.resolve("nodeinfo"))));
     }
 
     @Override
@@ -115,7 +115,7 @@ public final class LocalHostFacts implements HostFacts {
     }
 
     private UserPrincipalLookupService principals() {
-        return folder.getFileSystem().getUserPrincipalLookupService();
+        return directory.getFileSystem().getUserPrincipalLookupService();
     }
 
     @Override
@@ -205,7 +205,7 @@ public final class LocalHostFacts implements HostFacts {
 
     @Override
     public Optional<String> resourceScriptPath(String name) {
-        return List.of(folder.resolve("resource.d"), INIT_D).stream()
+        return List.of(directory.resolve("resource.d"), INIT_D).stream()
                 .map(scripts -> scripts + "/" + name)
                 .filter(path -> file(path) == FileKind.EXECUTABLE)
                 .findFirst()
@@ -253,12 +253,12 @@ public final class LocalHostFacts implements HostFacts {
 
     @Override
     public Optional<Entry> authkeys() {
-        return entry(folder.resolve("authkeys"));
+        return entry(directory.resolve("authkeys"));
     }
 
     @Override
-    public String folder() {
-        return folder.toAbsolutePath().normalize().toString();
+    public String directory() {
+        return directory.toAbsolutePath().normalize().toString();
     }
 
     @Override

@@ -20,7 +20,7 @@ final class NameResolver {
     /** The host's first address that matches {@code kind}; empty on failure or timeout. */
     static Optional<InetAddress> find(String host, Predicate<InetAddress> kind) {
         CompletableFuture<Optional<InetAddress>> answer = new CompletableFuture<>();
-        Thread.ofPlatform().daemon().start(() -> answer.complete(ask(host, kind)));
+        Thread.ofPlatform().daemon().start(() -> answer.complete(lookUp(host, kind)));
         try {
             return answer.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (TimeoutException | ExecutionException _) {
@@ -31,7 +31,7 @@ final class NameResolver {
         }
     }
 
-    private static Optional<InetAddress> ask(String host, Predicate<InetAddress> kind) {
+    private static Optional<InetAddress> lookUp(String host, Predicate<InetAddress> kind) {
         try {
             return Arrays.stream(InetAddress.getAllByName(host)).filter(kind).findFirst();
         } catch (UnknownHostException _) {

@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
  * Reads the cluster's configuration for an observer; on a host outside the cluster it is validated
  * as if on the first node.
  *
- * @param guest this host is not a cluster node
+ * @param nonMember this host is not a cluster node
  */
-record ObserverConfiguration(ConfigResult checked, boolean guest) {
+record ObserverConfiguration(ConfigResult checked, boolean nonMember) {
     private static final Pattern NODE =
             Pattern.compile("(?m)^[ \\t]*node[ \\t,]+([^\\s,#]+)", Pattern.UNICODE_CASE);
 

@@ -68,8 +68,8 @@ final class ObserverControlHandler implements ControlHandler {
 
     private ControlAnswer status(ObserverEngine engine) {
         Moment now = BootClock.now();
-        StatusDocument.Surroundings surroundings =
-                new StatusDocument.Surroundings(
+        StatusDocument.DaemonState surroundings =
+                new StatusDocument.DaemonState(
                         Version.text(),
                         ProcessHandle.current().pid(),
                         new TreeMap<>(configuration.parameters()),

@@ -78,11 +78,11 @@ public final class ObserverDaemon implements TapListener {
                 "an observer is already running",
                 "heartbeat --observe -k");
         process.logTo(LogSetup.forObserver(options, configuration));
-        say(
+        log(
                 INFO,
                 "heartbeat %s is observing the cluster of %s passively"
                         .formatted(Version.text(), configuration.nodes()));
-        warn(configuration, files.guest());
+        warn(configuration, files.nonMember());
         TapSet taps =
                 new TapSet(
                         ConfigMapper.media(configuration),
@@ -94,7 +94,7 @@ public final class ObserverDaemon implements TapListener {
         start(taps);
         Path folder = options.paths().configuration();
         String host = new LocalHostFacts(folder, Optional.empty()).nodeName();
-        process.need(
+        process.require(
                 ControlServer.open(
                         options.paths().observerSocket(),
                         new ObserverControlHandler(loop, configuration, counters, host),
@@ -106,12 +106,12 @@ public final class ObserverDaemon implements TapListener {
                 new ObserverEngine(BootClock.now(), setup, Log::write, this::dropped),
                 () -> {},
                 () -> {});
-        say(INFO, "Observer stopped.");
+        log(INFO, "Observer stopped.");
         return 0;
     }
 
     private Configuration accepted(ObserverConfiguration files) throws StartRefusal {
-        files.checked().problems().forEach(problem -> ConfigProblemLog.say(problem));
+        files.checked().problems().forEach(problem -> ConfigProblemLog.log(problem));
         return switch (files.checked()) {
             case ConfigResult.Rejected(List<Problem> _) ->
                     throw new StartRefusal(
@@ -134,13 +134,13 @@ public final class ObserverDaemon implements TapListener {
     /** Warns of configurations that limit what can be observed. */
     private void warn(Configuration configuration, boolean guest) {
         if (guest && ObserverConfiguration.onlyUnicast(configuration)) {
-            say(
+            log(
                     WARN,
                     "This host is not a cluster node and receives no ucast heartbeats;"
                             + " run the observer on a node.");
         }
         if (configuration.failback() == Failback.LEGACY) {
-            say(
+            log(
                     WARN,
                     "auto_failback is legacy: Heartbeat does not report its resources, so only"
                             + " node starts and failures can be compared.");
@@ -176,8 +176,8 @@ public final class ObserverDaemon implements TapListener {
         }
     }
 
-    private void say(Notice.Level level, String line) {
-        process.say(level, line);
+    private void log(Notice.Level level, String line) {
+        process.log(level, line);
     }
 
     // ---- calls from the taps, on their threads ----
@@ -185,12 +185,12 @@ public final class ObserverDaemon implements TapListener {
     @Override
     public void packet(Datagram packet) {
         LinkName link = new LinkName(packet.link());
-        boolean waits =
+        boolean queued =
                 loop.offer(
                         packet.sender(),
                         packet.bytes().length,
                         engine -> engine.packetArrived(BootClock.now(), packet.bytes(), link));
-        if (!waits) {
+        if (!queued) {
             String from = packet.sender().getHostAddress();
             dropped(DropReason.FLOODED, from + " exceeds its share of the receive queue");
         }
@@ -199,17 +199,17 @@ public final class ObserverDaemon implements TapListener {
     /** On any thread. */
     private void dropped(DropReason reason, String line) {
         counters.count(reason.counter());
-        String kind = "packets dropped: " + reason.counter().words();
+        String kind = "packets dropped: " + reason.counter().label();
         Log.write(new Notice(WARN, line, ""), kind);
     }
 
     @Override
     public void opened(String tap) {
-        say(INFO, "listening to " + tap);
+        log(INFO, "listening to " + tap);
     }
 
     @Override
     public void failed(String tap, String reason) {
-        say(ERROR, "cannot listen to " + tap + ": " + reason);
+        log(ERROR, "cannot listen to " + tap + ": " + reason);
     }
 }

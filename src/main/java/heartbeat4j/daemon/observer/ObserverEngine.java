@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /** Verifies and decodes captured packets and passes them to the observer; it cannot send. */
 final class ObserverEngine implements EventLoop.Driven {
-    private final SignedMessageCodec door;
+    private final SignedMessageCodec codec;
     private final Observer observer;
     private final Consumer<Notice> journal;
     private final BiConsumer<DropReason, String> dropped;
@@ -28,27 +28,27 @@ final class ObserverEngine implements EventLoop.Driven {
             EngineConfig setup,
             Consumer<Notice> journal,
             BiConsumer<DropReason, String> dropped) {
-        this.door = new SignedMessageCodec(setup.keyring(), setup.sending());
+        this.codec = new SignedMessageCodec(setup.keyring(), setup.sending());
         this.observer = new Observer(now, setup.policy());
         this.journal = journal;
         this.dropped = dropped;
     }
 
     void packetArrived(Moment now, byte[] packet, LinkName link) {
-        switch (door.open(packet)) {
-            case SignedMessageCodec.Opening.Let(Message message) ->
-                    tell(observer.heard(now, message, link));
-            case SignedMessageCodec.Opening.Kept(DropReason reason, String text) ->
+        switch (codec.open(packet)) {
+            case SignedMessageCodec.Result.Accepted(Message message) ->
+                    log(observer.received(now, message, link));
+            case SignedMessageCodec.Result.Dropped(DropReason reason, String text) ->
                     dropped.accept(reason, "packet on %s cannot be read: %s".formatted(link, text));
         }
     }
 
     @Override
     public void timePassed(Moment now) {
-        tell(observer.timePassed(now));
+        log(observer.timePassed(now));
     }
 
-    private void tell(List<Notice> notices) {
+    private void log(List<Notice> notices) {
         notices.forEach(journal);
     }
 

@@ -62,9 +62,9 @@ import java.util.stream.Stream;
  */
 public final class DirectorManager implements AutoCloseable {
     /** The timeout of a resource operation, in addition to the operation's own timeout. */
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(60);
+    private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(60);
 
-    private static final Duration VIEW_MAX = Duration.ofSeconds(4);
+    private static final Duration VIEW_TIMEOUT = Duration.ofSeconds(4);
 
     private static final String NONE = "no load balancer is running on this node";
 
@@ -74,10 +74,10 @@ public final class DirectorManager implements AutoCloseable {
     private static final int STOPPED = 3;
 
     /** The type of the message that carries weight overrides, and the name of its field. */
-    private static final String ORDERS = "h4j_servers";
+    private static final String OVERRIDES = "h4j_servers";
 
     /** Weight overrides per message. */
-    private static final int ORDERS_MAX = 15;
+    private static final int OVERRIDES_MAX = 15;
 
     /** The heap needed per real server while a file is being reloaded. */
     private static final long SERVER_BYTES = 4000;
@@ -94,7 +94,7 @@ public final class DirectorManager implements AutoCloseable {
      * Reads the files one at a time, and may block on disk or DNS. Once the load balancer runs,
      * operations that need neither bypass this thread.
      */
-    private final ExecutorService desk =
+    private final ExecutorService fileReader =
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().daemon().name("director-desk").factory());
 
@@ -118,10 +118,10 @@ public final class DirectorManager implements AutoCloseable {
     /** The files that the running load balancer has received; read on other threads. */
     private volatile Set<Path> used = Set.of();
 
-    private volatile boolean leaves;
+    private volatile boolean leaveRunning;
 
     /** The peers that run heartbeat4j and so understand weight overrides. */
-    private final Set<String> listeners = ConcurrentHashMap.newKeySet();
+    private final Set<String> capablePeers = ConcurrentHashMap.newKeySet();
 
     private boolean begun;
 
@@ -141,14 +141,14 @@ public final class DirectorManager implements AutoCloseable {
         List<Path> left = begun ? List.of() : files(marks.all(context.configuration().groups()));
         begun = true;
         if (!wanted.isEmpty() || running.isPresent()) {
-            desk.execute(() -> changed(wanted, left));
+            fileReader.execute(() -> changed(wanted, left));
         }
     }
 
     private List<Path> files(List<Group> groups) {
         return groups.stream()
                 .flatMap(group -> group.resources().stream())
-                .filter(this::takes)
+                .filter(this::handles)
                 .map(this::file)
                 .distinct()
                 .toList();
@@ -156,16 +156,16 @@ public final class DirectorManager implements AutoCloseable {
 
     /** Prepares for a start: a peer is about to hand groups over, or may be dead. */
     public void expect() {
-        tell(Director::expect);
+        withDirector(Director::prepare);
     }
 
     /** Calls the load balancer directly if it runs, otherwise after pending files are read. */
-    private void tell(Consumer<Director> word) {
-        running.ifPresentOrElse(word, () -> desk.execute(() -> running.ifPresent(word)));
+    private void withDirector(Consumer<Director> call) {
+        running.ifPresentOrElse(call, () -> fileReader.execute(() -> running.ifPresent(call)));
     }
 
     /** Whether the built-in load balancer handles the resource; an installed ldirectord wins. */
-    boolean takes(Resource resource) {
+    boolean handles(Resource resource) {
         return resource.script().equals("director")
                 || (resource.script().equals("ldirectord")
                         && context.scripts().locate("ldirectord")
@@ -183,19 +183,19 @@ public final class DirectorManager implements AutoCloseable {
             running.ifPresent(Director::close);
             running = Optional.empty();
         } else {
-            wanted.forEach(this::take);
+            wanted.forEach(this::load);
             use(left);
         }
         used = Set.copyOf(files.keySet());
     }
 
     /** Loads a file; an invalid one changes nothing. */
-    private void take(Path file) {
+    private void load(Path file) {
         readAt.put(file, changedAt(file));
         DirectorFile.Read read = read(file);
         Optional<String> obstacle = obstacle(file, read);
         if (obstacle.isPresent()) {
-            say(true, file + " is not used: " + obstacle.get());
+            log(true, file + " is not used: " + obstacle.get());
         } else if (read instanceof DirectorFile.Read.Accepted(DirectorFile good, _)) {
             files.put(file, good);
         }
@@ -208,7 +208,7 @@ public final class DirectorManager implements AutoCloseable {
 
     private Optional<String> obstacle(Path file, DirectorFile.Read read) {
         if (!(read instanceof DirectorFile.Read.Accepted(DirectorFile good, _))
-                || !good.possible()) {
+                || !good.supported()) {
             return Optional.of(first(read));
         }
         int servers =
@@ -258,7 +258,7 @@ public final class DirectorManager implements AutoCloseable {
         List<Problem> findings =
                 refused instanceof DirectorFile.Read.Accepted(DirectorFile file, _)
                         ? file.limits()
-                        : refused.findings();
+                        : refused.problems();
         return findings.stream()
                 .filter(finding -> finding.severity() == Severity.ERROR)
                 .findFirst()
@@ -288,12 +288,12 @@ public final class DirectorManager implements AutoCloseable {
                         context.configuration().self().text(),
                         context::now,
                         programs(commands.get()),
-                        this::say,
+                        this::log,
                         run.resolve("director.settings"),
                         state.resolve("director.orders"),
-                        this::tellOthers,
+                        this::sendOverrides,
                         this::reread,
-                        new HostNetfilter(line -> say(true, line))));
+                        new HostNetfilter(line -> log(true, line))));
     }
 
     private ProgramRunner programs(OperatorCommands runner) {
@@ -304,7 +304,8 @@ public final class DirectorManager implements AutoCloseable {
                             further,
                             context.environment().forResources(),
                             limit);
-            return new ProgramRunner.Ended(result.succeeded(), OperatorCommands.words(result));
+            return new ProgramRunner.ProgramResult(
+                    result.succeeded(), OperatorCommands.describe(result));
         };
     }
 
@@ -314,9 +315,9 @@ public final class DirectorManager implements AutoCloseable {
         Optional<FileTime> now = changedAt(file);
         if (now.isPresent() && !now.equals(readAt.get(file))) {
             readAt.put(file, now);
-            desk.execute(
+            fileReader.execute(
                     () -> {
-                        take(file);
+                        load(file);
                         use(List.of());
                     });
         }
@@ -337,7 +338,7 @@ public final class DirectorManager implements AutoCloseable {
                 error.isEmpty()
                         ? List.of()
                         : context.configuration().groups().stream()
-                                .filter(group -> group.resources().stream().anyMatch(this::takes))
+                                .filter(group -> group.resources().stream().anyMatch(this::handles))
                                 .map(Group::name)
                                 .toList();
         dataPlaneCheck
@@ -345,8 +346,8 @@ public final class DirectorManager implements AutoCloseable {
                 .ifPresent(it -> engine.builtInCheck(context.now(), it));
     }
 
-    private void say(boolean worse, String line) {
-        context.say(worse ? Notice.Level.WARN : Notice.Level.INFO, "director: " + line);
+    private void log(boolean warning, String line) {
+        context.log(warning ? Notice.Level.WARN : Notice.Level.INFO, "director: " + line);
     }
 
     // --- as a resource -------------------------------------------------------------------------
@@ -354,18 +355,19 @@ public final class DirectorManager implements AutoCloseable {
     /** Returns immediately. A start from a loaded file does not wait for other files being read. */
     void run(Action.RunScript job, Consumer<ScriptResult> then) {
         if (job.verb() != Verb.STATUS) {
-            context.say(Notice.Level.INFO, "director: " + job.verb().word() + " " + job.resource());
+            context.log(Notice.Level.INFO, "director: " + job.verb().word() + " " + job.resource());
         }
         Path file = file(job.resource());
         if (used.contains(file)) {
-            ask(job.verb(), file, then);
+            execute(job.verb(), file, then);
         } else {
-            desk.execute(
+            fileReader.execute(
                     () -> {
                         Optional<String> obstacle =
                                 job.verb() == Verb.START ? prepared(file) : Optional.empty();
                         obstacle.ifPresentOrElse(
-                                why -> then.accept(done(why)), () -> ask(job.verb(), file, then));
+                                why -> then.accept(done(why)),
+                                () -> execute(job.verb(), file, then));
                     });
         }
     }
@@ -373,7 +375,7 @@ public final class DirectorManager implements AutoCloseable {
     /** Loads the file if necessary; returns why it cannot be used. */
     private Optional<String> prepared(Path file) {
         if (!files.containsKey(file)) {
-            take(file);
+            load(file);
             use(List.of());
             used = Set.copyOf(files.keySet());
         }
@@ -383,16 +385,19 @@ public final class DirectorManager implements AutoCloseable {
                         file + " is not used: " + obstacle(file, read(file)).orElse("try again"));
     }
 
-    private void ask(Verb verb, Path file, Consumer<ScriptResult> then) {
+    private void execute(Verb verb, Path file, Consumer<ScriptResult> then) {
         Optional<Director> director = running;
         String name = file.toString();
         CompletableFuture<ScriptResult> answer =
                 switch (verb) {
                     case START ->
-                            director.map(it -> it.begin(name).thenApply(DirectorManager::ended))
+                            director.map(it -> it.activate(name).thenApply(DirectorManager::ended))
                                     .orElseGet(() -> completedFuture(done(NONE)));
                     case STOP ->
-                            director.map(it -> it.finish(name).thenApply(DirectorManager::ended))
+                            director.map(
+                                            it ->
+                                                    it.deactivate(name)
+                                                            .thenApply(DirectorManager::ended))
                                     .orElseGet(() -> completedFuture(done("")));
                     case STATUS ->
                             director.map(it -> it.owns(name))
@@ -402,7 +407,7 @@ public final class DirectorManager implements AutoCloseable {
         // A status without an answer counts as timed out; plain exit code 1 would mean stopped.
         var _ =
                 within(
-                                ANSWER_MAX,
+                                OPERATION_TIMEOUT,
                                 answer,
                                 e -> new ScriptResult(1, verb == Verb.STATUS, "", why(e)))
                         .thenAccept(then);
@@ -466,13 +471,13 @@ public final class DirectorManager implements AutoCloseable {
                         ? Moment.NEVER
                         : context.now().plus(Duration.ofSeconds(order.seconds()));
         Optional<WeightOverride> wanted =
-                order.weight() == ControlRequest.Weigh.AS_WRITTEN
+                order.weight() == ControlRequest.Weigh.CONFIGURED
                         ? Optional.empty()
                         : Optional.of(new WeightOverride(order.weight(), end));
         reply(
                 reply,
                 director ->
-                        director.order(order.server(), wanted)
+                        director.override(order.server(), wanted)
                                 .thenApply(
                                         meant ->
                                                 meant.isEmpty()
@@ -490,44 +495,48 @@ public final class DirectorManager implements AutoCloseable {
                 running.map(question)
                         .orElseGet(() -> completedFuture(new ControlAnswer.Refused(NONE)));
         var _ =
-                within(VIEW_MAX, answer, e -> new ControlAnswer.Failed("load balancer: " + why(e)))
+                within(
+                                VIEW_TIMEOUT,
+                                answer,
+                                e -> new ControlAnswer.Failed("load balancer: " + why(e)))
                         .thenAccept(reply);
     }
 
     // --- other nodes ---------------------------------------------------------------------------
 
     /** Receives the same messages and status changes as rc.d hooks; on the event loop's thread. */
-    public void heard(String type, Map<String, String> texts) {
+    public void received(String type, Map<String, String> texts) {
         String node = texts.getOrDefault("src", "");
         if (node.equals(context.configuration().self().text())) {
             return;
         }
-        if (type.equals(ORDERS)) {
-            List<String> orders = List.of(texts.getOrDefault(ORDERS, "").split(","));
-            tell(it -> it.hearOrders(node, orders));
+        if (type.equals(OVERRIDES)) {
+            List<String> overrides = List.of(texts.getOrDefault(OVERRIDES, "").split(","));
+            withDirector(it -> it.receiveOverrides(node, overrides));
         } else if (type.equals("status")) {
             // A Heartbeat 3 peer gets no message types that it does not know.
             boolean listens = texts.keySet().stream().anyMatch(name -> name.startsWith("h4j_"));
             if (!listens || "dead".equals(texts.get("st"))) {
-                listeners.remove(node);
+                capablePeers.remove(node);
             } else {
-                listeners.add(node);
-                tell(Director::tellOrders);
+                capablePeers.add(node);
+                withDirector(Director::advertiseOverrides);
             }
         }
     }
 
     /** Sends weight overrides to the peers, in batches small enough to avoid fragmentation. */
-    private void tellOthers(List<String> orders) {
-        for (String node : listeners) {
-            for (int i = 0; i < orders.size(); i += ORDERS_MAX) {
-                List<String> some = orders.subList(i, Math.min(i + ORDERS_MAX, orders.size()));
+    private void sendOverrides(List<String> overrides) {
+        for (String node : capablePeers) {
+            for (int i = 0; i < overrides.size(); i += OVERRIDES_MAX) {
+                List<String> some =
+                        overrides.subList(i, Math.min(i + OVERRIDES_MAX, overrides.size()));
                 List<Message.Text> texts =
                         List.of(
-                                new Message.Text("t", ORDERS),
+                                new Message.Text("t", OVERRIDES),
                                 new Message.Text("dest", node),
-                                new Message.Text(ORDERS, String.join(",", some)));
-                context.loop().later(engine -> engine.scriptSaid(context.now(), texts));
+                                new Message.Text(OVERRIDES, String.join(",", some)));
+                context.loop().later(engine -> engine.scriptMessage(context.now(), texts));
             }
         }
     }
@@ -536,14 +545,14 @@ public final class DirectorManager implements AutoCloseable {
 
     /** Leaves the kernel's forwarding rules in place for the next daemon. */
     public void leave() {
-        leaves = true;
+        leaveRunning = true;
     }
 
     @Override
     public void close() {
-        desk.shutdown();
+        fileReader.shutdown();
         timer.shutdownNow();
-        running.ifPresent(it -> it.end(leaves));
+        running.ifPresent(it -> it.shutDown(leaveRunning));
         running = Optional.empty();
         commands.ifPresent(OperatorCommands::close);
     }

@@ -24,10 +24,10 @@ public final class GroupMarkerFiles {
     /** The placeholder for the preferred node of a group that haresources no longer has. */
     private static final NodeName NOBODY = NodeName.of("nobody");
 
-    private final Path folder;
+    private final Path directory;
 
-    public GroupMarkerFiles(Path folder) {
-        this.folder = folder;
+    public GroupMarkerFiles(Path directory) {
+        this.directory = directory;
     }
 
     /**
@@ -36,7 +36,7 @@ public final class GroupMarkerFiles {
      * @param known the current groups of haresources, for the empty markers of an older daemon
      */
     public List<Group> all(List<Group> known) {
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> read(file, known))
                     .sorted(Comparator.comparing(Group::name))
                     .toList();
@@ -65,8 +65,8 @@ public final class GroupMarkerFiles {
     public Optional<String> set(Group group) {
         try {
             // For an existing directory the JDK throws and catches an exception, once per group.
-            if (!Files.isDirectory(folder)) {
-                Files.createDirectories(folder);
+            if (!Files.isDirectory(directory)) {
+                Files.createDirectories(directory);
             }
             Files.writeString(file(group.name()), group.line() + "\n");
             return Optional.empty();
@@ -85,6 +85,6 @@ public final class GroupMarkerFiles {
 
     private Path file(GroupName group) {
         String name = URLEncoder.encode(group.text(), StandardCharsets.UTF_8);
-        return folder.resolve(name.replace(".", "%2E"));
+        return directory.resolve(name.replace(".", "%2E"));
     }
 }

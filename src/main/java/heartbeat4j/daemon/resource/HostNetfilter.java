@@ -23,7 +23,7 @@ final class HostNetfilter implements Netfilter {
 
     @Override
     public void forget(int mark, int mask) {
-        if (TrackedConnections.forget(mark, mask) instanceof Outcome.Failed(String reason)) {
+        if (TrackedConnections.delete(mark, mask) instanceof Outcome.Failed(String reason)) {
             warnings.accept(reason);
         }
     }
@@ -31,7 +31,7 @@ final class HostNetfilter implements Netfilter {
     @Override
     public void forgetUnmarked(Set<Endpoint> destinations, int mark, int mask) {
         try {
-            TrackedConnections.forgetUdp(
+            TrackedConnections.deleteUdp(
                     (to, its) ->
                             (its & mask) != mark
                                     && destinations.contains(
@@ -54,7 +54,8 @@ final class HostNetfilter implements Netfilter {
     @Override
     public Optional<Runnable> listen(int mark, int mask, Listener listener, Runnable round) {
         try {
-            return Optional.of(ConnectionMonitor.start(mark, mask, listener::heard, round)::close);
+            return Optional.of(
+                    ConnectionMonitor.start(mark, mask, listener::onEvent, round)::close);
         } catch (IOException e) {
             warnings.accept("cannot monitor connections: " + e.getMessage());
             return Optional.empty();

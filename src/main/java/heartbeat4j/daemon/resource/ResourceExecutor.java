@@ -49,14 +49,14 @@ public final class ResourceExecutor implements AutoCloseable {
     private final VipManager vips;
     private final KernelLeases leases;
     private final DirectorManager director;
-    private final AddressWorker desk;
+    private final AddressWorker worker;
     private final ScriptCache scripts;
     private final ResourceAdapters adapters;
 
     /** Running built-in operations that were not aborted, and so may fall back to their script. */
     private final Set<JobId> mayFallBack = new TreeSet<>();
 
-    private boolean toldRefusal;
+    private boolean loggedFallback;
 
     public ResourceExecutor(
             DaemonContext context,
@@ -76,12 +76,12 @@ public final class ResourceExecutor implements AutoCloseable {
                         DaemonContext.HOME,
                         new SystemdUnits(new LocalHostFacts(configuration, Optional.empty())),
                         SystemdNotifier.ofThisProcess().present());
-        this.desk = new AddressWorker(Netlink::open, context::beUrgent);
+        this.worker = new AddressWorker(Netlink::open, context::enableRealtime);
     }
 
     /** Runs an operation on a resource other than a virtual IP; the result goes to the engine. */
     public void run(Action.RunScript job) {
-        if (director.takes(job.resource())) {
+        if (director.handles(job.resource())) {
             director.run(job, result -> ended(job, result));
         } else {
             run(List.of(job), false, false);
@@ -111,7 +111,7 @@ public final class ResourceExecutor implements AutoCloseable {
     }
 
     public boolean supportsLease(Resource address) {
-        return scripts.named(address.script()).heeds();
+        return scripts.named(address.script()).supportsLease();
     }
 
     private void run(List<Action.RunScript> jobs, boolean leased, boolean force) {
@@ -171,7 +171,7 @@ public final class ResourceExecutor implements AutoCloseable {
     private void log(Call call) {
         if (call.job().verb() != Verb.STATUS) {
             String arguments = String.join(" ", call.command().arguments(call.job().verb()));
-            context.say(Notice.Level.INFO, "Running " + call.command().script() + " " + arguments);
+            context.log(Notice.Level.INFO, "Running " + call.command().script() + " " + arguments);
         }
     }
 
@@ -228,7 +228,7 @@ public final class ResourceExecutor implements AutoCloseable {
                             address(call.job()),
                             call.leased() ? leases::current : Optional::empty));
         }
-        desk.order(new AddressWorker.Order(tasks, answers -> answered(calls, answers)));
+        worker.request(new AddressWorker.Request(tasks, answers -> answered(calls, answers)));
     }
 
     /** On the worker's thread, so that the announcements do not wait for the event loop. */
@@ -260,7 +260,7 @@ public final class ResourceExecutor implements AutoCloseable {
                 case AddressActions.Answer.ForScript _ when aborted ->
                         ended.add(new Event.ScriptFinished(job, ABORTED));
                 case AddressActions.Answer.ForScript(String refusal) -> {
-                    tellOnce(refusal);
+                    logFallbackOnce(refusal);
                     runScript(calls.get(i));
                 }
             }
@@ -268,11 +268,11 @@ public final class ResourceExecutor implements AutoCloseable {
         return ended;
     }
 
-    private void tellOnce(String refusal) {
-        if (!refusal.isEmpty() && !toldRefusal) {
-            toldRefusal = true;
+    private void logFallbackOnce(String refusal) {
+        if (!refusal.isEmpty() && !loggedFallback) {
+            loggedFallback = true;
             String what = "falling back to the address scripts, because netlink failed: ";
-            context.say(Notice.Level.WARN, what + refusal);
+            context.log(Notice.Level.WARN, what + refusal);
         }
     }
 
@@ -295,6 +295,6 @@ public final class ResourceExecutor implements AutoCloseable {
 
     @Override
     public void close() {
-        desk.close();
+        worker.close();
     }
 }

@@ -19,7 +19,7 @@ final class ScriptCache {
     /** A located script; its contents are examined on first use. */
     static final class Script {
         private final ScriptLocator.Located located;
-        private Optional<Boolean> heeds = Optional.empty();
+        private Optional<Boolean> supportsLease = Optional.empty();
         private final Map<Boolean, Boolean> shipped = new TreeMap<>();
 
         private Script(ScriptLocator.Located located) {
@@ -31,11 +31,12 @@ final class ScriptCache {
         }
 
         /** Whether it is a bundled address script, possibly edited, and so supports leases. */
-        boolean heeds() {
-            if (heeds.isEmpty()) {
-                heeds = Optional.of(file().filter(AddressResource::heeds).isPresent());
+        boolean supportsLease() {
+            if (supportsLease.isEmpty()) {
+                supportsLease =
+                        Optional.of(file().filter(AddressResource::supportsVariables).isPresent());
             }
-            return heeds.get();
+            return supportsLease.get();
         }
 
         /** Whether it is unmodified, so that the built-in implementation can replace it. */

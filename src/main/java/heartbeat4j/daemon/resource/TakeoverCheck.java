@@ -60,13 +60,13 @@ public final class TakeoverCheck implements AutoCloseable {
         found.forEach(
                 (finding, groups) -> {
                     if (!findings.containsKey(finding)) {
-                        context.say(
+                        context.log(
                                 Level.WARN,
                                 "Takeover of %s is at risk: %s".formatted(named(groups), finding));
                     }
                 });
         if (found.isEmpty() && !findings.isEmpty()) {
-            context.say(
+            context.log(
                     Level.INFO, "Takeover is no longer at risk: nothing is missing on this node");
         }
         findings = found;

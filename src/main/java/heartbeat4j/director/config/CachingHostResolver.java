@@ -14,15 +14,15 @@ final class CachingHostResolver implements HostResolver {
     private final Map<String, Boolean> files = new HashMap<>();
     private final Map<String, Boolean> modules = new HashMap<>();
     private Optional<String> name = Optional.empty();
-    private int questions;
+    private int lookups;
 
     CachingHostResolver(HostResolver host) {
         this.host = host;
     }
 
     /** The number of host and port lookups so far; their results may differ at the next reload. */
-    int questions() {
-        return questions;
+    int lookups() {
+        return lookups;
     }
 
     @Override
@@ -35,13 +35,13 @@ final class CachingHostResolver implements HostResolver {
 
     @Override
     public Optional<InetAddress> resolve(String other, boolean v6) {
-        questions++;
+        lookups++;
         return addresses.computeIfAbsent(other + " " + v6, _ -> host.resolve(other, v6));
     }
 
     @Override
     public OptionalInt port(String service, String protocol) {
-        questions++;
+        lookups++;
         return host.port(service, protocol);
     }
 

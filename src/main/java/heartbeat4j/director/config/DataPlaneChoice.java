@@ -19,11 +19,11 @@ public final class DataPlaneChoice {
     private static final String FALLBACK = "dataplane = auto uses nftables here because ";
 
     private final HostResolver host;
-    private final Problems findings;
+    private final Problems problems;
 
-    DataPlaneChoice(HostResolver host, Problems findings) {
+    DataPlaneChoice(HostResolver host, Problems problems) {
         this.host = host;
-        this.findings = findings;
+        this.problems = problems;
     }
 
     /**
@@ -61,7 +61,7 @@ public final class DataPlaneChoice {
     }
 
     private void refuse(int line, String feature) {
-        findings.at(line)
+        problems.at(line)
                 .error(
                         "%s needs IPVS, but the file sets dataplane = nftables; set dataplane ="
                                 + " ipvs",
@@ -69,13 +69,13 @@ public final class DataPlaneChoice {
     }
 
     private DataPlaneKind requireIpvs(int line, String feature) {
-        missing().ifPresent(why -> findings.at(line).error("%s needs IPVS, but %s", feature, why));
+        missing().ifPresent(why -> problems.at(line).error("%s needs IPVS, but %s", feature, why));
         return DataPlaneKind.IPVS;
     }
 
     private DataPlaneKind auto(int line) {
         Optional<String> missing = missing();
-        missing.ifPresent(why -> findings.at(line).note("%s%s", FALLBACK, why));
+        missing.ifPresent(why -> problems.at(line).note("%s%s", FALLBACK, why));
         return missing.isPresent() ? DataPlaneKind.NFTABLES : DataPlaneKind.IPVS;
     }
 

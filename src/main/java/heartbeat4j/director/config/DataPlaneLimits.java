@@ -64,7 +64,7 @@ final class DataPlaneLimits {
             Section globals,
             SortedMap<Integer, VirtualService> services,
             HostResolver host,
-            Problems findings) {
+            Problems problems) {
         DataPlaneLimits limits = new DataPlaneLimits(host, globals.syncSettings());
         services.forEach(
                 (line, service) -> {
@@ -75,24 +75,24 @@ final class DataPlaneLimits {
                         case IPVS -> limits.onIpvs(service);
                     }
                 });
-        limits.messages.forEach((message, lines) -> report(message, lines, findings));
+        limits.messages.forEach((message, lines) -> report(message, lines, problems));
         if (plane == DataPlaneKind.NFTABLES) {
             for (String directive : List.of("ipvs_sync", "ipvs_syncid")) {
                 globals.get(directive)
                         .ifPresent(
                                 it ->
-                                        findings.at(it.line())
+                                        problems.at(it.line())
                                                 .note("%s has no effect on nftables", directive));
             }
         }
     }
 
-    private static void report(Message message, List<Integer> lines, Problems findings) {
+    private static void report(Message message, List<Integer> lines, Problems problems) {
         String text = message.text() + others(lines.subList(1, lines.size()));
         switch (message.severity()) {
-            case ERROR -> findings.at(lines.getFirst()).error("%s", text);
-            case WARNING -> findings.at(lines.getFirst()).warn("%s", text);
-            case NOTE -> findings.at(lines.getFirst()).note("%s", text);
+            case ERROR -> problems.at(lines.getFirst()).error("%s", text);
+            case WARNING -> problems.at(lines.getFirst()).warn("%s", text);
+            case NOTE -> problems.at(lines.getFirst()).note("%s", text);
         }
     }
 
@@ -130,7 +130,7 @@ final class DataPlaneLimits {
                 !IPVS_SCHEDULERS.contains(scheduler) && !scheduler.equals("random"),
                 "scheduler " + scheduler + ": unknown scheduler; use wrr, wlc, sh or mh");
         note(
-                service.clients().isPresent() && service.persistentSeconds().isEmpty(),
+                service.netmask().isPresent() && service.persistentSeconds().isEmpty(),
                 "netmask has no effect without persistent");
         warn(
                 service.onePacket() && !service.virtual().isUdp(),
@@ -326,13 +326,13 @@ final class DataPlaneLimits {
                 && protocol == ServiceAddress.Protocol.TCP
                 && (endpoint.port() == ServiceKind.FTP.port()
                         || service.servers().stream()
-                                .anyMatch(it -> checksFtp(it.look(), it.endpoint())));
+                                .anyMatch(it -> checksFtp(it.healthCheck(), it.endpoint())));
     }
 
     private static boolean checksFtp(ServerCheck check, Endpoint server) {
         return check instanceof ServerCheck.Alternating alternating
                 ? checksFtp(alternating.seldom(), server)
-                : check instanceof ServerCheck.Talk talk
+                : check instanceof ServerCheck.Exchange talk
                         && talk.kind() == ServiceKind.FTP
                         && talk.server().equals(server);
     }
@@ -378,10 +378,10 @@ final class DataPlaneLimits {
     }
 
     private static int least(RealServer server) {
-        return server.least().orElse(0);
+        return server.lowerThreshold().orElse(0);
     }
 
     private static int most(RealServer server) {
-        return server.most().orElse(0);
+        return server.upperThreshold().orElse(0);
     }
 }

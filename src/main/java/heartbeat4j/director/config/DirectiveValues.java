@@ -27,33 +27,33 @@ final class DirectiveValues {
     private static final List<String> STATES =
             List.of("all", "none", "starting", "running", "stopping", "reloading");
 
-    private final Problems findings;
+    private final Problems problems;
     private final HostResolver host;
 
-    DirectiveValues(Problems findings, HostResolver host) {
-        this.findings = findings;
+    DirectiveValues(Problems problems, HostResolver host) {
+        this.problems = problems;
         this.host = host;
     }
 
     /** Returns the normalised value, or reports an error if it is invalid. */
-    Optional<Setting> of(DirectorDirective word, int line, String value, Section section) {
-        Optional<String> read = normal(word, line, value, section);
-        read.ifPresent(text -> surplus(word, line, value, text));
+    Optional<Setting> of(DirectorDirective directive, int line, String value, Section section) {
+        Optional<String> read = normalise(directive, line, value, section);
+        read.ifPresent(text -> surplus(directive, line, value, text));
         return read.map(text -> new Setting(line, text));
     }
 
     /** Warns about the parts of a value that ldirectord ignores. */
-    private void surplus(DirectorDirective word, int line, String written, String read) {
+    private void surplus(DirectorDirective directive, int line, String written, String read) {
         String known = " " + plain(read) + " ";
         List<String> left =
                 Arrays.stream(plain(written.replaceFirst("(?s)#.*", "")).split(" "))
                         .filter(part -> !part.isEmpty() && !known.contains(part))
                         .toList();
         if (!left.isEmpty()) {
-            findings.at(line)
+            problems.at(line)
                     .warn(
                             "%s: ignoring \"%s\"; the value is %s",
-                            word.name(), String.join(" ", left), read);
+                            directive.name(), String.join(" ", left), read);
         }
     }
 
@@ -61,50 +61,57 @@ final class DirectiveValues {
         return text.toLowerCase(Locale.ROOT).replaceAll("[\\s,\"]+", " ").strip();
     }
 
-    private Optional<String> normal(
-            DirectorDirective word, int line, String value, Section section) {
-        return switch (word.kind()) {
-            case POSITIVE -> number(word, line, value, 1, Integer.MAX_VALUE);
-            case NUMBER -> number(word, line, value, 0, Integer.MAX_VALUE);
-            case PORT -> number(word, line, value, 1, Endpoint.PORT_MAX);
-            case TRUTH -> oneOf(word, line, value, List.of("yes", "no"));
-            case QUOTED -> quoted(word, line, value);
-            case TEXT -> text(word, line, unquoted(value));
-            case SENDER -> text(word, line, value.replaceFirst("^\"([^\"]*)\"$", "$1"));
+    private Optional<String> normalise(
+            DirectorDirective directive, int line, String value, Section section) {
+        return switch (directive.kind()) {
+            case POSITIVE -> number(directive, line, value, 1, Integer.MAX_VALUE);
+            case NUMBER -> number(directive, line, value, 0, Integer.MAX_VALUE);
+            case PORT -> number(directive, line, value, 1, Endpoint.PORT_MAX);
+            case TRUTH -> oneOf(directive, line, value, List.of("yes", "no"));
+            case QUOTED -> quoted(directive, line, value);
+            case TEXT -> text(directive, line, unquoted(value));
+            case SENDER -> text(directive, line, value.replaceFirst("^\"([^\"]*)\"$", "$1"));
             case REMARK -> Optional.of(value);
             case HOST_HEADER -> Optional.of(value.replaceFirst("^\"", "").replaceFirst("\".*", ""));
-            case FALLBACK -> fallback(word, line, value);
-            case CHECKTYPE -> checktype(word, line, value);
-            case DATAPLANE -> oneOf(word, line, value, DataPlaneChoice.VALUES);
+            case FALLBACK -> fallback(directive, line, value);
+            case CHECKTYPE -> checktype(directive, line, value);
+            case DATAPLANE -> oneOf(directive, line, value, DataPlaneChoice.VALUES);
             case SYNC_INTERFACE ->
                     matching(
-                            word,
+                            directive,
                             line,
                             value,
                             "^\\w[\\w.-]{0,14}(?=\\s|$)",
                             "an interface name, yes or no");
-            case SYNC_ID -> number(word, line, value, 1, SyncSettings.ID_MAX);
-            case SERVICE -> oneOf(word, line, first("\\w+", value), ServiceKind.words());
-            case SCHEDULER -> matching(word, line, value, "^[a-z]+(?=\\s|$)", "a name like wrr");
-            case PROTOCOL -> protocol(word, line, first("\\w+", value), section.mark());
-            case NETMASK -> netmask(word, line, value, section.v6);
-            case METHOD -> method(word, line, first("\\w+", value));
-            case STATES -> states(word, line, value);
+            case SYNC_ID -> number(directive, line, value, 1, SyncSettings.ID_MAX);
+            case SERVICE -> oneOf(directive, line, first("\\w+", value), ServiceKind.words());
+            case SCHEDULER ->
+                    matching(directive, line, value, "^[a-z]+(?=\\s|$)", "a name like wrr");
+            case PROTOCOL -> protocol(directive, line, first("\\w+", value), section.mark());
+            case NETMASK -> netmask(directive, line, value, section.v6);
+            case METHOD -> method(directive, line, first("\\w+", value));
+            case STATES -> states(directive, line, value);
             case MAIL_SERVER ->
-                    matching(word, line, value, "^[0-9A-Za-z._+-]+", "a mail server's host name");
+                    matching(
+                            directive,
+                            line,
+                            value,
+                            "^[0-9A-Za-z._+-]+",
+                            "a mail server's host name");
             case STATUS ->
                     StatusCodes.parse(value)
                             .map(StatusCodes::toString)
-                            .or(() -> wrong(word, line, "codes like 200-299,301", value));
+                            .or(() -> invalid(directive, line, "codes like 200-299,301", value));
         };
     }
 
-    private Optional<String> wrong(
-            DirectorDirective word, int line, String expected, String found) {
-        if (word.secret()) {
-            findings.at(line).error("%s: expected %s", word.name(), expected);
+    private Optional<String> invalid(
+            DirectorDirective directive, int line, String expected, String found) {
+        if (directive.secret()) {
+            problems.at(line).error("%s: expected %s", directive.name(), expected);
         } else {
-            findings.at(line).error("%s: expected %s, found \"%s\"", word.name(), expected, found);
+            problems.at(line)
+                    .error("%s: expected %s, found \"%s\"", directive.name(), expected, found);
         }
         return Optional.empty();
     }
@@ -117,7 +124,7 @@ final class DirectiveValues {
 
     /** ldirectord ignores what surrounds the digits. */
     private Optional<String> number(
-            DirectorDirective word, int line, String value, int least, int most) {
+            DirectorDirective directive, int line, String value, int least, int most) {
         String digits = first("\\d+", value);
         if (!digits.isEmpty() && digits.length() <= 9) {
             int number = Integer.parseInt(digits);
@@ -126,26 +133,26 @@ final class DirectiveValues {
             }
         }
         String range = most == Integer.MAX_VALUE ? "from " + least : least + " to " + most;
-        return wrong(word, line, "a number " + range, value);
+        return invalid(directive, line, "a number " + range, value);
     }
 
     private Optional<String> oneOf(
-            DirectorDirective word, int line, String value, List<String> known) {
+            DirectorDirective directive, int line, String value, List<String> known) {
         if (known.contains(value)) {
             return Optional.of(value);
         }
         if (known.contains(value.replaceFirst("\\s*#.*", ""))) {
-            findings.at(line)
+            problems.at(line)
                     .error(
                             "%s: a comment after a global directive is read as part of the value;"
                                     + " move it to a line of its own",
-                            word.name());
+                            directive.name());
             return Optional.empty();
         }
-        findings.at(line)
+        problems.at(line)
                 .error(
                         "%s: expected %s, found \"%s\"%s",
-                        word.name(),
+                        directive.name(),
                         String.join(", ", known),
                         value,
                         host.didYouMean(value, known));
@@ -153,18 +160,18 @@ final class DirectiveValues {
     }
 
     private Optional<String> matching(
-            DirectorDirective word, int line, String value, String pattern, String expected) {
+            DirectorDirective directive, int line, String value, String pattern, String expected) {
         String found = first(pattern, value);
-        return found.isEmpty() ? wrong(word, line, expected, value) : Optional.of(found);
+        return found.isEmpty() ? invalid(directive, line, expected, value) : Optional.of(found);
     }
 
-    private Optional<String> quoted(DirectorDirective word, int line, String value) {
+    private Optional<String> quoted(DirectorDirective directive, int line, String value) {
         int last = value.lastIndexOf('"');
         if (value.startsWith("\"") && last > 1) {
             return Optional.of(value.substring(1, last));
         }
         // ldirectord either rejects an empty global value or never uses it.
-        return wrong(word, line, "a quoted string", value);
+        return invalid(directive, line, "a quoted string", value);
     }
 
     private static String unquoted(String value) {
@@ -172,32 +179,34 @@ final class DirectiveValues {
         return value.startsWith("\"") && last > 0 ? value.substring(1, last) : value;
     }
 
-    private Optional<String> text(DirectorDirective word, int line, String value) {
-        return value.isEmpty() ? wrong(word, line, "a non-empty value", value) : Optional.of(value);
+    private Optional<String> text(DirectorDirective directive, int line, String value) {
+        return value.isEmpty()
+                ? invalid(directive, line, "a non-empty value", value)
+                : Optional.of(value);
     }
 
-    private Optional<String> fallback(DirectorDirective word, int line, String value) {
+    private Optional<String> fallback(DirectorDirective directive, int line, String value) {
         Matcher fallback = FALLBACK.matcher(value);
         if (!fallback.matches()) {
-            return wrong(word, line, "ADDRESS:PORT and gate, masq or ipip", value);
+            return invalid(directive, line, "ADDRESS:PORT and gate, masq or ipip", value);
         }
         String forward = fallback.group(2);
         return forward == null
                 ? Optional.of(fallback.group(1))
-                : oneOf(word, line, forward, ForwardingMethod.words())
+                : oneOf(directive, line, forward, ForwardingMethod.words())
                         .map(known -> fallback.group(1) + " " + known);
     }
 
-    private Optional<String> checktype(DirectorDirective word, int line, String value) {
+    private Optional<String> checktype(DirectorDirective directive, int line, String value) {
         // Treat a name that contains a digit as a typo; ldirectord would use the digit.
         if (value.matches("(?s)\\d+(\\s.*)?")) {
-            return number(word, line, value, 0, Integer.MAX_VALUE);
+            return number(directive, line, value, 0, Integer.MAX_VALUE);
         }
         String name = first("[\\w-]+", value);
         if (CHECKTYPES.contains(name)) {
             return Optional.of(name);
         }
-        findings.at(line)
+        problems.at(line)
                 .error(
                         "checktype: expected %s or a number of connect checks, found \"%s\"%s",
                         String.join(", ", CHECKTYPES), value, host.didYouMean(value, CHECKTYPES));
@@ -205,37 +214,40 @@ final class DirectiveValues {
     }
 
     private Optional<String> protocol(
-            DirectorDirective word, int line, String value, boolean mark) {
+            DirectorDirective directive, int line, String value, boolean mark) {
         if (mark && !value.equals("fwm")) {
-            return wrong(word, line, "fwm, since the service is a firewall mark", value);
+            return invalid(directive, line, "fwm, since the service is a firewall mark", value);
         }
-        return mark ? Optional.of(value) : oneOf(word, line, value, List.of("tcp", "udp"));
+        return mark ? Optional.of(value) : oneOf(directive, line, value, List.of("tcp", "udp"));
     }
 
-    private Optional<String> method(DirectorDirective word, int line, String value) {
-        return oneOf(word, line, value.toUpperCase(Locale.ROOT), List.of("GET", "HEAD"));
+    private Optional<String> method(DirectorDirective directive, int line, String value) {
+        return oneOf(directive, line, value.toUpperCase(Locale.ROOT), List.of("GET", "HEAD"));
     }
 
-    private Optional<String> netmask(DirectorDirective word, int line, String value, boolean v6) {
+    private Optional<String> netmask(
+            DirectorDirective directive, int line, String value, boolean v6) {
         if (v6) {
             return DIGITS.matcher(value).matches()
-                    ? number(word, line, value, 1, 128)
-                    : wrong(word, line, "a prefix length from 1 to 128", value);
+                    ? number(directive, line, value, 1, 128)
+                    : invalid(directive, line, "a prefix length from 1 to 128", value);
         }
         boolean quad =
                 value.matches("\\d{1,3}(\\.\\d{1,3}){3}")
                         && Arrays.stream(value.split("\\."))
                                 .allMatch(p -> Integer.parseInt(p) < 256);
-        return quad ? Optional.of(value) : wrong(word, line, "a mask like 255.255.255.0", value);
+        return quad
+                ? Optional.of(value)
+                : invalid(directive, line, "a mask like 255.255.255.0", value);
     }
 
-    private Optional<String> states(DirectorDirective word, int line, String value) {
+    private Optional<String> states(DirectorDirective directive, int line, String value) {
         List<String> states = List.of(value.split("\\s*,\\s*"));
         if (states.contains("none") && states.stream().anyMatch(state -> !state.equals("none"))) {
-            return wrong(word, line, "none alone, or other states", value);
+            return invalid(directive, line, "none alone, or other states", value);
         }
         for (String state : states) {
-            if (oneOf(word, line, state, STATES).isEmpty()) {
+            if (oneOf(directive, line, state, STATES).isEmpty()) {
                 return Optional.empty();
             }
         }

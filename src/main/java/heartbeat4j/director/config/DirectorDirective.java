@@ -9,11 +9,11 @@ import java.util.Map;
 /**
  * A directive of ldirectord.cf.
  *
- * @param places the scopes in which it is allowed
+ * @param scopes the scopes in which it is allowed
  */
-public record DirectorDirective(String name, List<Place> places, Kind kind) {
+public record DirectorDirective(String name, List<Scope> scopes, Kind kind) {
     /** The scope in which a directive appears. */
-    public enum Place {
+    public enum Scope {
         /** At the top, for all services. */
         GLOBAL,
         /** Indented below a virtual line. */
@@ -120,7 +120,7 @@ public record DirectorDirective(String name, List<Place> places, Kind kind) {
     public static final Map<String, DirectorDirective> ALL = all();
 
     /** heartbeat4j extensions, which ldirectord rejects. */
-    private static final List<String> OURS =
+    private static final List<String> EXTENSIONS =
             List.of(
                     "dataplane",
                     "hysteresis",
@@ -138,27 +138,27 @@ public record DirectorDirective(String name, List<Place> places, Kind kind) {
         Map<String, DirectorDirective> all = new LinkedHashMap<>();
         for (String row : TABLE.lines().toList()) {
             String[] parts = row.split(" ");
-            List<Place> places =
+            List<Scope> scopes =
                     Arrays.stream(parts[1].split(""))
                             .map(
                                     letter ->
                                             switch (letter) {
-                                                case "G" -> Place.GLOBAL;
-                                                case "S" -> Place.SERVICE;
-                                                default -> Place.SERVER;
+                                                case "G" -> Scope.GLOBAL;
+                                                case "S" -> Scope.SERVICE;
+                                                default -> Scope.SERVER;
                                             })
                             .toList();
-            all.put(parts[0], new DirectorDirective(parts[0], places, Kind.valueOf(parts[2])));
+            all.put(parts[0], new DirectorDirective(parts[0], scopes, Kind.valueOf(parts[2])));
         }
         return Collections.unmodifiableMap(all);
     }
 
-    static boolean isOurs(String name) {
-        return OURS.contains(name);
+    static boolean isExtension(String name) {
+        return EXTENSIONS.contains(name);
     }
 
-    boolean mayStand(Place place) {
-        return places.contains(place);
+    boolean allowedIn(Scope place) {
+        return scopes.contains(place);
     }
 
     /** Whether the value must be kept out of messages. */
@@ -176,9 +176,9 @@ public record DirectorDirective(String name, List<Place> places, Kind kind) {
     }
 
     /** Returns the names of the directives that are allowed in a scope. */
-    public static List<String> names(Place place) {
+    public static List<String> names(Scope place) {
         return ALL.values().stream()
-                .filter(word -> word.mayStand(place))
+                .filter(word -> word.allowedIn(place))
                 .map(DirectorDirective::name)
                 .toList();
     }

@@ -35,8 +35,8 @@ public final class DirectorExplanation {
             lines.add("the data plane is IPVS; " + synchronisation(file.sync()));
         }
         for (VirtualService service : file.services()) {
-            lines.add("service " + service.virtual() + ": " + sharing(service, ipvs));
-            lines.addAll(looks(service));
+            lines.add("service " + service.virtual() + ": " + scheduling(service, ipvs));
+            lines.addAll(healthChecks(service));
             if (service.passive() && !ipvs) {
                 lines.add(
                         "  a real server is also removed after %d consecutive failed client"
@@ -45,9 +45,9 @@ public final class DirectorExplanation {
             if (!service.alerts().to().isEmpty()) {
                 lines.add("  email alerts go to " + String.join(", ", service.alerts().to()));
             }
-            lines.add("  when " + few(service) + ": " + lastResort(service));
+            lines.add("  when " + few(service) + ": " + fallback(service));
         }
-        lines.addAll(needs(file));
+        lines.addAll(requirements(file));
         return lines;
     }
 
@@ -61,39 +61,40 @@ public final class DirectorExplanation {
     }
 
     /** Lists the setup that the real servers need, which the file cannot express. */
-    private static List<String> needs(DirectorFile file) {
-        List<String> needs = new ArrayList<>();
+    private static List<String> requirements(DirectorFile file) {
+        List<String> requirements = new ArrayList<>();
         List<RealServer> all =
                 file.services().stream().flatMap(service -> service.servers().stream()).toList();
         boolean ipvs = file.dataPlane() == DataPlaneKind.IPVS;
         boolean masq = all.stream().anyMatch(server -> server.forward() == ForwardingMethod.MASQ);
         if (masq && ipvs) {
-            needs.add(
+            requirements.add(
                     "servers with masq need an address that moves with the virtual IP"
                             + " as their default route");
         } else if (masq) {
-            needs.add(
+            requirements.add(
                     "servers with masq need an address that moves with the virtual IP as their"
                             + " default route, and TCP keep-alive probes; connections then"
                             + " survive a failover");
         }
         if (all.stream().anyMatch(server -> server.forward() == ForwardingMethod.GATE)) {
-            needs.add("servers with gate need the virtual IP on lo and must not answer ARP for it");
+            requirements.add(
+                    "servers with gate need the virtual IP on lo and must not answer ARP for it");
         }
         if (all.stream().anyMatch(server -> server.forward() == ForwardingMethod.IPIP)) {
-            needs.add(
+            requirements.add(
                     "servers with ipip need the virtual IP on a tunnel interface"
                             + " (tunl0, or ip6tnl0 for IPv6), with rp_filter off for it");
         }
         List<Endpoint> lost = ipvs ? List.of() : new SharedServers(file).lost();
         if (!lost.isEmpty()) {
-            needs.add(
+            requirements.add(
                     ("connections to %s do not survive a failover: it is shared by a"
                                     + " firewall mark and another service, or by more than %d"
                                     + " services; use a separate port for each service")
                             .formatted(few(lost), SharedServers.SERVICES_MAX));
         }
-        return needs;
+        return requirements;
     }
 
     private static String few(List<Endpoint> servers) {
@@ -103,7 +104,7 @@ public final class DirectorExplanation {
                 : first + " and " + (servers.size() - 1) + " more servers";
     }
 
-    private static String sharing(VirtualService service, boolean ipvs) {
+    private static String scheduling(VirtualService service, boolean ipvs) {
         if (service.servers().isEmpty()) {
             return "has no real server";
         }
@@ -145,7 +146,7 @@ public final class DirectorExplanation {
     }
 
     private static String server(RealServer server) {
-        int most = server.most().orElse(0);
+        int most = server.upperThreshold().orElse(0);
         return "%s (%s, weight %d%s)"
                 .formatted(
                         server.endpoint(),
@@ -155,7 +156,7 @@ public final class DirectorExplanation {
     }
 
     /** Describes the health checks; servers with identical checks share a line. */
-    private static List<String> looks(VirtualService service) {
+    private static List<String> healthChecks(VirtualService service) {
         Map<String, List<String>> hosts = new LinkedHashMap<>();
         for (RealServer server : service.servers()) {
             String fall =
@@ -166,12 +167,14 @@ public final class DirectorExplanation {
                 fall += ", restored after " + server.rise() + " successes";
             }
             String words =
-                    server.look() instanceof ServerCheck.Fixed(boolean good)
+                    server.healthCheck() instanceof ServerCheck.Fixed(boolean good)
                             ? "not checked and always " + (good ? "up" : "down")
                             : "checked every %s: %s; %s"
                                     .formatted(
-                                            seconds(server.interval()), look(server.look()), fall);
-            words += server.agent().map(agent -> "; " + look(agent)).orElse("");
+                                            seconds(server.interval()),
+                                            describe(server.healthCheck()),
+                                            fall);
+            words += server.agent().map(agent -> "; " + describe(agent)).orElse("");
             hosts.computeIfAbsent(words, _ -> new ArrayList<>()).add(server.endpoint().toString());
         }
         return hosts.entrySet().stream()
@@ -184,7 +187,7 @@ public final class DirectorExplanation {
         return who + (all || hosts.size() == 1 ? " is " : " are ");
     }
 
-    private static String look(ServerCheck check) {
+    private static String describe(ServerCheck check) {
         return switch (check) {
             case ServerCheck.Fixed(boolean good) -> good ? "always up" : "always down";
             case ServerCheck.Ping p ->
@@ -199,8 +202,8 @@ public final class DirectorExplanation {
             case ServerCheck.Program p ->
                     "\"%s\" exits with status 0 within %s"
                             .formatted(p.command(), seconds(p.timeout()));
-            case ServerCheck.Page p -> page(p);
-            case ServerCheck.Talk t ->
+            case ServerCheck.Http p -> page(p);
+            case ServerCheck.Exchange t ->
                     "%s on port %d responds within %s%s"
                             .formatted(
                                     t.kind().word(),
@@ -211,11 +214,11 @@ public final class DirectorExplanation {
                     "its agent on port %d is polled".formatted(a.server().port());
             case ServerCheck.Alternating a ->
                     "%d times %s, then once %s"
-                            .formatted(a.cheap(), look(a.often()), look(a.seldom()));
+                            .formatted(a.cheap(), describe(a.often()), describe(a.seldom()));
         };
     }
 
-    private static String page(ServerCheck.Page page) {
+    private static String page(ServerCheck.Http page) {
         return "%s %s over %s on port %d returns %s within %s%s"
                 .formatted(
                         page.method(),
@@ -240,14 +243,14 @@ public final class DirectorExplanation {
                 .formatted(least, service.quorum() + service.hysteresis());
     }
 
-    private static String lastResort(VirtualService service) {
-        String told =
+    private static String fallback(VirtualService service) {
+        String hook =
                 service.fallbackCommand().map(command -> "; \"" + command + "\" is run").orElse("");
         String refused =
                 service.quorum() == 1
                         ? "connections are refused"
                         : "the remaining servers stay in service";
-        return service.fallback().map(f -> "connections go to " + f).orElse(refused) + told;
+        return service.fallback().map(f -> "connections go to " + f).orElse(refused) + hook;
     }
 
     private static String seconds(Duration time) {

@@ -22,17 +22,17 @@ public final class DirectorFileParser {
      * @param before the file's cache; warnings and notes about cached services are not repeated
      */
     public static Read read(String text, HostResolver host, ServiceCache before) {
-        Problems findings = newProblems();
-        CachingHostResolver asked = new CachingHostResolver(host);
+        Problems problems = newProblems();
+        CachingHostResolver resolver = new CachingHostResolver(host);
         ServiceCache.Cut cut = before.cut(text);
-        SectionParser sections = SectionParser.of(cut.left, findings, asked);
-        ServiceAssembler assembly = new ServiceAssembler(sections, cut.known, findings, asked);
+        SectionParser sections = SectionParser.of(cut.left, problems, resolver);
+        ServiceAssembler assembly = new ServiceAssembler(sections, cut.known, problems, resolver);
         DirectorFile file = assembly.file();
-        if (findings.failed()) {
-            return new Read.Refused(findings.kept());
+        if (problems.failed()) {
+            return new Read.Refused(problems.kept());
         }
-        before.remember(cut, assembly.steady());
-        return new Read.Accepted(file, findings.kept());
+        before.remember(cut, assembly.cacheable());
+        return new Read.Accepted(file, problems.kept());
     }
 
     /**

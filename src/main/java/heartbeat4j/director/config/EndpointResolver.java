@@ -17,19 +17,19 @@ final class EndpointResolver {
     private static final Pattern V4_LIKE = Pattern.compile("[\\d.]+");
     private static final Pattern NUMBER = Pattern.compile("\\d+");
 
-    private final HostResolver surroundings;
-    private final Problems findings;
+    private final HostResolver resolver;
+    private final Problems problems;
 
-    EndpointResolver(HostResolver surroundings, Problems findings) {
-        this.surroundings = surroundings;
-        this.findings = findings;
+    EndpointResolver(HostResolver resolver, Problems problems) {
+        this.resolver = resolver;
+        this.problems = problems;
     }
 
     /** Resolves an address (IPv6 in brackets) or a host name, or reports an error. */
     Optional<InetAddress> address(int line, String host, boolean v6) {
         Optional<InetAddress> found = find(host, v6);
         if (found.isEmpty()) {
-            findings.at(line)
+            problems.at(line)
                     .error(
                             "%s is neither an %s address nor a known host name",
                             host, SectionParser.family(v6));
@@ -39,7 +39,7 @@ final class EndpointResolver {
 
     private Optional<InetAddress> find(String host, boolean v6) {
         boolean literal = v6 ? host.contains(":") : V4_LIKE.matcher(host).matches();
-        return literal ? Endpoint.literal(host, v6) : surroundings.resolve(host, v6);
+        return literal ? Endpoint.literal(host, v6) : resolver.resolve(host, v6);
     }
 
     /**
@@ -50,12 +50,12 @@ final class EndpointResolver {
     OptionalInt port(int line, String port, String protocol) {
         OptionalInt found =
                 !NUMBER.matcher(port).matches()
-                        ? surroundings.port(port, protocol)
+                        ? resolver.port(port, protocol)
                         : port.length() < 9 && Integer.parseInt(port) <= Endpoint.PORT_MAX
                                 ? OptionalInt.of(Integer.parseInt(port))
                                 : OptionalInt.empty();
         if (found.isEmpty()) {
-            findings.at(line)
+            problems.at(line)
                     .error(
                             port.matches("\\d+")
                                     ? "port %s is out of range; the maximum is 65535"

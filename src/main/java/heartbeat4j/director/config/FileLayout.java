@@ -47,19 +47,19 @@ public record FileLayout(List<Entry> globals, List<Service> services) {
     /**
      * The result of a syntax check, without host name resolution. @param findings in line order
      *
-     * @param findings in the order of the lines
+     * @param problems in the order of the lines
      */
-    public record Judged(FileLayout layout, boolean good, List<Problem> findings) {
-        public Judged {
-            findings = List.copyOf(findings);
+    public record Parsed(FileLayout layout, boolean valid, List<Problem> problems) {
+        public Parsed {
+            problems = List.copyOf(problems);
         }
     }
 
     /** Validates each line without resolving host names. */
-    public static Judged read(String text, HostResolver host) {
-        Problems findings = DirectorFileParser.newProblems();
-        FileLayout layout = SectionParser.of(text, findings, host).layout();
-        return new Judged(layout, !findings.failed(), findings.kept());
+    public static Parsed read(String text, HostResolver host) {
+        Problems problems = DirectorFileParser.newProblems();
+        FileLayout layout = SectionParser.of(text, problems, host).layout();
+        return new Parsed(layout, !problems.failed(), problems.kept());
     }
 
     /** Returns the file in canonical form. */

@@ -22,12 +22,12 @@ final class Section {
     final String title;
 
     /** By directive; if one is repeated, the last value wins. */
-    private final Map<String, Setting> words = new LinkedHashMap<>();
+    private final Map<String, Setting> directives = new LinkedHashMap<>();
 
     final List<ServerLine> servers = new ArrayList<>();
 
     /** Whether any {@code real} line was invalid and is missing from {@link #servers}. */
-    boolean wrongServers;
+    boolean invalidServers;
 
     /** The {@code virtual} line and the comments above it. */
     final List<Entry> head = new ArrayList<>();
@@ -45,20 +45,20 @@ final class Section {
         return !title.isEmpty() && title.chars().allMatch(c -> c >= '0' && c <= '9');
     }
 
-    Map<String, Setting> words() {
-        return Collections.unmodifiableMap(words);
+    Map<String, Setting> directives() {
+        return Collections.unmodifiableMap(directives);
     }
 
-    Optional<Setting> put(String word, Setting setting) {
-        return Optional.ofNullable(words.put(word, setting));
+    Optional<Setting> put(String directive, Setting setting) {
+        return Optional.ofNullable(directives.put(directive, setting));
     }
 
-    Optional<Setting> get(String word) {
-        return Optional.ofNullable(words.get(word));
+    Optional<Setting> get(String directive) {
+        return Optional.ofNullable(directives.get(directive));
     }
 
-    Optional<String> text(String word) {
-        return get(word).map(Setting::text);
+    Optional<String> text(String directive) {
+        return get(directive).map(Setting::text);
     }
 
     /** Returns the IPVS synchronisation settings; only for the global section. */

@@ -1,7 +1,7 @@
 package heartbeat4j.director.config;
 
 import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.director.config.DirectorDirective.Place;
+import heartbeat4j.director.config.DirectorDirective.Scope;
 import heartbeat4j.director.config.FileLayout.Entry;
 
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ final class SectionParser {
     final Section globals = new Section(1, false, "");
     final List<Section> services = new ArrayList<>();
 
-    private final Problems findings;
+    private final Problems problems;
     private final HostResolver host;
     private final DirectiveValues values;
 
@@ -43,14 +43,14 @@ final class SectionParser {
     /** False if the open service's virtual line is invalid; its other lines are still validated. */
     private boolean usable = true;
 
-    private SectionParser(Problems findings, HostResolver host) {
-        this.findings = findings;
+    private SectionParser(Problems problems, HostResolver host) {
+        this.problems = problems;
         this.host = host;
-        this.values = new DirectiveValues(findings, host);
+        this.values = new DirectiveValues(problems, host);
     }
 
-    static SectionParser of(String text, Problems findings, HostResolver host) {
-        SectionParser sections = new SectionParser(findings, host);
+    static SectionParser of(String text, Problems problems, HostResolver host) {
+        SectionParser sections = new SectionParser(problems, host);
         String[] lines = text.split("\n", -1);
         int count = lines[lines.length - 1].isEmpty() ? lines.length - 1 : lines.length;
         for (int i = 0; i < count; i++) {
@@ -101,7 +101,7 @@ final class SectionParser {
                         : service.title + " " + protocol(service);
         Integer before = seen.putIfAbsent(name, service.line);
         if (before != null) {
-            findings.at(service.line)
+            problems.at(service.line)
                     .error("service %s is already defined on line %d", name, before);
         }
     }
@@ -114,14 +114,14 @@ final class SectionParser {
 
     private void indented(int line, String text, String words) {
         if (open.isEmpty()) {
-            findings.at(line)
+            problems.at(line)
                     .error(
                             "\"%s\" is indented but belongs to no service: an empty line ends a"
                                     + " service; remove the one above, or the indentation",
                             words);
         } else if (!text.startsWith(INDENT)) {
-            findings.at(line).error("indent the line with a tab or at least four spaces");
-            open.get().wrongServers |= words.startsWith("real");
+            problems.at(line).error("indent the line with a tab or at least four spaces");
+            open.get().invalidServers |= words.startsWith("real");
         } else {
             comments.stream()
                     .filter(c -> !c.equals(Entry.comment("")))
@@ -130,7 +130,7 @@ final class SectionParser {
             int hash = words.indexOf('#');
             String plain = hash < 0 ? words : words.substring(0, hash).stripTrailing();
             if (hash >= 0 && plain.chars().filter(c -> c == '"').count() % 2 == 1) {
-                findings.at(line)
+                problems.at(line)
                         .error(
                                 "# begins a comment even inside quotation marks; use \\x23 in a"
                                         + " regular expression, or %%23 in a URL");
@@ -141,7 +141,7 @@ final class SectionParser {
                             line,
                             plain,
                             hash < 0 ? Optional.empty() : Optional.of(words.substring(hash))),
-                    Place.SERVICE,
+                    Scope.SERVICE,
                     open.get());
         }
     }
@@ -158,75 +158,75 @@ final class SectionParser {
         globals.entries.addAll(comments);
         comments.clear();
         if (words.equals("supervised")) {
-            findings.at(line)
+            problems.at(line)
                     .note("supervised without a value is deprecated; use supervised = yes");
             globals.put(words, new Setting(line, "yes"));
             globals.entries.add(Entry.of(words, "yes"));
         } else {
-            setting(new Line(line, words, Optional.empty()), Place.GLOBAL, globals);
+            setting(new Line(line, words, Optional.empty()), Scope.GLOBAL, globals);
         }
     }
 
-    private void begin(int line, String word, String value) {
-        boolean v6 = word.endsWith("6");
+    private void begin(int line, String directive, String value) {
+        boolean v6 = directive.endsWith("6");
         Matcher title = TITLE.matcher(value);
         usable = title.matches() && (v6 || !value.startsWith("["));
         if (!title.matches()) {
-            findings.at(line)
+            problems.at(line)
                     .error(
                             "expected %s or the number of a firewall mark, found \"%s\"",
                             v6 ? "[ADDRESS]:PORT" : "ADDRESS:PORT", value);
         } else if (!usable) {
-            findings.at(line).error("use virtual6 for an IPv6 address");
+            problems.at(line).error("use virtual6 for an IPv6 address");
         } else if (!title.group(2).replaceFirst("(?s)#.*", "").isBlank()) {
-            findings.at(line).warn("ignoring \"%s\"", title.group(2).strip());
+            problems.at(line).warn("ignoring \"%s\"", title.group(2).strip());
         }
         Section section =
                 new Section(line, v6 || value.startsWith("["), usable ? title.group(1) : "?:0");
         section.head.addAll(comments);
         comments.clear();
-        section.head.add(Entry.of(word, section.title));
+        section.head.add(Entry.of(directive, section.title));
         open = Optional.of(section);
     }
 
-    private void setting(Line line, Place place, Section section) {
+    private void setting(Line line, Scope place, Section section) {
         Matcher setting = SETTING.matcher(line.text());
         if (!setting.matches()) {
-            findings.at(line.number()).error("expected NAME = VALUE, found \"%s\"", line.text());
+            problems.at(line.number()).error("expected NAME = VALUE, found \"%s\"", line.text());
             return;
         }
         String name = setting.group(1);
-        if (place == Place.SERVICE
+        if (place == Scope.SERVICE
                 && OF_A_FAMILY.contains(name)
                 && name.endsWith("6") != section.v6) {
             String right = name.replace("6", "") + (section.v6 ? "6" : "");
-            findings.at(line.number())
+            problems.at(line.number())
                     .error("use %s: the service is %s", right, family(section.v6));
-            section.wrongServers |= name.startsWith("real");
+            section.invalidServers |= name.startsWith("real");
             return;
         }
-        if (place == Place.SERVICE && name.startsWith("real")) {
+        if (place == Scope.SERVICE && name.startsWith("real")) {
             server(line, name, setting.group(2), section);
             return;
         }
-        DirectorDirective word = DirectorDirective.ALL.get(name);
-        if (word == null || !word.mayStand(place)) {
+        DirectorDirective directive = DirectorDirective.ALL.get(name);
+        if (directive == null || !directive.allowedIn(place)) {
             unknown(line.number(), name, place);
             return;
         }
-        values.of(word, line.number(), setting.group(2), section)
+        values.of(directive, line.number(), setting.group(2), section)
                 .ifPresent(
                         read -> {
-                            put(word, read, section);
-                            String written = word.written(read.text(), setting.group(2));
+                            put(directive, read, section);
+                            String written = directive.written(read.text(), setting.group(2));
                             section.entries.add(new Entry(name, written, line.comment()));
                         });
     }
 
     private void server(Line line, String name, String value, Section section) {
         Optional<ServerLine> server =
-                ServerLine.parse(new Setting(line.number(), value), section, findings, host);
-        section.wrongServers |= server.isEmpty();
+                ServerLine.parse(new Setting(line.number(), value), section, problems, host);
+        section.invalidServers |= server.isEmpty();
         server.ifPresent(
                 read -> {
                     section.servers.add(read);
@@ -238,27 +238,27 @@ final class SectionParser {
         return v6 ? "IPv6" : "IPv4";
     }
 
-    private void put(DirectorDirective word, Setting setting, Section section) {
-        if (word.name().equals("checkcount")) {
-            findings.at(setting.line())
+    private void put(DirectorDirective directive, Setting setting, Section section) {
+        if (directive.name().equals("checkcount")) {
+            problems.at(setting.line())
                     .note(
                             "checkcount is deprecated and applies only to ping checks; use"
                                     + " failurecount");
         }
-        section.put(word.name(), setting)
+        section.put(directive.name(), setting)
                 .ifPresent(
                         before ->
-                                findings.at(setting.line())
+                                problems.at(setting.line())
                                         .warn(
                                                 "%s is also set on line %d; this later value is"
                                                         + " used",
-                                                word.name(), before.line()));
+                                                directive.name(), before.line()));
     }
 
-    private void unknown(int line, String name, Place place) {
-        boolean top = place == Place.GLOBAL;
+    private void unknown(int line, String name, Scope place) {
+        boolean top = place == Scope.GLOBAL;
         if (DirectorDirective.ALL.containsKey(name) || name.matches("real6?")) {
-            findings.at(line)
+            problems.at(line)
                     .error(
                             top
                                     ? "%s is a per-service directive; indent it below a virtual"
@@ -274,6 +274,6 @@ final class SectionParser {
                     case "connecttimeout" -> "; use negotiatetimeout";
                     default -> host.didYouMean(name, DirectorDirective.names(place));
                 };
-        findings.at(line).error("unknown directive \"%s\"%s", name, hint);
+        problems.at(line).error("unknown directive \"%s\"%s", name, hint);
     }
 }

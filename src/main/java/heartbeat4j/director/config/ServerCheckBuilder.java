@@ -5,7 +5,7 @@ import heartbeat4j.director.model.Endpoint;
 import heartbeat4j.director.model.FileText;
 import heartbeat4j.director.model.ReceivePattern;
 import heartbeat4j.director.model.ServerCheck;
-import heartbeat4j.director.model.ServerCheck.Account;
+import heartbeat4j.director.model.ServerCheck.Credentials;
 import heartbeat4j.director.model.ServerCheck.Scheme;
 import heartbeat4j.director.model.ServiceAddress;
 import heartbeat4j.director.model.ServiceAddress.Protocol;
@@ -29,7 +29,7 @@ final class ServerCheckBuilder {
     private final Section section;
     private final Section globals;
     private final ServiceAddress virtual;
-    private final Problems findings;
+    private final Problems problems;
     private final HostResolver host;
 
     /** The receive patterns validated so far; thousands of servers may share one. */
@@ -39,12 +39,12 @@ final class ServerCheckBuilder {
             Section section,
             Section globals,
             ServiceAddress virtual,
-            Problems findings,
+            Problems problems,
             HostResolver host) {
         this.section = section;
         this.globals = globals;
         this.virtual = virtual;
-        this.findings = findings;
+        this.problems = problems;
         this.host = host;
     }
 
@@ -132,15 +132,15 @@ final class ServerCheckBuilder {
         if (virtual instanceof ServiceAddress.Address a && a.protocol() == Protocol.UDP) {
             return ping(line, server);
         }
-        Endpoint at = asked(line, server);
+        Endpoint at = checkEndpoint(line, server);
         if (at.port() == 0) {
-            findings.at(line.line())
+            problems.at(line.line())
                     .error("real server %s has no port to check; set checkport", server);
         }
         return new ServerCheck.Connect(at, cheapTimeout(line));
     }
 
-    private Endpoint asked(ServerLine line, Endpoint server) {
+    private Endpoint checkEndpoint(ServerLine line, Endpoint server) {
         int port =
                 word(line, "checkport")
                         .map(Integer::parseInt)
@@ -163,28 +163,28 @@ final class ServerCheckBuilder {
         if (kind == ServiceKind.NONE) {
             return new ServerCheck.Fixed(true);
         }
-        Endpoint at = asked(line, server);
+        Endpoint at = checkEndpoint(line, server);
         if (at.port() == 0) {
-            findings.at(line.line())
+            problems.at(line.line())
                     .error("real server %s has no port to check; set checkport", server);
         }
         String request =
-                line.question()
-                        .map(ServerLine.Question::request)
+                line.checkRequest()
+                        .map(ServerLine.CheckRequest::request)
                         .or(() -> section.text("request"))
                         .orElse("");
         Optional<String> receive =
-                line.question()
-                        .map(ServerLine.Question::receive)
+                line.checkRequest()
+                        .map(ServerLine.CheckRequest::receive)
                         .or(() -> section.text("receive"))
                         .filter(text -> !text.isEmpty());
-        receive.ifPresent(text -> judge(line, text));
+        receive.ifPresent(text -> validateReceive(line, text));
         return switch (kind) {
             case HTTP -> page(line, at, Scheme.HTTP, target(line, kind, request), receive);
             case HTTPS -> page(line, at, Scheme.HTTPS, target(line, kind, request), receive);
             case HTTP_PROXY -> page(line, at, Scheme.PROXY, request(kind, request), receive);
             default ->
-                    new ServerCheck.Talk(
+                    new ServerCheck.Exchange(
                             at,
                             kind,
                             udp(kind),
@@ -222,7 +222,7 @@ final class ServerCheckBuilder {
         };
     }
 
-    private void judge(ServerLine line, String receive) {
+    private void validateReceive(ServerLine line, String receive) {
         if (valid.contains(receive)) {
             return;
         }
@@ -231,7 +231,7 @@ final class ServerCheckBuilder {
             valid.add(receive);
         } catch (PatternSyntaxException e) {
             int at = section.get("receive").map(Setting::line).orElse(line.line());
-            findings.at(line.question().isPresent() ? line.line() : at)
+            problems.at(line.checkRequest().isPresent() ? line.line() : at)
                     .error(
                             "receive: invalid regular expression \"%s\": %s",
                             receive, e.getDescription());
@@ -241,7 +241,7 @@ final class ServerCheckBuilder {
     /** As in ldirectord, only a server's own request may be a whole URL. */
     private static String target(ServerLine line, ServiceKind kind, String request) {
         String url = request(kind, request);
-        boolean whole = line.question().isPresent() && url.startsWith(kind.word() + "://");
+        boolean whole = line.checkRequest().isPresent() && url.startsWith(kind.word() + "://");
         return whole ? url : path(request);
     }
 
@@ -252,13 +252,13 @@ final class ServerCheckBuilder {
     private ServerCheck page(
             ServerLine line, Endpoint at, Scheme scheme, String request, Optional<String> receive) {
         if (scheme == Scheme.PROXY && !request.contains("://")) {
-            findings.at(line.line())
+            problems.at(line.line())
                     .error("a proxy health check needs a full URL; set request = \"http://...\"");
         }
         int usual = scheme == Scheme.HTTPS ? 443 : 80;
         String name = (at.port() == usual ? at.withPort(0) : at).toString();
         String host = word(line, "virtualhost").filter(text -> !text.isEmpty()).orElse(name);
-        return new ServerCheck.Page(
+        return new ServerCheck.Http(
                 at,
                 scheme,
                 section.text("httpmethod").orElse("GET"),
@@ -270,7 +270,7 @@ final class ServerCheckBuilder {
                 thoroughTimeout(line));
     }
 
-    private Account account(ServiceKind kind) {
+    private Credentials account(ServiceKind kind) {
         String me = "ldirectord@" + host.name();
         String login =
                 switch (kind) {
@@ -278,7 +278,7 @@ final class ServerCheckBuilder {
                     case SIP -> me;
                     default -> "";
                 };
-        return new Account(
+        return new Credentials(
                 forLibrary(kind, section.text("login").orElse(login)),
                 forLibrary(kind, section.text("passwd").orElse(kind == ServiceKind.FTP ? me : "")),
                 forLibrary(kind, section.text("database").orElse("")),

@@ -1,7 +1,7 @@
 package heartbeat4j.director.config;
 
 import heartbeat4j.diagnostics.Problems;
-import heartbeat4j.director.config.DirectorDirective.Place;
+import heartbeat4j.director.config.DirectorDirective.Scope;
 import heartbeat4j.director.model.Endpoint;
 import heartbeat4j.director.model.ForwardingMethod;
 import heartbeat4j.director.model.RealServer;
@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * @param last the end of a range of hosts
  * @param port a number or a service's name
  * @param own the options of this real server
- * @param question the request and receive pattern of this real server
+ * @param checkRequest the request and receive pattern of this real server
  */
 record ServerLine(
         int line,
@@ -29,7 +29,7 @@ record ServerLine(
         OptionalInt least,
         OptionalInt most,
         Section own,
-        Optional<Question> question) {
+        Optional<CheckRequest> checkRequest) {
     private static final String HOST = "(\\[[0-9A-Fa-f:.]+\\]|[A-Za-z0-9._-]*[A-Za-z0-9_]|\\.+)";
     private static final Pattern ADDRESS =
             Pattern.compile(
@@ -40,7 +40,7 @@ record ServerLine(
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
     /** A health check's request, and the pattern that the response must match. */
-    record Question(String request, String receive) {}
+    record CheckRequest(String request, String receive) {}
 
     /** Returns the value of {@code real =} in canonical form. */
     String text() {
@@ -48,21 +48,22 @@ record ServerLine(
         last.ifPresent(end -> text.append("->").append(end));
         port.ifPresent(number -> text.append(':').append(number));
         text.append(' ').append(forward.word());
-        own.words().forEach((word, value) -> text.append(' ' + word + ':' + value.text()));
+        own.directives().forEach((word, value) -> text.append(' ' + word + ':' + value.text()));
         weight.ifPresent(number -> text.append(' ').append(number));
-        question.ifPresent(q -> text.append(" \"%s\", \"%s\"".formatted(q.request(), q.receive())));
+        checkRequest.ifPresent(
+                q -> text.append(" \"%s\", \"%s\"".formatted(q.request(), q.receive())));
         least.ifPresent(number -> text.append(" l:").append(number));
         most.ifPresent(number -> text.append(" u:").append(number));
         return text.toString();
     }
 
     static Optional<ServerLine> parse(
-            Setting setting, Section section, Problems findings, HostResolver host) {
+            Setting setting, Section section, Problems problems, HostResolver host) {
         int line = setting.line();
         Matcher address = ADDRESS.matcher(setting.text());
         if (!address.matches() || (address.group(1).startsWith("[") && !section.v6)) {
             String form = section.v6 ? "[ADDRESS]:PORT" : "ADDRESS:PORT";
-            findings.at(line)
+            problems.at(line)
                     .error(
                             "expected %s and gate, masq or ipip, found \"%s\"",
                             form, setting.text());
@@ -75,18 +76,18 @@ record ServerLine(
                                 Endpoint.literal(address.group(1), section.v6)
                                         .map(begin -> EndpointResolver.isRange(begin, end)))
                 .equals(Optional.of(false))) {
-            findings.at(line).error(EndpointResolver.DOWNWARD);
+            problems.at(line).error(EndpointResolver.DOWNWARD);
             return Optional.empty();
         }
         String forward = address.group(4);
         if (!ForwardingMethod.words().contains(forward)) {
-            findings.at(line)
+            problems.at(line)
                     .error(
                             "expected gate, masq or ipip, found \"%s\"%s",
                             forward, host.didYouMean(forward, ForwardingMethod.words()));
             return Optional.empty();
         }
-        Parts parts = new Parts(line, section, findings, host);
+        Parts parts = new Parts(line, section, problems, host);
         if (!parts.read(address.group(5))) {
             return Optional.empty();
         }
@@ -101,13 +102,13 @@ record ServerLine(
                         parts.least,
                         parts.most,
                         parts.own,
-                        parts.question));
+                        parts.checkRequest));
     }
 
     /** The fields after the forwarding method; filled from left to right. */
     private static final class Parts {
         private final int line;
-        private final Problems findings;
+        private final Problems problems;
         private final HostResolver host;
         private final DirectiveValues values;
         private final Section own;
@@ -115,13 +116,13 @@ record ServerLine(
         private OptionalInt weight = OptionalInt.empty();
         private OptionalInt least = OptionalInt.empty();
         private OptionalInt most = OptionalInt.empty();
-        private Optional<Question> question = Optional.empty();
+        private Optional<CheckRequest> checkRequest = Optional.empty();
 
-        Parts(int line, Section section, Problems findings, HostResolver host) {
+        Parts(int line, Section section, Problems problems, HostResolver host) {
             this.line = line;
-            this.findings = findings;
+            this.problems = problems;
             this.host = host;
-            this.values = new DirectiveValues(findings, host);
+            this.values = new DirectiveValues(problems, host);
             this.own = new Section(line, section.v6, section.title);
         }
 
@@ -132,7 +133,7 @@ record ServerLine(
             while (good && part.find() && part.start() == end) {
                 end = part.end();
                 if (part.group(3) == null) {
-                    question = Optional.of(new Question(part.group(1), part.group(2)));
+                    checkRequest = Optional.of(new CheckRequest(part.group(1), part.group(2)));
                 } else {
                     good = word(part.group(3), text.substring(end));
                 }
@@ -140,8 +141,8 @@ record ServerLine(
             if (good && !text.substring(end).isBlank()) {
                 good = expected(text.substring(end).strip());
             }
-            if (good && weight.isEmpty() && !own.words().isEmpty()) {
-                findings.at(line).error("per-server options must be followed by a weight");
+            if (good && weight.isEmpty() && !own.directives().isEmpty()) {
+                problems.at(line).error("per-server options must be followed by a weight");
                 return false;
             }
             return good;
@@ -162,17 +163,17 @@ record ServerLine(
                 return true;
             }
             DirectorDirective known = DirectorDirective.ALL.get(parts[0]);
-            if (parts.length == 2 && known != null && known.mayStand(Place.SERVER)) {
+            if (parts.length == 2 && known != null && known.allowedIn(Scope.SERVER)) {
                 Optional<Setting> value = values.of(known, line, parts[1], own);
                 value.ifPresent(setting -> own.put(known.name(), setting));
                 return value.isPresent();
             }
             if (weight.isEmpty() && rest.matches("(?s).*\\s\\d+.*")) {
-                findings.at(line)
+                problems.at(line)
                         .warn(
                                 "ignoring \"%s\"%s",
                                 word,
-                                host.didYouMean(parts[0], DirectorDirective.names(Place.SERVER)));
+                                host.didYouMean(parts[0], DirectorDirective.names(Scope.SERVER)));
                 return true;
             }
             return expected(word);
@@ -180,7 +181,7 @@ record ServerLine(
 
         private boolean weight(int number) {
             if (number > RealServer.WEIGHT_MAX) {
-                findings.at(line)
+                problems.at(line)
                         .error(
                                 "expected a weight up to %d, found %d",
                                 RealServer.WEIGHT_MAX, number);
@@ -191,7 +192,7 @@ record ServerLine(
         }
 
         private boolean expected(String found) {
-            findings.at(line)
+            problems.at(line)
                     .error(
                             "expected a weight, \"REQUEST\", \"RECEIVE\", l:NUMBER or u:NUMBER,"
                                     + " found \"%s\"",

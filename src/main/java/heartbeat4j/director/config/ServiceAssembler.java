@@ -36,16 +36,16 @@ final class ServiceAssembler {
 
     private final SectionParser sections;
     private final Section globals;
-    private final Problems findings;
+    private final Problems problems;
     private final CachingHostResolver host;
     private final EndpointResolver hosts;
-    private final UnsupportedFeatures ability;
+    private final UnsupportedFeatures features;
 
     /** By line number. */
     private final SortedMap<Integer, VirtualService> services;
 
     /** The services that depend only on the file's text, and so can be cached. */
-    private final Map<Integer, VirtualService> steady = new HashMap<>();
+    private final Map<Integer, VirtualService> cacheable = new HashMap<>();
 
     private final Map<ServiceAddress, Integer> seen = new HashMap<>();
     private int servers;
@@ -58,14 +58,14 @@ final class ServiceAssembler {
     ServiceAssembler(
             SectionParser sections,
             Map<Integer, VirtualService> known,
-            Problems findings,
+            Problems problems,
             CachingHostResolver host) {
         this.sections = sections;
         this.globals = sections.globals;
-        this.findings = findings;
+        this.problems = problems;
         this.host = host;
-        this.hosts = new EndpointResolver(host, findings);
-        this.ability = new UnsupportedFeatures(host);
+        this.hosts = new EndpointResolver(host, problems);
+        this.features = new UnsupportedFeatures(host);
         this.services = new TreeMap<>(known);
     }
 
@@ -74,7 +74,7 @@ final class ServiceAssembler {
         for (String six : List.of("", "6")) {
             globals.get("fallback" + six).ifPresent(f -> fallback(f, !six.isEmpty(), 0));
         }
-        noteOurs(globals);
+        noteExtensions(globals);
         services.forEach(
                 (line, service) -> {
                     if (isNew(line, service.virtual())) {
@@ -82,29 +82,29 @@ final class ServiceAssembler {
                     }
                 });
         for (Section section : sections.services) {
-            int questions = host.questions();
-            int limits = ability.limits();
+            int lookups = host.lookups();
+            int limits = features.limits();
             Optional<VirtualService> service = virtual(section).flatMap(v -> service(section, v));
             service.ifPresent(it -> services.put(section.line, it));
-            if (host.questions() == questions && ability.limits() == limits) {
-                service.ifPresent(it -> steady.put(section.line, it));
+            if (host.lookups() == lookups && features.limits() == limits) {
+                service.ifPresent(it -> cacheable.put(section.line, it));
             }
         }
-        DataPlaneKind dataPlane = ability.dataPlane(globals, services);
+        DataPlaneKind dataPlane = features.dataPlane(globals, services);
         return new DirectorFile(
-                truth(globals, "autoreload", false),
+                flag(globals, "autoreload", false),
                 globals.text("callback"),
-                truth(globals, "readdquiescent", false),
+                flag(globals, "readdquiescent", false),
                 globals.text("maintenancedir"),
                 dataPlane,
                 globals.syncSettings(),
                 List.copyOf(services.values()),
-                ability.of(globals));
+                features.of(globals));
     }
 
     /** Returns the services that can be cached, by line number. */
-    Map<Integer, VirtualService> steady() {
-        return steady;
+    Map<Integer, VirtualService> cacheable() {
+        return cacheable;
     }
 
     private Optional<ServiceAddress> virtual(Section section) {
@@ -113,7 +113,7 @@ final class ServiceAssembler {
         if (section.mark()) {
             long number = title.length() > 10 ? Long.MAX_VALUE : Long.parseLong(title);
             if (number == 0 || number > ServiceAddress.Mark.NUMBER_MAX) {
-                findings.at(line).error("a firewall mark must be a number from 1 to 4294967295");
+                problems.at(line).error("a firewall mark must be a number from 1 to 4294967295");
                 return Optional.empty();
             }
             return Optional.of(new ServiceAddress.Mark(number, section.v6));
@@ -124,7 +124,7 @@ final class ServiceAssembler {
         Optional<InetAddress> address = hosts.address(line, title.substring(0, colon), section.v6);
         OptionalInt number = hosts.port(line, port, protocol);
         if (number.equals(OptionalInt.of(0))) {
-            findings.at(line)
+            problems.at(line)
                     .error(
                             "port 0 is invalid; use a firewall mark to cover all ports of an"
                                     + " address");
@@ -146,65 +146,65 @@ final class ServiceAssembler {
         int port = virtual instanceof ServiceAddress.Address a ? a.endpoint().port() : 0;
         List<RealServer> real = servers(section, virtual, port);
         int weight = real.stream().mapToInt(RealServer::weight).sum();
-        noteOurs(section);
-        int quorum = possible(section, "quorum", 1, Math.max(weight, 1));
-        int hysteresis = possible(section, "hysteresis", 0, Math.max(weight, 1) - quorum);
+        noteExtensions(section);
+        int quorum = capped(section, "quorum", 1, Math.max(weight, 1));
+        int hysteresis = capped(section, "hysteresis", 0, Math.max(weight, 1) - quorum);
         VirtualService service =
                 new VirtualService(
                         virtual,
                         section.text("scheduler").orElse("wrr"),
                         section.text("schedflags"),
-                        truth(section, "ops", false),
+                        flag(section, "ops", false),
                         persistent(section),
                         section.text("netmask").map(mask -> mask(mask, section.v6)),
                         real,
                         ownOrGlobal(section, section.v6 ? "fallback6" : "fallback")
                                 .flatMap(f -> fallback(f, section.v6, port)),
                         ownOrGlobal(section, "fallbackcommand").map(Setting::text),
-                        truth(section, "passive", false),
+                        flag(section, "passive", false),
                         quorum,
                         hysteresis,
                         new QuorumCommands(
                                 section.text("quorum_up"),
                                 section.text("quorum_down"),
-                                truth(section, "omega", false)),
-                        truth(section, "cleanstop", true),
+                                flag(section, "omega", false)),
+                        flag(section, "cleanstop", true),
                         alerts(section),
                         section.text("monitorfile"));
-        ability.service(section.line, service);
+        features.service(section.line, service);
         return Optional.of(service);
     }
 
     private boolean isNew(int line, ServiceAddress virtual) {
         Integer before = seen.putIfAbsent(virtual, line);
         if (before != null) {
-            findings.at(line).error("service %s is already defined on line %d", virtual, before);
+            problems.at(line).error("service %s is already defined on line %d", virtual, before);
         }
         return before == null;
     }
 
-    private void noteOurs(Section section) {
-        section.words()
+    private void noteExtensions(Section section) {
+        section.directives()
                 .forEach(
-                        (word, setting) -> {
-                            if (DirectorDirective.isOurs(word)) {
-                                findings.at(setting.line())
+                        (directive, setting) -> {
+                            if (DirectorDirective.isExtension(directive)) {
+                                problems.at(setting.line())
                                         .note(
                                                 "%s is a heartbeat4j extension; ldirectord"
                                                         + " rejects it",
-                                                word);
+                                                directive);
                             }
                         });
     }
 
     /** Caps a quorum setting at the value that the total server weight can reach. */
-    private int possible(Section section, String word, int otherwise, int most) {
-        int wanted = number(section, word, otherwise);
+    private int capped(Section section, String directive, int otherwise, int most) {
+        int wanted = number(section, directive, otherwise);
         if (wanted > most) {
-            findings.at(section.get(word).orElseThrow().line())
+            problems.at(section.get(directive).orElseThrow().line())
                     .warn(
                             "%s %d is unreachable with the total server weight; using %d",
-                            word, wanted, most);
+                            directive, wanted, most);
         }
         return Math.min(wanted, most);
     }
@@ -212,7 +212,7 @@ final class ServiceAssembler {
     private OptionalInt persistent(Section section) {
         Optional<Setting> seconds = section.get("persistent");
         if (seconds.filter(s -> s.number() == 0).isPresent()) {
-            findings.at(seconds.get().line()).warn("persistent = 0 disables persistence");
+            problems.at(seconds.get().line()).warn("persistent = 0 disables persistence");
         }
         return seconds.filter(s -> s.number() > 0).stream().mapToInt(Setting::number).findFirst();
     }
@@ -233,16 +233,16 @@ final class ServiceAssembler {
     private List<RealServer> servers(Section section, ServiceAddress virtual, int port) {
         List<RealServer> all = new ArrayList<>();
         ServerCheckBuilder checks =
-                new ServerCheckBuilder(section, globals, virtual, findings, host);
+                new ServerCheckBuilder(section, globals, virtual, problems, host);
         Map<Endpoint, Integer> lines = new HashMap<>();
         for (ServerLine line : section.servers) {
             int known = all.size();
             add(line, section, port, checks, all);
             for (RealServer server : all.subList(known, all.size())) {
-                ability.server(line.line(), server);
+                features.server(line.line(), server);
                 Integer before = lines.putIfAbsent(server.endpoint(), line.line());
                 if (before != null) {
-                    findings.at(line.line())
+                    problems.at(line.line())
                             .warn(
                                     "real server %s is also defined on line %d; it is added once,"
                                             + " with this line's weight",
@@ -250,8 +250,8 @@ final class ServiceAssembler {
                 }
             }
         }
-        if (section.servers.isEmpty() && !section.wrongServers) {
-            findings.at(section.line)
+        if (section.servers.isEmpty() && !section.invalidServers) {
+            problems.at(section.line)
                     .warn(
                             "%s has no real server; add a real%s = line below it",
                             virtual, section.v6 ? "6" : "");
@@ -266,14 +266,14 @@ final class ServiceAssembler {
             ServerCheckBuilder checks,
             List<RealServer> all) {
         line.own()
-                .words()
+                .directives()
                 .forEach(
-                        (word, value) ->
-                                findings.at(line.line())
+                        (directive, value) ->
+                                problems.at(line.line())
                                         .note(
                                                 "%s:%s is a heartbeat4j extension; ldirectord"
                                                         + " ignores it",
-                                                word, value.text()));
+                                                directive, value.text()));
         Optional<InetAddress> first = hosts.address(line.line(), line.host(), section.v6);
         Optional<InetAddress> last =
                 line.last().isEmpty()
@@ -285,12 +285,12 @@ final class ServiceAssembler {
             return;
         }
         if (line.last().isPresent() && section.v6) {
-            findings.at(line.line()).error("address ranges are supported only for IPv4");
+            problems.at(line.line()).error("address ranges are supported only for IPv4");
             return;
         }
         int used = own.getAsInt() == 0 ? port : own.getAsInt();
         if (used != port && port > 0 && line.forward() != ForwardingMethod.MASQ) {
-            findings.at(line.line())
+            problems.at(line.line())
                     .warn(
                             "%s cannot change the destination port; using the service's port %d",
                             line.forward().word(), port);
@@ -298,7 +298,7 @@ final class ServiceAssembler {
         }
         InetAddress address = first.get();
         if (!EndpointResolver.isRange(address, last.get())) {
-            findings.at(line.line()).error(EndpointResolver.DOWNWARD);
+            problems.at(line.line()).error(EndpointResolver.DOWNWARD);
             return;
         }
         while (++servers <= SERVERS_MAX) {
@@ -308,7 +308,7 @@ final class ServiceAssembler {
             }
             address = EndpointResolver.next(address);
         }
-        findings.at(line.line()).error("more than %d real servers in this file", SERVERS_MAX);
+        problems.at(line.line()).error("more than %d real servers in this file", SERVERS_MAX);
     }
 
     private RealServer server(
@@ -325,7 +325,7 @@ final class ServiceAssembler {
                 Duration.ofSeconds(number(line, section, "checkinterval", INTERVAL_SECONDS)),
                 number(line, section, "failurecount", 1),
                 number(line, section, "risecount", 1),
-                quiescent.map(Setting::yes).orElseGet(() -> truth(section, "quiescent", false)));
+                quiescent.map(Setting::yes).orElseGet(() -> flag(section, "quiescent", false)));
     }
 
     private Optional<Fallback> fallback(Setting setting, boolean v6, int port) {
@@ -369,22 +369,22 @@ final class ServiceAssembler {
                 ownOrGlobal(section, "smtp").map(Setting::text));
     }
 
-    private Optional<Setting> ownOrGlobal(Section section, String word) {
-        return section.get(word).or(() -> globals.get(word));
+    private Optional<Setting> ownOrGlobal(Section section, String directive) {
+        return section.get(directive).or(() -> globals.get(directive));
     }
 
-    private int number(ServerLine line, Section section, String word, int otherwise) {
+    private int number(ServerLine line, Section section, String directive, int otherwise) {
         return line.own()
-                .get(word)
+                .get(directive)
                 .map(Setting::number)
-                .orElseGet(() -> number(section, word, otherwise));
+                .orElseGet(() -> number(section, directive, otherwise));
     }
 
-    private int number(Section section, String word, int otherwise) {
-        return ownOrGlobal(section, word).map(Setting::number).orElse(otherwise);
+    private int number(Section section, String directive, int otherwise) {
+        return ownOrGlobal(section, directive).map(Setting::number).orElse(otherwise);
     }
 
-    private boolean truth(Section section, String word, boolean otherwise) {
-        return ownOrGlobal(section, word).map(Setting::yes).orElse(otherwise);
+    private boolean flag(Section section, String directive, boolean otherwise) {
+        return ownOrGlobal(section, directive).map(Setting::yes).orElse(otherwise);
     }
 }

@@ -76,12 +76,12 @@ public final class ServiceCache {
     /**
      * Updates the cache after the file was accepted.
      *
-     * @param steady the newly parsed services that can be cached, by their first line number
+     * @param cacheable the newly parsed services that can be cached, by their first line number
      */
-    void remember(Cut cut, Map<Integer, VirtualService> steady) {
+    void remember(Cut cut, Map<Integer, VirtualService> cacheable) {
         Map<String, VirtualService> all = new HashMap<>();
         cut.known.forEach((line, service) -> all.put(cut.blocks.get(line), service));
-        steady.forEach((line, service) -> all.put(cut.blocks.get(line), service));
+        cacheable.forEach((line, service) -> all.put(cut.blocks.get(line), service));
         top = cut.top;
         services = all;
     }

@@ -23,7 +23,7 @@ final class UnsupportedFeatures {
                     "logfile", "logfile has no effect: events go to the log set in ha.cf",
                     "supervised", "supervised has no effect: heartbeat runs the load balancer");
 
-    private final Problems findings = DirectorFileParser.newProblems();
+    private final Problems problems = DirectorFileParser.newProblems();
     private final HostResolver host;
 
     UnsupportedFeatures(HostResolver host) {
@@ -37,8 +37,8 @@ final class UnsupportedFeatures {
      */
     DataPlaneKind dataPlane(Section globals, SortedMap<Integer, VirtualService> services) {
         DataPlaneKind plane =
-                new DataPlaneChoice(host, findings).resolve(globals.get("dataplane"), services);
-        DataPlaneLimits.report(plane, globals, services, host, findings);
+                new DataPlaneChoice(host, problems).resolve(globals.get("dataplane"), services);
+        DataPlaneLimits.report(plane, globals, services, host, problems);
         return plane;
     }
 
@@ -47,26 +47,26 @@ final class UnsupportedFeatures {
         globals.get("execute")
                 .ifPresent(
                         file ->
-                                findings.at(file.line())
+                                problems.at(file.line())
                                         .warn(
                                                 "execute: %s is not run; add it to haresources as a"
                                                         + " separate resource",
                                                 file.text()));
         for (var word : NOT_NEEDED.entrySet()) {
             globals.get(word.getKey())
-                    .ifPresent(it -> findings.at(it.line()).note("%s", word.getValue()));
+                    .ifPresent(it -> problems.at(it.line()).note("%s", word.getValue()));
         }
         globals.get("readdquiescent")
                 .filter(it -> !it.yes())
                 .ifPresent(
                         it ->
-                                findings.at(it.line())
+                                problems.at(it.line())
                                         .note(
                                                 "readdquiescent = no has no effect: a new"
                                                         + " server has weight 0 until its first"
                                                         + " successful health check"));
         globals.get("callback").ifPresent(it -> command(it.line(), "callback", it.text()));
-        return findings.kept();
+        return problems.kept();
     }
 
     /**
@@ -78,13 +78,13 @@ final class UnsupportedFeatures {
         if (!service.alerts().to().isEmpty()
                 && service.alerts().smtp().isEmpty()
                 && !host.has(AlertSettings.SENDMAIL.toString())) {
-            findings.at(line)
+            problems.at(line)
                     .warn(
                             "emailalert: %s not found; install a mail server, or set smtp = HOST",
                             AlertSettings.SENDMAIL);
         }
         if (service.monitorFile().isPresent()) {
-            findings.at(line).warn("monitorfile is not written; see ha director");
+            problems.at(line).warn("monitorfile is not written; see ha director");
         }
         service.fallbackCommand().ifPresent(it -> command(line, "fallbackcommand", it));
         service.quorumCommands().up().ifPresent(it -> command(line, "quorum_up", it));
@@ -97,39 +97,39 @@ final class UnsupportedFeatures {
     private void command(int line, String word, String command) {
         String program = command.split("\\s+")[0];
         if (program.startsWith("/") && !host.has(program)) {
-            findings.at(line).warn("%s: %s not found", word, program);
+            problems.at(line).warn("%s: %s not found", word, program);
         }
     }
 
     void server(int line, RealServer server) {
-        look(line, server.look());
+        healthCheck(line, server.healthCheck());
     }
 
     /** The number of problems reported so far. */
     int limits() {
-        return findings.count();
+        return problems.count();
     }
 
-    private void look(int line, ServerCheck look) {
-        if (look instanceof ServerCheck.Alternating alternating) {
-            look(line, alternating.seldom());
-        } else if (look instanceof ServerCheck.Program program) {
+    private void healthCheck(int line, ServerCheck healthCheck) {
+        if (healthCheck instanceof ServerCheck.Alternating alternating) {
+            healthCheck(line, alternating.seldom());
+        } else if (healthCheck instanceof ServerCheck.Program program) {
             command(line, "checkcommand", program.command());
             if (program.perl() && !host.has(ServerCheck.Program.PERL)) {
-                findings.at(line)
+                problems.at(line)
                         .error(
                                 "external-perl needs %s: apt install perl",
                                 ServerCheck.Program.PERL);
             }
-        } else if (look instanceof ServerCheck.Page page) {
+        } else if (healthCheck instanceof ServerCheck.Http page) {
             authorities(line, page.trust());
-        } else if (look instanceof ServerCheck.Talk talk) {
+        } else if (healthCheck instanceof ServerCheck.Exchange talk) {
             authorities(line, talk.trust());
             SqlDriver.of(talk.kind())
                     .filter(driver -> !host.has(driver.file()))
                     .ifPresent(
                             driver ->
-                                    findings.at(line)
+                                    problems.at(line)
                                             .error(
                                                     "service = %s needs %s: %s",
                                                     talk.kind().word(),
@@ -141,6 +141,6 @@ final class UnsupportedFeatures {
     private void authorities(int line, TlsTrust trust) {
         trust.authorities()
                 .filter(file -> !host.has(file))
-                .ifPresent(file -> findings.at(line).error("cafile: %s not found", file));
+                .ifPresent(file -> problems.at(line).error("cafile: %s not found", file));
     }
 }

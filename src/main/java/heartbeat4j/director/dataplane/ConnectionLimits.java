@@ -17,12 +17,12 @@ import java.util.function.ToIntFunction;
  */
 public final class ConnectionLimits {
     /** The default lower limit, as a fraction of the upper limit. */
-    private static final double LEAST = 0.75;
+    private static final double LOWER_FRACTION = 0.75;
 
     private final Set<Endpoint> full = new HashSet<>();
 
-    public static boolean concerns(VirtualService service) {
-        return service.servers().stream().anyMatch(server -> server.most().orElse(0) > 0);
+    public static boolean appliesTo(VirtualService service) {
+        return service.servers().stream().anyMatch(server -> server.upperThreshold().orElse(0) > 0);
     }
 
     /**
@@ -32,19 +32,22 @@ public final class ConnectionLimits {
      */
     public void count(VirtualService service, ToIntFunction<Endpoint> open) {
         for (RealServer server : service.servers()) {
-            int most = server.most().orElse(0);
-            int least = server.least().orElse(0) > 0 ? server.least().getAsInt() : usual(most);
-            int now = most == 0 ? 0 : open.applyAsInt(server.endpoint());
-            if (most > 0 && now >= most) {
+            int upper = server.upperThreshold().orElse(0);
+            int lower =
+                    server.lowerThreshold().orElse(0) > 0
+                            ? server.lowerThreshold().getAsInt()
+                            : defaultLower(upper);
+            int now = upper == 0 ? 0 : open.applyAsInt(server.endpoint());
+            if (upper > 0 && now >= upper) {
                 full.add(server.endpoint());
-            } else if (most == 0 || now < least) {
+            } else if (upper == 0 || now < lower) {
                 full.remove(server.endpoint());
             }
         }
     }
 
-    private static int usual(int most) {
-        return (int) (most * LEAST);
+    private static int defaultLower(int upper) {
+        return (int) (upper * LOWER_FRACTION);
     }
 
     public Set<Endpoint> all() {

@@ -68,7 +68,7 @@ public final class DataPlaneWorker implements AutoCloseable {
     }
 
     private <T> CompletableFuture<T> submit(Supplier<T> work) {
-        return worker.ask(
+        return worker.submit(
                 () -> {
                     try {
                         return work.get();
@@ -198,6 +198,6 @@ public final class DataPlaneWorker implements AutoCloseable {
                     ended = true;
                     plane.close();
                 });
-        worker.end(CLOSE_TIMEOUT);
+        worker.shutDown(CLOSE_TIMEOUT);
     }
 }

@@ -60,14 +60,14 @@ public final class ForwardingSysctls {
     /** Like {@link #set}, but returns the failures instead of logging them. */
     public List<String> enforce(Map<String, String> wanted) {
         List<String> failures = new ArrayList<>();
-        Map<String, String> before = kept();
+        Map<String, String> before = saved();
         wanted.forEach(
                 (name, value) -> {
                     try {
                         String now = read(name);
                         if (!now.equals(value)) {
                             before.putIfAbsent(name, now);
-                            keep(before);
+                            save(before);
                             Files.writeString(sysctls.resolve(name), value);
                             log.accept("set sysctl %s to %s (was %s)".formatted(name, value, now));
                         }
@@ -85,8 +85,8 @@ public final class ForwardingSysctls {
         }
     }
 
-    public void putBack() {
-        kept().forEach(
+    public void restore() {
+        saved().forEach(
                         (name, value) -> {
                             try {
                                 Files.writeString(sysctls.resolve(name), value);
@@ -102,13 +102,13 @@ public final class ForwardingSysctls {
         }
     }
 
-    private void keep(Map<String, String> before) throws IOException {
+    private void save(Map<String, String> before) throws IOException {
         List<String> lines =
                 before.entrySet().stream().map(e -> e.getKey() + "=" + e.getValue()).toList();
         Files.write(file, lines);
     }
 
-    private Map<String, String> kept() {
+    private Map<String, String> saved() {
         Map<String, String> before = new LinkedHashMap<>();
         try {
             if (Files.exists(file)) {

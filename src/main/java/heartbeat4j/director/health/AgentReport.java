@@ -53,7 +53,7 @@ public record AgentReport(int percent, boolean drains, boolean down, String last
     }
 
     /** Scales a weight, rounding up so that a small weight does not become 0. */
-    int of(int weight) {
+    int scale(int weight) {
         return drains ? 0 : Math.min((weight * percent + 99) / 100, RealServer.WEIGHT_MAX);
     }
 
@@ -62,7 +62,7 @@ public record AgentReport(int percent, boolean drains, boolean down, String last
     }
 
     /** The agent's last response, shown after the health check result. */
-    public Optional<String> inWords() {
+    public Optional<String> describe() {
         return last.isEmpty() ? Optional.empty() : Optional.of("agent: " + last);
     }
 }

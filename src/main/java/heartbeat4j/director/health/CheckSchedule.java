@@ -44,7 +44,7 @@ public final class CheckSchedule {
     private static final Duration STALE_MARGIN = Duration.ofSeconds(5);
 
     /** A scheduled or running check. */
-    private static final class Look {
+    private static final class ScheduledCheck {
         final ServerCheck check;
         Duration interval;
         Moment next;
@@ -52,19 +52,19 @@ public final class CheckSchedule {
         /** The delay before the second run, which spreads the checks evenly over the interval. */
         Duration offset = Duration.ZERO;
 
-        /** Until this time {@link #hurry} does not run the check early again. */
-        Moment patience = new Moment(0);
+        /** Until this time {@link #runEarly} does not run the check early again. */
+        Moment nextEarlyRun = new Moment(0);
 
         /** When the last result arrived, or when the interval was set. */
         Moment fresh;
 
-        boolean runs;
+        boolean running;
         boolean slow;
 
         /** Connect checks to go before the next full one. */
-        int cheapLeft;
+        int connectsLeft;
 
-        Look(ServerCheck check, Duration interval, Moment next) {
+        ScheduledCheck(ServerCheck check, Duration interval, Moment next) {
             this.fresh = next;
             this.check = check;
             this.interval = interval;
@@ -72,14 +72,14 @@ public final class CheckSchedule {
         }
     }
 
-    private final Map<ServerCheck, Look> looks = new LinkedHashMap<>();
+    private final Map<ServerCheck, ScheduledCheck> checks = new LinkedHashMap<>();
 
     /** The checks that are not running, by due time. */
-    private final PriorityQueue<Look> waiting =
-            new PriorityQueue<>(Comparator.comparing(look -> look.next));
+    private final PriorityQueue<ScheduledCheck> waiting =
+            new PriorityQueue<>(Comparator.comparing(scheduled -> scheduled.next));
 
     /** Slow checks that are due but exceed {@link #SLOW_MAX}. */
-    private final Queue<Look> postponed = new ArrayDeque<>();
+    private final Queue<ScheduledCheck> postponed = new ArrayDeque<>();
 
     private final Set<ServerCheck> slow = new HashSet<>();
 
@@ -88,36 +88,36 @@ public final class CheckSchedule {
         Map<ServerCheck, Duration> wanted = new LinkedHashMap<>();
         for (VirtualService service : file.services()) {
             for (RealServer server : service.servers()) {
-                if (!(server.look() instanceof ServerCheck.Fixed)) {
-                    want(wanted, server.look(), server.interval());
+                if (!(server.healthCheck() instanceof ServerCheck.Fixed)) {
+                    want(wanted, server.healthCheck(), server.interval());
                 }
                 server.agent().ifPresent(agent -> want(wanted, agent, server.interval()));
             }
         }
-        looks.keySet().retainAll(wanted.keySet());
+        checks.keySet().retainAll(wanted.keySet());
         Moment next = now;
         Duration gap = FIRST_MAX.dividedBy(Math.max(1, wanted.size()));
         gap = gap.compareTo(FIRST_GAP) < 0 ? gap : FIRST_GAP;
         int place = 0;
         for (var check : wanted.entrySet()) {
             Duration interval = check.getValue();
-            Look look = looks.get(check.getKey());
+            ScheduledCheck scheduled = checks.get(check.getKey());
             place++;
-            if (look == null) {
-                look = new Look(check.getKey(), interval, next);
-                look.offset = interval.multipliedBy(place).dividedBy(wanted.size());
-                looks.put(check.getKey(), look);
+            if (scheduled == null) {
+                scheduled = new ScheduledCheck(check.getKey(), interval, next);
+                scheduled.offset = interval.multipliedBy(place).dividedBy(wanted.size());
+                checks.put(check.getKey(), scheduled);
                 next = next.plus(gap);
             }
-            if (!interval.equals(look.interval)) {
-                look.fresh = now;
+            if (!interval.equals(scheduled.interval)) {
+                scheduled.fresh = now;
             }
-            look.interval = interval;
-            look.next = Moment.earlier(look.next, now.plus(interval));
+            scheduled.interval = interval;
+            scheduled.next = Moment.earlier(scheduled.next, now.plus(interval));
         }
         waiting.clear();
         postponed.clear();
-        looks.values().stream().filter(look -> !look.runs).forEach(waiting::add);
+        checks.values().stream().filter(scheduled -> !scheduled.running).forEach(waiting::add);
     }
 
     /** A shared check runs at the shortest interval of its services. */
@@ -130,20 +130,22 @@ public final class CheckSchedule {
     public List<ServerCheck> due(Moment now) {
         List<ServerCheck> due = new ArrayList<>();
         while (!waiting.isEmpty() && now.reached(waiting.peek().next)) {
-            Look look = waiting.remove();
-            if (look.slow && slow.size() >= SLOW_MAX) {
-                postponed.add(look);
+            ScheduledCheck scheduled = waiting.remove();
+            if (scheduled.slow && slow.size() >= SLOW_MAX) {
+                postponed.add(scheduled);
                 continue;
             }
-            if (look.slow) {
-                slow.add(look.check);
+            if (scheduled.slow) {
+                slow.add(scheduled.check);
             }
-            look.runs = true;
-            Moment next = look.next.plus(look.offset.isZero() ? look.interval : look.offset);
-            look.offset = Duration.ZERO;
+            scheduled.running = true;
+            Moment next =
+                    scheduled.next.plus(
+                            scheduled.offset.isZero() ? scheduled.interval : scheduled.offset);
+            scheduled.offset = Duration.ZERO;
             // Runs missed during a stall of this host are skipped.
-            look.next = now.reached(next) ? now.plus(look.interval) : next;
-            due.add(look.check);
+            scheduled.next = now.reached(next) ? now.plus(scheduled.interval) : next;
+            due.add(scheduled.check);
         }
         return due;
     }
@@ -152,54 +154,58 @@ public final class CheckSchedule {
         if (slow.remove(check) && !postponed.isEmpty()) {
             waiting.add(postponed.remove());
         }
-        Look look = looks.get(check);
-        if (look != null && look.runs) {
-            look.runs = false;
+        ScheduledCheck scheduled = checks.get(check);
+        if (scheduled != null && scheduled.running) {
+            scheduled.running = false;
             if (check instanceof ServerCheck.Alternating alternating) {
-                int left = look.cheapLeft == 0 ? alternating.cheap() : look.cheapLeft - 1;
-                look.cheapLeft = answer.good() ? left : 0;
+                int left =
+                        scheduled.connectsLeft == 0
+                                ? alternating.cheap()
+                                : scheduled.connectsLeft - 1;
+                scheduled.connectsLeft = answer.good() ? left : 0;
             }
-            look.slow = answer.took().compareTo(SLOW) >= 0;
-            waiting.add(look);
+            scheduled.slow = answer.took().compareTo(SLOW) >= 0;
+            waiting.add(scheduled);
         }
     }
 
     /** Records that a result has come. */
     public void refresh(Moment now, ServerCheck check) {
-        Look look = looks.get(check);
-        if (look != null) {
-            look.fresh = now;
+        ScheduledCheck scheduled = checks.get(check);
+        if (scheduled != null) {
+            scheduled.fresh = now;
         }
     }
 
     /** The checks whose result is overdue. */
     public Set<ServerCheck> stale(Moment now) {
         Set<ServerCheck> stale = new LinkedHashSet<>();
-        for (Look look : looks.values()) {
-            Duration late = now.since(look.fresh).minus(look.interval).minus(STALE_MARGIN);
-            if (late.compareTo(look.check.limit()) > 0) {
-                stale.add(look.check);
+        for (ScheduledCheck scheduled : checks.values()) {
+            Duration late =
+                    now.since(scheduled.fresh).minus(scheduled.interval).minus(STALE_MARGIN);
+            if (late.compareTo(scheduled.check.limit()) > 0) {
+                stale.add(scheduled.check);
             }
         }
         return stale;
     }
 
     /** Runs a check early because its server may be down; at most once per interval. */
-    public void hurry(Moment now, ServerCheck check) {
-        Look look = looks.get(check);
-        if (look != null && now.reached(look.patience) && waiting.remove(look)) {
-            look.patience = now.plus(look.interval);
-            look.next = now;
-            waiting.add(look);
+    public void runEarly(Moment now, ServerCheck check) {
+        ScheduledCheck scheduled = checks.get(check);
+        if (scheduled != null && now.reached(scheduled.nextEarlyRun) && waiting.remove(scheduled)) {
+            scheduled.nextEarlyRun = now.plus(scheduled.interval);
+            scheduled.next = now;
+            waiting.add(scheduled);
         }
     }
 
     /** With {@code checktype = N}, connect checks follow only a full check that has succeeded. */
-    public ServerCheck turn(ServerCheck check) {
+    public ServerCheck nextVariant(ServerCheck check) {
         if (!(check instanceof ServerCheck.Alternating(_, var often, var seldom))) {
             return check;
         }
-        return looks.get(check).cheapLeft == 0 ? seldom : often;
+        return checks.get(check).connectsLeft == 0 ? seldom : often;
     }
 
     public Moment next() {

@@ -33,13 +33,13 @@ import java.util.Set;
  */
 public final class ServerHealthTracker {
     /** Identifies a server within one service; other services may check it differently. */
-    private record Seat(ServiceAddress virtual, Endpoint endpoint) {}
+    private record ServerKey(ServiceAddress virtual, Endpoint endpoint) {}
 
     /** A real server, and the service in which a check applies to it. */
-    private record Place(VirtualService service, RealServer server) {}
+    private record ServiceServer(VirtualService service, RealServer server) {}
 
     private DirectorFile file;
-    private final Map<ServerCheck, List<Place>> places = new HashMap<>();
+    private final Map<ServerCheck, List<ServiceServer>> places = new HashMap<>();
 
     /** Keyed by check, because identical checks run only once. */
     private final Map<ServerCheck, Streak> streaks = new HashMap<>();
@@ -47,15 +47,15 @@ public final class ServerHealthTracker {
     /** By agent. */
     private final Map<ServerCheck, AgentReport> agents = new HashMap<>();
 
-    private final Map<Seat, ServerState> standings = new HashMap<>();
+    private final Map<ServerKey, ServerState> states = new HashMap<>();
 
     /**
      * Out since their first check, but with fewer failures than {@code failurecount}. They keep the
      * connections that they got from an earlier daemon.
      */
-    private final Set<Seat> unconfirmed = new HashSet<>();
+    private final Set<ServerKey> unconfirmed = new HashSet<>();
 
-    private final Map<Endpoint, WeightOverride> orders = new LinkedHashMap<>();
+    private final Map<Endpoint, WeightOverride> overrides = new LinkedHashMap<>();
     private final Set<Endpoint> maintained = new LinkedHashSet<>();
 
     /** Whether each service has quorum. */
@@ -65,82 +65,83 @@ public final class ServerHealthTracker {
     private final Map<ServiceAddress, TrafficDistribution> shares = new HashMap<>();
 
     /** The cached list of all shares in file order; empty after a change. */
-    private Optional<List<TrafficDistribution>> together = Optional.empty();
+    private Optional<List<TrafficDistribution>> allShares = Optional.empty();
 
     public ServerHealthTracker(DirectorFile file) {
         this.file = file;
-        file.services().forEach(this::sit);
+        file.services().forEach(this::register);
         quorums();
     }
 
     // --- inputs --------------------------------------------------------------------------------
 
-    public List<ServiceEvent> answered(Moment now, ServerCheck check, CheckResult answer) {
+    public List<ServiceEvent> onResult(Moment now, ServerCheck check, CheckResult answer) {
         if (check instanceof ServerCheck.Agent agent) {
-            return said(agent, answer);
+            return onAgentReport(agent, answer);
         }
-        return judged(
+        return evaluateCheck(
                 check,
                 streaks.merge(
                         check, Streak.first(answer, now), (before, _) -> before.then(answer, now)));
     }
 
     /** Takes a server out after a passive health check failure, without waiting for its check. */
-    public List<ServiceEvent> dead(Moment now, ServerCheck check, CheckResult answer) {
+    public List<ServiceEvent> onPassiveFailure(Moment now, ServerCheck check, CheckResult answer) {
         Streak streak = new Streak(answer, Streak.COUNT_MAX, now);
         streaks.put(check, streak);
-        return judged(check, streak);
+        return evaluateCheck(check, streak);
     }
 
-    private List<ServiceEvent> judged(ServerCheck check, Streak streak) {
-        List<ServiceEvent> news = new ArrayList<>();
+    private List<ServiceEvent> evaluateCheck(ServerCheck check, Streak streak) {
+        List<ServiceEvent> events = new ArrayList<>();
         Map<ServiceAddress, VirtualService> changed = new LinkedHashMap<>();
-        for (Place place : places.getOrDefault(check, List.of())) {
+        for (ServiceServer place : places.getOrDefault(check, List.of())) {
             boolean confirmed = confirm(place, streak);
-            Optional<ServiceEvent> verdict = judge(place.service(), place.server(), streak);
-            verdict.ifPresent(news::add);
+            Optional<ServiceEvent> verdict =
+                    evaluateServer(place.service(), place.server(), streak);
+            verdict.ifPresent(events::add);
             if (confirmed || verdict.isPresent()) {
                 changed.put(place.service().virtual(), place.service());
             }
         }
-        news.addAll(quorums(List.copyOf(changed.values())));
-        return news;
+        events.addAll(quorums(List.copyOf(changed.values())));
+        return events;
     }
 
     /** Returns whether the state of an {@link #unconfirmed} server is now certain. */
-    private boolean confirm(Place place, Streak streak) {
-        Seat seat = new Seat(place.service().virtual(), place.server().endpoint());
+    private boolean confirm(ServiceServer place, Streak streak) {
+        ServerKey key = new ServerKey(place.service().virtual(), place.server().endpoint());
         boolean good = streak.last().good();
         if (streak.count() >= (good ? place.server().rise() : place.server().fall())) {
-            return unconfirmed.remove(seat);
+            return unconfirmed.remove(key);
         }
-        if (!good && standings.get(seat) == ServerState.UNKNOWN) {
-            unconfirmed.add(seat);
+        if (!good && states.get(key) == ServerState.UNKNOWN) {
+            unconfirmed.add(key);
         }
         return false;
     }
 
-    private List<ServiceEvent> said(ServerCheck.Agent agent, CheckResult answer) {
+    private List<ServiceEvent> onAgentReport(ServerCheck.Agent agent, CheckResult answer) {
         AgentReport before = agents.getOrDefault(agent, AgentReport.NONE);
         AgentReport after = before.after(answer);
         agents.put(agent, after);
         if (after.sameEffect(before)) {
             return List.of();
         }
-        List<ServiceEvent> news = new ArrayList<>();
-        for (Place place : places.getOrDefault(agent, List.of())) {
+        List<ServiceEvent> events = new ArrayList<>();
+        for (ServiceServer place : places.getOrDefault(agent, List.of())) {
             String text =
                     "real server %s of %s: agent reports \"%s\""
                             .formatted(
                                     place.server().endpoint(),
                                     place.service().virtual(),
                                     answer.text());
-            news.add(
+            events.add(
                     new ServiceEvent(
                             place.service(), ServiceEvent.Kind.SERVER, after.down(), text));
         }
-        news.addAll(quorums(news.stream().map(ServiceEvent::service).distinct().toList()));
-        return news;
+        events.addAll(quorums(events.stream().map(ServiceEvent::service).distinct().toList()));
+        return events;
     }
 
     /** The state reported by the server's agent. */
@@ -150,14 +151,15 @@ public final class ServerHealthTracker {
                 .orElse(AgentReport.NONE);
     }
 
-    private Optional<ServiceEvent> judge(VirtualService service, RealServer server, Streak streak) {
-        Seat seat = new Seat(service.virtual(), server.endpoint());
-        ServerState before = standings.get(seat);
+    private Optional<ServiceEvent> evaluateServer(
+            VirtualService service, RealServer server, Streak streak) {
+        ServerKey key = new ServerKey(service.virtual(), server.endpoint());
+        ServerState before = states.get(key);
         ServerState after = before.after(streak, server);
         if (after == before) {
             return Optional.empty();
         }
-        standings.put(seat, after);
+        states.put(key, after);
         String text =
                 "real server %s of %s is %s: %s"
                         .formatted(
@@ -185,12 +187,12 @@ public final class ServerHealthTracker {
     }
 
     /** Replaces the weight overrides. */
-    public List<ServiceEvent> ordered(Map<Endpoint, WeightOverride> now) {
-        if (now.equals(orders)) {
+    public List<ServiceEvent> setOverrides(Map<Endpoint, WeightOverride> now) {
+        if (now.equals(overrides)) {
             return List.of();
         }
-        orders.clear();
-        orders.putAll(now);
+        overrides.clear();
+        overrides.putAll(now);
         return quorums();
     }
 
@@ -218,16 +220,16 @@ public final class ServerHealthTracker {
             }
         }
         file = changed;
-        together = Optional.empty();
-        Set<Seat> empty = new HashSet<>();
-        left.values().forEach(service -> empty.addAll(seats(service)));
-        for (List<Place> all : places.values()) {
+        allShares = Optional.empty();
+        Set<ServerKey> empty = new HashSet<>();
+        left.values().forEach(service -> empty.addAll(keys(service)));
+        for (List<ServiceServer> all : places.values()) {
             all.removeIf(place -> left.containsKey(place.service().virtual()));
         }
-        others.forEach(this::sit);
-        others.forEach(service -> empty.removeAll(seats(service)));
+        others.forEach(this::register);
+        others.forEach(service -> empty.removeAll(keys(service)));
         places.values().removeIf(List::isEmpty);
-        standings.keySet().removeAll(empty);
+        states.keySet().removeAll(empty);
         unconfirmed.removeAll(empty);
         streaks.keySet().retainAll(places.keySet());
         agents.keySet().retainAll(places.keySet());
@@ -237,34 +239,34 @@ public final class ServerHealthTracker {
         return quorums(others);
     }
 
-    private static List<Seat> seats(VirtualService service) {
+    private static List<ServerKey> keys(VirtualService service) {
         return service.servers().stream()
-                .map(server -> new Seat(service.virtual(), server.endpoint()))
+                .map(server -> new ServerKey(service.virtual(), server.endpoint()))
                 .toList();
     }
 
     /** Registers a service's servers. A new server may have results from another service. */
-    private void sit(VirtualService service) {
+    private void register(VirtualService service) {
         for (RealServer server : service.servers()) {
-            Place place = new Place(service, server);
-            places.computeIfAbsent(server.look(), _ -> new ArrayList<>()).add(place);
+            ServiceServer place = new ServiceServer(service, server);
+            places.computeIfAbsent(server.healthCheck(), _ -> new ArrayList<>()).add(place);
             server.agent()
                     .ifPresent(a -> places.computeIfAbsent(a, _ -> new ArrayList<>()).add(place));
             ServerState first =
-                    switch (server.look()) {
+                    switch (server.healthCheck()) {
                         case ServerCheck.Fixed(boolean good) ->
                                 good ? ServerState.IN : ServerState.OUT;
                         default ->
-                                Optional.ofNullable(streaks.get(server.look()))
+                                Optional.ofNullable(streaks.get(server.healthCheck()))
                                         .map(known -> ServerState.UNKNOWN.after(known, server))
                                         .orElse(ServerState.UNKNOWN);
                     };
-            Seat seat = new Seat(service.virtual(), server.endpoint());
-            if (server.look() instanceof ServerCheck.Fixed) {
-                standings.put(seat, first);
-                unconfirmed.remove(seat);
+            ServerKey key = new ServerKey(service.virtual(), server.endpoint());
+            if (server.healthCheck() instanceof ServerCheck.Fixed) {
+                states.put(key, first);
+                unconfirmed.remove(key);
             } else {
-                standings.putIfAbsent(seat, first);
+                states.putIfAbsent(key, first);
             }
         }
     }
@@ -276,7 +278,7 @@ public final class ServerHealthTracker {
     }
 
     private List<ServiceEvent> quorums(List<VirtualService> changed) {
-        List<ServiceEvent> news = new ArrayList<>();
+        List<ServiceEvent> events = new ArrayList<>();
         for (VirtualService service : changed) {
             List<TrafficDistribution.Member> members = members(service);
             int weight = members.stream().mapToInt(TrafficDistribution.Member::weight).sum();
@@ -284,12 +286,12 @@ public final class ServerHealthTracker {
             boolean after = quorum(service, weight, before);
             up.put(service.virtual(), after);
             shares.put(service.virtual(), share(service, members, after));
-            together = Optional.empty();
+            allShares = Optional.empty();
             if (after != before) {
-                news.add(serviceNews(service, after, weight));
+                events.add(serviceEvent(service, after, weight));
             }
         }
-        return news;
+        return events;
     }
 
     static boolean quorum(VirtualService service, int weight, boolean before) {
@@ -301,7 +303,7 @@ public final class ServerHealthTracker {
                 : weight >= service.quorum() + service.hysteresis();
     }
 
-    private static ServiceEvent serviceNews(VirtualService service, boolean up, int weight) {
+    private static ServiceEvent serviceEvent(VirtualService service, boolean up, int weight) {
         String left = weight == 0 ? "has no available real server" : "is below its quorum";
         String resort =
                 service.fallback()
@@ -330,18 +332,18 @@ public final class ServerHealthTracker {
                 .filter(
                         s ->
                                 s.servers().stream()
-                                        .allMatch(r -> standing(s, r) != ServerState.UNKNOWN))
+                                        .allMatch(r -> serverState(s, r) != ServerState.UNKNOWN))
                 .toList();
     }
 
     /** The traffic distribution of each service, in file order. */
     public List<TrafficDistribution> shares() {
-        if (together.isEmpty()) {
-            together =
+        if (allShares.isEmpty()) {
+            allShares =
                     Optional.of(
                             file.services().stream().map(s -> shares.get(s.virtual())).toList());
         }
-        return together.get();
+        return allShares.get();
     }
 
     private static TrafficDistribution share(
@@ -356,13 +358,14 @@ public final class ServerHealthTracker {
     private List<TrafficDistribution.Member> members(VirtualService service) {
         Map<Endpoint, TrafficDistribution.Member> members = new LinkedHashMap<>();
         for (RealServer server : service.servers()) {
-            ServerState standing = standing(service, server);
+            ServerState serverState = serverState(service, server);
             // An undecided server keeps the connections that it got from an earlier daemon.
             boolean undecided =
-                    standing == ServerState.UNKNOWN
-                            || unconfirmed.contains(new Seat(service.virtual(), server.endpoint()));
-            if (standing == ServerState.IN || undecided || server.quiescent()) {
-                int weight = standing == ServerState.IN ? weight(server) : 0;
+                    serverState == ServerState.UNKNOWN
+                            || unconfirmed.contains(
+                                    new ServerKey(service.virtual(), server.endpoint()));
+            if (serverState == ServerState.IN || undecided || server.quiescent()) {
+                int weight = serverState == ServerState.IN ? weight(server) : 0;
                 members.put(
                         server.endpoint(),
                         new TrafficDistribution.Member(
@@ -376,20 +379,20 @@ public final class ServerHealthTracker {
         if (maintained.contains(server.endpoint())) {
             return 0;
         }
-        WeightOverride order = orders.get(server.endpoint());
-        return order == null ? agent(server).of(server.weight()) : order.weight();
+        WeightOverride override = overrides.get(server.endpoint());
+        return override == null ? agent(server).scale(server.weight()) : override.weight();
     }
 
     /** The server's state as shown in the status output. */
     public String state(VirtualService service, RealServer server) {
-        return switch (standing(service, server)) {
+        return switch (serverState(service, server)) {
             case UNKNOWN -> "unknown";
             case OUT -> "out";
             case IN -> {
-                WeightOverride order = orders.get(server.endpoint());
+                WeightOverride override = overrides.get(server.endpoint());
                 yield maintained.contains(server.endpoint())
                         ? "maintenance"
-                        : (order == null ? agent(server).drains() : order.drains())
+                        : (override == null ? agent(server).drains() : override.drains())
                                 ? "drained"
                                 : "in";
             }
@@ -398,12 +401,14 @@ public final class ServerHealthTracker {
 
     /** Whether any server has no health check result yet. */
     public boolean incomplete() {
-        return standings.containsValue(ServerState.UNKNOWN);
+        return states.containsValue(ServerState.UNKNOWN);
     }
 
-    public ServerState standing(VirtualService service, RealServer server) {
-        ServerState standing = standings.get(new Seat(service.virtual(), server.endpoint()));
-        return standing == ServerState.IN && agent(server).down() ? ServerState.OUT : standing;
+    public ServerState serverState(VirtualService service, RealServer server) {
+        ServerState serverState = states.get(new ServerKey(service.virtual(), server.endpoint()));
+        return serverState == ServerState.IN && agent(server).down()
+                ? ServerState.OUT
+                : serverState;
     }
 
     /** The servers that depend on these checks. */
@@ -416,7 +421,7 @@ public final class ServerHealthTracker {
     }
 
     public Optional<Streak> streak(RealServer server) {
-        return Optional.ofNullable(streaks.get(server.look()));
+        return Optional.ofNullable(streaks.get(server.healthCheck()));
     }
 
     public DirectorFile file() {

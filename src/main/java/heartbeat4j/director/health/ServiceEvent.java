@@ -5,12 +5,12 @@ import heartbeat4j.director.model.VirtualService;
 /**
  * A change of a virtual service, with its log message and reason.
  *
- * @param worse the change is logged as a warning
+ * @param warning the change is logged as a warning
  */
-public record ServiceEvent(VirtualService service, Kind kind, boolean worse, String text) {
+public record ServiceEvent(VirtualService service, Kind kind, boolean warning, String text) {
     /** Whether a service has come up. */
-    public boolean risen() {
-        return kind == Kind.SERVICE && !worse;
+    public boolean isServiceUp() {
+        return kind == Kind.SERVICE && !warning;
     }
 
     /** What has changed. */

@@ -46,7 +46,7 @@ public final class IpvsDataPlane implements DataPlane {
     /** Batches for one update; if differences remain after them, the update has failed. */
     private static final int BATCHES_MAX = 2;
 
-    private final DirectorContext host;
+    private final DirectorContext context;
     private final IpvsKernel kernel;
     private final OwnedNames owned;
     private final IpvsHostSetup setup;
@@ -75,16 +75,17 @@ public final class IpvsDataPlane implements DataPlane {
     private Optional<String> error = Optional.empty();
     private List<String> logged = List.of();
 
-    public IpvsDataPlane(DirectorContext host) {
-        this(host, new LinuxIpvs(), ForwardingSysctls.KERNEL);
+    public IpvsDataPlane(DirectorContext context) {
+        this(context, new LinuxIpvs(), ForwardingSysctls.KERNEL);
     }
 
-    IpvsDataPlane(DirectorContext host, IpvsKernel kernel, Path sysctls) {
-        Path state = host.settings().resolveSibling("director.ipvs");
-        this.host = host;
+    IpvsDataPlane(DirectorContext context, IpvsKernel kernel, Path sysctls) {
+        Path state = context.sysctlFile().resolveSibling("director.ipvs");
+        this.context = context;
         this.kernel = kernel;
         this.owned = new OwnedNames(state);
-        this.setup = new IpvsHostSetup(kernel, state, sysctls, line -> host.log().say(false, line));
+        this.setup =
+                new IpvsHostSetup(kernel, state, sysctls, line -> context.log().log(false, line));
     }
 
     @Override
@@ -129,7 +130,7 @@ public final class IpvsDataPlane implements DataPlane {
 
     @Override
     public void reconcile() {
-        Moment now = host.clock().get();
+        Moment now = context.clock().get();
         if (nextAudit.equals(Moment.NEVER) || !now.reached(nextPoll)) {
             return;
         }
@@ -160,7 +161,7 @@ public final class IpvsDataPlane implements DataPlane {
             } else {
                 program(wanted, audit && failingSince.isEmpty());
                 Duration interval = frequent(wanted) ? FREQUENT_AUDIT_INTERVAL : AUDIT_INTERVAL;
-                nextAudit = host.clock().get().plus(interval);
+                nextAudit = context.clock().get().plus(interval);
             }
             succeeded();
         } catch (IOException e) {
@@ -173,7 +174,7 @@ public final class IpvsDataPlane implements DataPlane {
     private static boolean frequent(List<TrafficDistribution> wanted) {
         return wanted.stream()
                 .map(TrafficDistribution::service)
-                .anyMatch(it -> ConnectionLimits.concerns(it) || it.schedulerFlags().isPresent());
+                .anyMatch(it -> ConnectionLimits.appliesTo(it) || it.schedulerFlags().isPresent());
     }
 
     private void program(List<TrafficDistribution> wanted, boolean audit) throws IOException {
@@ -186,7 +187,7 @@ public final class IpvsDataPlane implements DataPlane {
                 services.isEmpty() ? IpvsSync.NONE : IpvsSync.plan(files.values(), addresses),
                 listing.daemons());
         owned.retain(services.keySet());
-        logNews();
+        logChanges();
         count(wanted, listing);
         setup.ensureForwarding();
     }
@@ -198,7 +199,7 @@ public final class IpvsDataPlane implements DataPlane {
         IpvsListing listing = list();
         for (String key : keys) {
             if (!owned.all().contains(key) && listing.service(key).isPresent()) {
-                host.log().say(true, "taking over the existing IPVS service " + key);
+                context.log().log(true, "taking over the existing IPVS service " + key);
             }
         }
         owned.add(keys);
@@ -258,7 +259,7 @@ public final class IpvsDataPlane implements DataPlane {
             }
             if (repair && batch == 0) {
                 String line = "IPVS services were changed by another program; restoring them,";
-                host.log().say(true, line + " first with: ipvsadm " + commands.getFirst());
+                context.log().log(true, line + " first with: ipvsadm " + commands.getFirst());
             }
             try {
                 kernel.ipvsadm(commands, _ -> {});
@@ -281,19 +282,19 @@ public final class IpvsDataPlane implements DataPlane {
         return commands;
     }
 
-    private void logNews() {
+    private void logChanges() {
         List<String> news = new ArrayList<>(setup.warnings());
         news.addAll(setup.notes());
         news.stream()
                 .filter(line -> !logged.contains(line))
-                .forEach(line -> host.log().say(setup.warnings().contains(line), line));
+                .forEach(line -> context.log().log(setup.warnings().contains(line), line));
         logged = news;
     }
 
     private void count(List<TrafficDistribution> wanted, IpvsListing listing) {
         for (TrafficDistribution share : wanted) {
             VirtualService service = share.service();
-            if (ConnectionLimits.concerns(service)) {
+            if (ConnectionLimits.appliesTo(service)) {
                 String key = IpvsService.key(service.virtual());
                 full.computeIfAbsent(service.virtual(), _ -> new ConnectionLimits())
                         .count(service, server -> listing.connections(key, server));
@@ -303,18 +304,18 @@ public final class IpvsDataPlane implements DataPlane {
 
     private void succeeded() {
         if (failingSince.isPresent()) {
-            host.log().say(false, "IPVS services are up to date again");
+            context.log().log(false, "IPVS services are up to date again");
         }
         failingSince = Optional.empty();
         error = Optional.empty();
     }
 
     private void failed(String cause) {
-        Moment now = host.clock().get();
+        Moment now = context.clock().get();
         String message = "IPVS services cannot be updated: " + cause;
         if (failingSince.isEmpty()) {
             failingSince = Optional.of(now);
-            host.log().say(true, message);
+            context.log().log(true, message);
         }
         if (activating
                 || error.isPresent()

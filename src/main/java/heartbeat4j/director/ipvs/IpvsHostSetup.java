@@ -93,7 +93,7 @@ public final class IpvsHostSetup {
         if (used) {
             problems.addAll(ipvsSysctls.enforce(EXPIRY));
         } else {
-            ipvsSysctls.putBack();
+            ipvsSysctls.restore();
         }
         try {
             notes = List.of();
@@ -136,7 +136,7 @@ public final class IpvsHostSetup {
 
     /** Call this only at shutdown: the nftables data plane may rely on the same sysctls. */
     void restoreForwarding() {
-        forwarding.putBack();
+        forwarding.restore();
     }
 
     List<String> warnings() {

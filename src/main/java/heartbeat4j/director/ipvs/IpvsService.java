@@ -83,8 +83,8 @@ public record IpvsService(String options, Map<Endpoint, Server> servers) {
         Map<Endpoint, Server> servers = new LinkedHashMap<>();
         for (TrafficDistribution.Member member : share.members()) {
             RealServer server = configured.get(member.endpoint());
-            int upper = server.most().orElse(0);
-            int lower = server.least().orElse(0);
+            int upper = server.upperThreshold().orElse(0);
+            int lower = server.lowerThreshold().orElse(0);
             servers.put(
                     member.endpoint(),
                     server(member.forward(), member.undecided() ? UNCHANGED : member.weight())
@@ -156,7 +156,7 @@ public record IpvsService(String options, Map<Endpoint, Server> servers) {
         if (service.persistentSeconds().isPresent()) {
             int seconds = service.persistentSeconds().getAsInt();
             options.append(" -p ").append(Math.min(seconds, PERSISTENT_SECONDS_MAX));
-            service.clients().flatMap(IpvsService::mask).ifPresent(m -> options.append(" -M " + m));
+            service.netmask().flatMap(IpvsService::mask).ifPresent(m -> options.append(" -M " + m));
         }
         if (service.onePacket() && service.virtual().isUdp()) {
             options.append(" -o");

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
  * @param autoreload whether the file is reloaded automatically when it changes
  * @param callback the command to run after a changed file was reloaded
  * @param readdQuiescent whether a server added by a reload waits for its first successful check
- * @param maintenanceFolder the directory in which a file named after a real server takes that
- *     server out of service
+ * @param maintenanceDir the directory in which a file named after a real server takes that server
+ *     out of service
  * @param dataPlane the dataplane directive, resolved for this host
  * @param sync how IPVS connections are synchronised between the nodes
  * @param limits the features that are unsupported or behave differently than in ldirectord
@@ -25,7 +25,7 @@ public record DirectorFile(
         boolean autoreload,
         Optional<String> callback,
         boolean readdQuiescent,
-        Optional<String> maintenanceFolder,
+        Optional<String> maintenanceDir,
         DataPlaneKind dataPlane,
         SyncSettings sync,
         List<VirtualService> services,
@@ -36,7 +36,7 @@ public record DirectorFile(
     }
 
     /** Merges several files, which must have no service in common. */
-    public static DirectorFile together(Collection<DirectorFile> files) {
+    public static DirectorFile merged(Collection<DirectorFile> files) {
         return files.size() == 1
                 ? files.iterator().next()
                 : new DirectorFile(
@@ -65,18 +65,18 @@ public record DirectorFile(
     }
 
     /** Whether the built-in load balancer can run this file on this host. */
-    public boolean possible() {
+    public boolean supported() {
         return limits.stream().noneMatch(limit -> limit.severity() == Severity.ERROR);
     }
 
     /** The result of parsing a file. */
     public sealed interface Read {
-        List<Problem> findings();
+        List<Problem> problems();
 
         /** The file is valid; the problems are warnings and notes. */
-        record Accepted(DirectorFile file, List<Problem> findings) implements Read {}
+        record Accepted(DirectorFile file, List<Problem> problems) implements Read {}
 
         /** The file is invalid; at least one problem is an error. */
-        record Refused(List<Problem> findings) implements Read {}
+        record Refused(List<Problem> problems) implements Read {}
     }
 }

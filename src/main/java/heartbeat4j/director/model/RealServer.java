@@ -10,9 +10,10 @@ import java.util.OptionalInt;
  * A server behind a virtual service.
  *
  * @param weight its share of new connections; 0 means none
- * @param least the lower connection threshold, below which a full server gets new connections again
- * @param most the upper connection threshold, at which the server is full
- * @param look its health check
+ * @param lowerThreshold the lower connection threshold, below which a full server gets new
+ *     connections again
+ * @param upperThreshold the upper connection threshold, at which the server is full
+ * @param healthCheck its health check
  * @param interval the time between health checks
  * @param agent the agent that reports the server's desired weight
  * @param fall the number of consecutive failed checks that remove it
@@ -24,9 +25,9 @@ public record RealServer(
         Endpoint endpoint,
         ForwardingMethod forward,
         int weight,
-        OptionalInt least,
-        OptionalInt most,
-        ServerCheck look,
+        OptionalInt lowerThreshold,
+        OptionalInt upperThreshold,
+        ServerCheck healthCheck,
         Optional<ServerCheck.Agent> agent,
         Duration interval,
         int fall,

@@ -20,8 +20,8 @@ public sealed interface ServerCheck {
             case Ping p -> p.timeout().multipliedBy(p.attempts());
             case Connect c -> c.timeout();
             case Program p -> p.timeout();
-            case Page p -> p.timeout();
-            case Talk t -> t.timeout();
+            case Http p -> p.timeout();
+            case Exchange t -> t.timeout();
             case Agent a -> a.timeout();
             case Alternating a -> Collections.max(List.of(a.often().limit(), a.seldom().limit()));
         };
@@ -62,7 +62,7 @@ public sealed interface ServerCheck {
      * @param host the Host header
      * @param receive what the page must contain, as a regular expression
      */
-    record Page(
+    record Http(
             Endpoint server,
             Scheme scheme,
             String method,
@@ -87,20 +87,20 @@ public sealed interface ServerCheck {
      *
      * @param udp whether to use UDP, for protocols that support both transports
      */
-    record Talk(
+    record Exchange(
             Endpoint server,
             ServiceKind kind,
             boolean udp,
             String request,
             Optional<String> receive,
-            Account account,
+            Credentials account,
             TlsTrust trust,
             Duration timeout)
             implements ServerCheck {}
 
     /** The credentials and database of a check; unset values are empty. */
-    record Account(String login, String password, String database, String secret) {
-        static final Account NONE = new Account("", "", "", "");
+    record Credentials(String login, String password, String database, String secret) {
+        static final Credentials NONE = new Credentials("", "", "", "");
 
         /** Masks the password and the secret in a text. */
         public String hidden(String text) {

@@ -7,17 +7,18 @@ import java.util.Optional;
  *
  * @param remedy how to install the driver
  * @param url the JDBC URL, as a format for the server and the database
- * @param usual the default query
+ * @param defaultQuery the default query
  */
-public record SqlDriver(String file, String remedy, String className, String url, String usual) {
-    private static final String FOLDER = "/usr/share/java/";
+public record SqlDriver(
+        String file, String remedy, String className, String url, String defaultQuery) {
+    private static final String DIRECTORY = "/usr/share/java/";
 
     public static Optional<SqlDriver> of(ServiceKind kind) {
         return switch (kind) {
             case MYSQL ->
                     Optional.of(
                             new SqlDriver(
-                                    FOLDER + "mariadb-java-client.jar",
+                                    DIRECTORY + "mariadb-java-client.jar",
                                     "apt install libmariadb-java",
                                     "org.mariadb.jdbc.Driver",
                                     "jdbc:mariadb://%s/%s?allowPublicKeyRetrieval=true",
@@ -25,7 +26,7 @@ public record SqlDriver(String file, String remedy, String className, String url
             case PGSQL ->
                     Optional.of(
                             new SqlDriver(
-                                    FOLDER + "postgresql.jar",
+                                    DIRECTORY + "postgresql.jar",
                                     "apt install libpostgresql-jdbc-java",
                                     "org.postgresql.Driver",
                                     "jdbc:postgresql://%s/%s?gssEncMode=disable",
@@ -33,7 +34,7 @@ public record SqlDriver(String file, String remedy, String className, String url
             case ORACLE ->
                     Optional.of(
                             new SqlDriver(
-                                    FOLDER + "ojdbc.jar",
+                                    DIRECTORY + "ojdbc.jar",
                                     "install Oracle's JDBC driver at this path",
                                     "oracle.jdbc.OracleDriver",
                                     "jdbc:oracle:thin:@%s:%s",

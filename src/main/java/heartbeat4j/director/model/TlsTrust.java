@@ -47,16 +47,19 @@ public record TlsTrust(String name, Optional<String> authorities) {
     public SSLContext context() throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            Optional<X509ExtendedTrustManager> judge =
-                    authorities.isEmpty() ? Optional.empty() : Optional.of(judge());
-            context.init(null, new TrustManager[] {new Signed(judge, named() ? name : "")}, null);
+            Optional<X509ExtendedTrustManager> verifier =
+                    authorities.isEmpty() ? Optional.empty() : Optional.of(verifier());
+            context.init(
+                    null,
+                    new TrustManager[] {new CheckTrustManager(verifier, named() ? name : "")},
+                    null);
             return context;
         } catch (GeneralSecurityException e) {
             throw new IOException(authorities.orElse("TLS") + ": " + e.getMessage(), e);
         }
     }
 
-    private X509ExtendedTrustManager judge() throws IOException, GeneralSecurityException {
+    private X509ExtendedTrustManager verifier() throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
         try (InputStream file = Files.newInputStream(Path.of(authorities.orElseThrow()))) {
@@ -73,21 +76,21 @@ public record TlsTrust(String name, Optional<String> authorities) {
     }
 
     /** Verifies the chain if there is a CA file, and also the host name if one is configured. */
-    private static final class Signed extends X509ExtendedTrustManager {
-        private final Optional<X509ExtendedTrustManager> judge;
+    private static final class CheckTrustManager extends X509ExtendedTrustManager {
+        private final Optional<X509ExtendedTrustManager> verifier;
         private final String name;
 
-        Signed(Optional<X509ExtendedTrustManager> judge, String name) {
-            this.judge = judge;
+        CheckTrustManager(Optional<X509ExtendedTrustManager> verifier, String name) {
+            this.verifier = verifier;
             this.name = name;
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type)
                 throws CertificateException {
-            if (judge.isPresent()) {
+            if (verifier.isPresent()) {
                 try {
-                    judge.get().checkServerTrusted(chain, type);
+                    verifier.get().checkServerTrusted(chain, type);
                 } catch (CertificateException e) {
                     Throwable cause = e;
                     while (cause.getCause() != null) {
@@ -99,7 +102,7 @@ public record TlsTrust(String name, Optional<String> authorities) {
         }
 
         /** Java's own message names the IP address instead of the requested host name. */
-        private CertificateException foreign(X509Certificate[] chain, CertificateException e) {
+        private CertificateException nameMismatch(X509Certificate[] chain, CertificateException e) {
             String subject = chain[0].getSubjectX500Principal().getName();
             return new CertificateException(
                     "the certificate is for %s, not for %s".formatted(subject, name), e);
@@ -109,11 +112,11 @@ public record TlsTrust(String name, Optional<String> authorities) {
         public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
                 throws CertificateException {
             checkServerTrusted(chain, type);
-            if (judge.isPresent() && !name.isEmpty()) {
+            if (verifier.isPresent() && !name.isEmpty()) {
                 try {
-                    judge.get().checkServerTrusted(chain, type, socket);
+                    verifier.get().checkServerTrusted(chain, type, socket);
                 } catch (CertificateException e) {
-                    throw foreign(chain, e);
+                    throw nameMismatch(chain, e);
                 }
             }
         }
@@ -122,11 +125,11 @@ public record TlsTrust(String name, Optional<String> authorities) {
         public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
                 throws CertificateException {
             checkServerTrusted(chain, type);
-            if (judge.isPresent() && !name.isEmpty()) {
+            if (verifier.isPresent() && !name.isEmpty()) {
                 try {
-                    judge.get().checkServerTrusted(chain, type, engine);
+                    verifier.get().checkServerTrusted(chain, type, engine);
                 } catch (CertificateException e) {
-                    throw foreign(chain, e);
+                    throw nameMismatch(chain, e);
                 }
             }
         }

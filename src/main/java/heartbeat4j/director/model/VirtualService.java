@@ -11,7 +11,7 @@ import java.util.OptionalInt;
  * A virtual service: the address that clients use and the real servers behind it.
  *
  * @param persistentSeconds how long a client stays with its real server after its last connection
- * @param clients the persistence netmask; clients in the same subnet count as one
+ * @param netmask the persistence netmask; clients in the same subnet count as one
  * @param fallback gets the connections when no real server is available
  * @param fallbackCommand runs when the last real server fails, and when one recovers
  * @param passive whether failed client connections also count against a server's health
@@ -24,7 +24,7 @@ public record VirtualService(
         Optional<String> schedulerFlags,
         boolean onePacket,
         OptionalInt persistentSeconds,
-        Optional<InetAddress> clients,
+        Optional<InetAddress> netmask,
         List<RealServer> servers,
         Optional<Fallback> fallback,
         Optional<String> fallbackCommand,

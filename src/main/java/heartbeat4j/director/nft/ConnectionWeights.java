@@ -39,8 +39,8 @@ final class ConnectionWeights {
                 file.services().stream()
                         .filter(
                                 it ->
-                                        LeastConnections.concerns(it)
-                                                || ConnectionLimits.concerns(it))
+                                        LeastConnections.appliesTo(it)
+                                                || ConnectionLimits.appliesTo(it))
                         .map(VirtualService::virtual)
                         .collect(Collectors.toSet());
         states.keySet().retainAll(counted);
@@ -100,7 +100,7 @@ final class ConnectionWeights {
         }
         TrafficDistribution left = before.full().without(share);
         TrafficDistribution given =
-                LeastConnections.concerns(service) ? before.rule().step(left, open) : left;
+                LeastConnections.appliesTo(service) ? before.rule().step(left, open) : left;
         states.put(service.virtual(), new State(before.rule(), before.full(), share, given));
         return given;
     }

@@ -19,10 +19,10 @@ import java.util.function.ToIntFunction;
  */
 final class LeastConnections {
     /** The sum of the kernel weights, large enough to represent small adjustments. */
-    private static final int WHOLE = 10_000;
+    private static final int WEIGHT_SUM = 10_000;
 
     /** The busiest server keeps this fraction of an equal share, so that its recovery shows. */
-    private static final double LEAST = 0.02;
+    private static final double SHARE_MIN = 0.02;
 
     /** The kernel is updated only if a weight changes by more than this fraction. */
     private static final double STEP_MIN = 0.1;
@@ -30,7 +30,7 @@ final class LeastConnections {
     private final Map<Endpoint, Double> parts = new HashMap<>();
     private Optional<TrafficDistribution> last = Optional.empty();
 
-    static boolean concerns(VirtualService service) {
+    static boolean appliesTo(VirtualService service) {
         return List.of("lc", "wlc", "sed", "nq", "twos").contains(service.scheduler());
     }
 
@@ -40,30 +40,31 @@ final class LeastConnections {
      * @param open gives a server's current number of connections
      */
     TrafficDistribution step(TrafficDistribution share, ToIntFunction<Endpoint> open) {
-        List<Member> takers = share.members().stream().filter(m -> m.weight() > 0).toList();
-        parts.keySet().retainAll(takers.stream().map(Member::endpoint).toList());
-        if (takers.size() < 2 || share.fallback().isPresent()) {
+        List<Member> candidates = share.members().stream().filter(m -> m.weight() > 0).toList();
+        parts.keySet().retainAll(candidates.stream().map(Member::endpoint).toList());
+        if (candidates.size() < 2 || share.fallback().isPresent()) {
             return share;
         }
         boolean weighted = !share.service().scheduler().equals("lc");
         double mean =
-                takers.stream().mapToDouble(m -> load(m, open, weighted)).sum() / takers.size();
-        double weights = takers.stream().mapToDouble(m -> weight(m, weighted)).sum();
+                candidates.stream().mapToDouble(m -> load(m, open, weighted)).sum()
+                        / candidates.size();
+        double weights = candidates.stream().mapToDouble(m -> weight(m, weighted)).sum();
         double sum = 0;
-        for (Member taker : takers) {
-            double equal = weight(taker, weighted) / weights;
-            double before = parts.getOrDefault(taker.endpoint(), equal);
-            double next = before * Math.sqrt(mean / load(taker, open, weighted));
-            parts.put(taker.endpoint(), next);
+        for (Member candidate : candidates) {
+            double equal = weight(candidate, weighted) / weights;
+            double before = parts.getOrDefault(candidate.endpoint(), equal);
+            double next = before * Math.sqrt(mean / load(candidate, open, weighted));
+            parts.put(candidate.endpoint(), next);
             sum += next;
         }
-        double least = LEAST / takers.size();
+        double least = SHARE_MIN / candidates.size();
         List<Member> members = new ArrayList<>();
         for (Member member : share.members()) {
             if (member.weight() > 0) {
                 double part = Math.max(least, parts.get(member.endpoint()) / sum);
                 parts.put(member.endpoint(), part);
-                int weight = (int) Math.max(1, Math.round(part * WHOLE));
+                int weight = (int) Math.max(1, Math.round(part * WEIGHT_SUM));
                 members.add(new Member(member.endpoint(), member.forward(), weight));
             } else {
                 members.add(member);

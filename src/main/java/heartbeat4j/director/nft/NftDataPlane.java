@@ -49,10 +49,10 @@ public final class NftDataPlane implements DataPlane {
      */
     private record Applied(NftTable table, List<TrafficDistribution> shares, String ownership) {}
 
-    private final DirectorContext host;
+    private final DirectorContext context;
     private final Netfilter netfilter;
     private final NftRuleset ruleset;
-    private final BiConsumer<NftTable.Place, String> passiveFailure;
+    private final BiConsumer<NftTable.ServiceServer, String> passiveFailure;
     private final Path marksFile;
     private final ForwardingSysctls settings;
     private final FileOwnership ownership = new FileOwnership(this::flush);
@@ -63,7 +63,7 @@ public final class NftDataPlane implements DataPlane {
     /** The services of the queued sweep; empty if none is queued. */
     private final AtomicReference<Set<Endpoint>> udpToSweep = new AtomicReference<>(Set.of());
 
-    private DirectorFile file = DirectorFile.together(List.of());
+    private DirectorFile file = DirectorFile.merged(List.of());
     private boolean hasGates;
     private Set<InetAddress> hostAddresses = Set.of();
     private boolean ipvsLoaded = Files.exists(IPVS);
@@ -102,15 +102,15 @@ public final class NftDataPlane implements DataPlane {
      * @param passiveFailure receives, on another thread, a server that fails its clients and why
      */
     public NftDataPlane(
-            DirectorContext host,
+            DirectorContext context,
             NftProcess nft,
-            BiConsumer<NftTable.Place, String> passiveFailure) {
-        this.host = host;
-        this.netfilter = host.connections();
+            BiConsumer<NftTable.ServiceServer, String> passiveFailure) {
+        this.context = context;
+        this.netfilter = context.netfilter();
         this.ruleset = new NftRuleset(nft, netfilter);
         this.passiveFailure = passiveFailure;
-        this.marksFile = host.settings().resolveSibling("director.marks");
-        this.settings = new ForwardingSysctls(host.settings(), settingsLog::add);
+        this.marksFile = context.sysctlFile().resolveSibling("director.marks");
+        this.settings = new ForwardingSysctls(context.sysctlFile(), settingsLog::add);
         this.committedMarks = readMarks();
         this.table = new NftTable(file, local, ipvsLoaded, committedMarks);
         this.nextRound = now();
@@ -118,7 +118,7 @@ public final class NftDataPlane implements DataPlane {
     }
 
     private Moment now() {
-        return host.clock().get();
+        return context.clock().get();
     }
 
     private ServerMarks readMarks() {
@@ -127,14 +127,14 @@ public final class NftDataPlane implements DataPlane {
         } catch (NoSuchFileException _) {
             return ServerMarks.NONE;
         } catch (IOException e) {
-            host.log().say(true, "ignoring " + marksFile + ": " + e.getMessage());
+            context.log().log(true, "ignoring " + marksFile + ": " + e.getMessage());
             return ServerMarks.NONE;
         }
     }
 
     @Override
     public void configure(Map<String, DirectorFile> files) {
-        file = DirectorFile.together(files.values());
+        file = DirectorFile.merged(files.values());
         hasGates = file.services().stream().flatMap(LocalServers::gates).findAny().isPresent();
         shares = Optional.empty();
         ownership.configure(now(), files);
@@ -202,7 +202,8 @@ public final class NftDataPlane implements DataPlane {
                             .process()
                             .map(it -> "was changed or deleted by " + it)
                             .orElse("may have been changed by another program");
-            host.log().say(true, "nftables table " + NftTable.NAME + " " + what + "; " + outcome);
+            context.log().log(
+                    true, "nftables table " + NftTable.NAME + " " + what + "; " + outcome);
         }
     }
 
@@ -237,7 +238,7 @@ public final class NftDataPlane implements DataPlane {
         if (applied.equals(Optional.of(next))) {
             return;
         }
-        Optional<Applied> before = applied.filter(it -> table.follows(it.table()));
+        Optional<Applied> before = applied.filter(it -> table.canUpdateFrom(it.table()));
         Optional<String> failure =
                 before.isPresent() && change(before.get(), next) ? Optional.empty() : rewrite(next);
         report(failure);
@@ -265,21 +266,21 @@ public final class NftDataPlane implements DataPlane {
 
     /** Flows and persistent clients are lost only if the existing tables cannot be reused. */
     private Optional<String> rewrite(Applied next) {
-        String rules = table.make(next.shares()) + next.ownership();
+        String rules = table.fullRules(next.shares()) + next.ownership();
         Optional<String> failure = ruleset.commit(rules).flatMap(_ -> ruleset.commit(rules));
         if (failure.isEmpty() || ruleset.commit(NftTable.remove() + rules).isPresent()) {
             return failure;
         }
         String line = "replaced the nftables tables and lost their flows and persistent clients: ";
-        host.log().say(true, line + failure.get());
+        context.log().log(true, line + failure.get());
         return Optional.empty();
     }
 
     private void report(Optional<String> failure) {
         if (failure.isPresent() && error.isEmpty()) {
-            host.log().say(true, "cannot update the nftables rules: " + failure.get());
+            context.log().log(true, "cannot update the nftables rules: " + failure.get());
         } else if (failure.isEmpty() && error.isPresent()) {
-            host.log().say(false, "the nftables rules are up to date again");
+            context.log().log(false, "the nftables rules are up to date again");
         }
         error = failure;
     }
@@ -291,7 +292,7 @@ public final class NftDataPlane implements DataPlane {
         settings.set(ForwardingSysctls.wanted(file));
         settingsLog.stream()
                 .filter(line -> !before.contains(line))
-                .forEach(line -> host.log().say(false, line));
+                .forEach(line -> context.log().log(false, line));
     }
 
     // --- connections ---------------------------------------------------------------------------
@@ -321,10 +322,8 @@ public final class NftDataPlane implements DataPlane {
         try {
             committedMarks.write(marksFile);
         } catch (IOException e) {
-            host.log()
-                    .say(
-                            true,
-                            "cannot write " + marksFile + ", so a restart may move clients: " + e);
+            context.log().log(
+                    true, "cannot write " + marksFile + ", so a restart may move clients: " + e);
         }
     }
 
@@ -337,7 +336,7 @@ public final class NftDataPlane implements DataPlane {
                         .map(it -> ((ServiceAddress.Address) it).endpoint())
                         .collect(Collectors.toSet());
         if (!services.isEmpty() && udpToSweep.getAndSet(services).isEmpty()) {
-            udpSweeper.order(
+            udpSweeper.execute(
                     () ->
                             netfilter.forgetUnmarked(
                                     udpToSweep.getAndSet(Set.of()),
@@ -375,7 +374,7 @@ public final class NftDataPlane implements DataPlane {
                             ServerMarks.FIRST,
                             ServerMarks.MASK,
                             (mark, id, answered, over) ->
-                                    traffic.heard(now(), mark, id, answered, over),
+                                    traffic.onEvent(now(), mark, id, answered, over),
                             () -> traffic.timePassed(now()));
             // A failure has been logged, and is not retried.
             listener = Optional.of(started.orElse(() -> {}));
@@ -435,19 +434,19 @@ public final class NftDataPlane implements DataPlane {
         applied = Optional.empty();
         shares = Optional.empty();
         settingsLog.clear();
-        settings.putBack();
-        settingsLog.forEach(line -> host.log().say(false, line));
+        settings.restore();
+        settingsLog.forEach(line -> context.log().log(false, line));
         try {
             Files.deleteIfExists(marksFile);
         } catch (IOException e) {
-            host.log().say(true, "cannot delete " + marksFile + ": " + e);
+            context.log().log(true, "cannot delete " + marksFile + ": " + e);
         }
     }
 
     @Override
     public void close() {
         stopListening();
-        udpSweeper.end(Duration.ZERO);
+        udpSweeper.shutDown(Duration.ZERO);
         ruleset.close();
     }
 }

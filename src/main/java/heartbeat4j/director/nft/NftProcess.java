@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class NftProcess implements AutoCloseable {
     /** Enough for the largest table on a busy host; then the process is terminated. */
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
 
     /** A sentinel command: its output shows that all earlier commands have finished. */
     private static final String MARKER = "describe ct mark";
@@ -108,18 +108,18 @@ public final class NftProcess implements AutoCloseable {
     }
 
     private Optional<String> answer(BlockingQueue<String> out) throws InterruptedException {
-        List<String> said = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
         while (true) {
-            String line = out.poll(ANSWER_MAX.toSeconds(), TimeUnit.SECONDS);
+            String line = out.poll(REPLY_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             if (line == null) {
                 close();
-                return Optional.of("nft timed out after " + ANSWER_MAX.toSeconds() + " s");
+                return Optional.of("nft timed out after " + REPLY_TIMEOUT.toSeconds() + " s");
             }
             if (line.startsWith(MARKED)) {
-                return said.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", said));
+                return errors.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", errors));
             }
-            if (said.size() < ERROR_LINES_MAX && !line.isBlank()) {
-                said.add(line.length() > 300 ? line.substring(0, 300) + "..." : line);
+            if (errors.size() < ERROR_LINES_MAX && !line.isBlank()) {
+                errors.add(line.length() > 300 ? line.substring(0, 300) + "..." : line);
             }
         }
     }

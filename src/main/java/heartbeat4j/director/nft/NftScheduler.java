@@ -11,22 +11,22 @@ import java.util.Optional;
  * server.
  */
 enum NftScheduler {
-    IN_TURN,
-    CHANCE,
-    CLIENT,
-    CLIENT_AND_PORT,
-    TARGET,
+    ROUND_ROBIN,
+    RANDOM,
+    SOURCE_HASH,
+    SOURCE_PORT_HASH,
+    DESTINATION_HASH,
     /** The available server with the highest weight gets all connections. */
-    HEAVIEST;
+    HIGHEST_WEIGHT;
 
     /** Must be equal on both load balancers, or they would choose different servers. */
     private static final String SEED = "0x5eed";
 
     /** The target maximum of round-robin slots; each is a map element in the kernel. */
-    private static final int TURNS_MAX = 840;
+    private static final int ROUND_ROBIN_SLOTS_MAX = 840;
 
     /** The same for random selection, where a server's whole range is one element. */
-    private static final int CHANCES_MAX = 20_000;
+    private static final int RANDOM_SLOTS_MAX = 20_000;
 
     /** Empty for a scheduler that only IPVS has. */
     static Optional<NftScheduler> of(VirtualService service) {
@@ -35,18 +35,18 @@ enum NftScheduler {
                         .filter(f -> f.matches(".*([sm]h-port|flag-2).*"))
                         .isPresent();
         return switch (service.scheduler()) {
-            case "rr", "wrr" -> Optional.of(IN_TURN);
-            case "random", "lc", "wlc", "sed", "nq", "twos" -> Optional.of(CHANCE);
-            case "sh", "mh" -> Optional.of(port ? CLIENT_AND_PORT : CLIENT);
-            case "dh" -> Optional.of(TARGET);
-            case "fo", "ovf" -> Optional.of(HEAVIEST);
+            case "rr", "wrr" -> Optional.of(ROUND_ROBIN);
+            case "random", "lc", "wlc", "sed", "nq", "twos" -> Optional.of(RANDOM);
+            case "sh", "mh" -> Optional.of(port ? SOURCE_PORT_HASH : SOURCE_HASH);
+            case "dh" -> Optional.of(DESTINATION_HASH);
+            case "fo", "ovf" -> Optional.of(HIGHEST_WEIGHT);
             default -> Optional.empty();
         };
     }
 
     /** Whether the other load balancer computes the same slot from the same packet. */
-    boolean same() {
-        return this == CLIENT || this == CLIENT_AND_PORT || this == TARGET;
+    boolean isDeterministic() {
+        return this == SOURCE_HASH || this == SOURCE_PORT_HASH || this == DESTINATION_HASH;
     }
 
     /**
@@ -55,17 +55,17 @@ enum NftScheduler {
      * @param slots the server mark of each slot; 0 for none
      */
     String lookup(boolean v6, int[] slots) {
-        if (this == IN_TURN && isRow(slots)) {
+        if (this == ROUND_ROBIN && isConsecutive(slots)) {
             // The kernel creates a service without its own map in half the time.
             return number(v6, slots.length) + " offset " + slots[0];
         }
         return "%s map { %s }"
                 .formatted(
                         number(v6, slots.length),
-                        String.join(", ", Slots.elements(slots, this == CHANCE)));
+                        String.join(", ", Slots.elements(slots, this == RANDOM)));
     }
 
-    private static boolean isRow(int[] slots) {
+    private static boolean isConsecutive(int[] slots) {
         for (int i = 0; i < slots.length; i++) {
             if (slots[i] == 0 || slots[i] != slots[0] + i) {
                 return false;
@@ -78,11 +78,11 @@ enum NftScheduler {
         String ip = v6 ? "ip6" : "ip";
         String hash = " mod " + below + " seed " + SEED;
         return switch (this) {
-            case IN_TURN, HEAVIEST -> "numgen inc mod " + below;
-            case CHANCE -> "numgen random mod " + below;
-            case CLIENT -> "jhash " + ip + " saddr" + hash;
-            case CLIENT_AND_PORT -> "jhash " + ip + " saddr . th sport" + hash;
-            case TARGET -> "jhash " + ip + " daddr" + hash;
+            case ROUND_ROBIN, HIGHEST_WEIGHT -> "numgen inc mod " + below;
+            case RANDOM -> "numgen random mod " + below;
+            case SOURCE_HASH -> "jhash " + ip + " saddr" + hash;
+            case SOURCE_PORT_HASH -> "jhash " + ip + " saddr . th sport" + hash;
+            case DESTINATION_HASH -> "jhash " + ip + " daddr" + hash;
         };
     }
 
@@ -94,10 +94,11 @@ enum NftScheduler {
      */
     int[] slots(List<Slots.Part> parts, int count, int turn) {
         return switch (this) {
-            case IN_TURN -> rotated(Slots.inTurn(byMark(parts), TURNS_MAX), turn);
-            case CHANCE -> Slots.blocks(parts, CHANCES_MAX);
-            case CLIENT, CLIENT_AND_PORT, TARGET -> Slots.steady(parts, count);
-            case HEAVIEST -> Slots.blocks(heaviest(parts), 1);
+            case ROUND_ROBIN ->
+                    rotated(Slots.roundRobin(byMark(parts), ROUND_ROBIN_SLOTS_MAX), turn);
+            case RANDOM -> Slots.blocks(parts, RANDOM_SLOTS_MAX);
+            case SOURCE_HASH, SOURCE_PORT_HASH, DESTINATION_HASH -> Slots.rendezvous(parts, count);
+            case HIGHEST_WEIGHT -> Slots.blocks(heaviest(parts), 1);
         };
     }
 

@@ -20,17 +20,17 @@ import java.util.Set;
  * @param marks by server
  * @param shared servers that other services use too, so that a reply does not identify the service
  * @param local direct routing servers that are this node
- * @param asked the shared servers whose connections are recovered by probing the client
+ * @param clientProbes the shared servers whose connections are recovered by probing the client
  * @param count the number of slots, where both load balancers must choose the same server
  */
 record NftService(
         int number,
         VirtualService service,
-        NftScheduler choice,
+        NftScheduler scheduler,
         Map<Endpoint, Integer> marks,
         Set<Endpoint> shared,
         Set<Endpoint> local,
-        Map<Endpoint, Asked> asked,
+        Map<Endpoint, ClientProbeStep> clientProbes,
         int count) {
     /**
      * This service's position among those that probe the clients of a shared server.
@@ -38,7 +38,7 @@ record NftService(
      * @param first the client is probed for this service first
      * @param next the server's mark in the next service; 0 if this is the last
      */
-    record Asked(boolean first, int next) {}
+    record ClientProbeStep(boolean first, int next) {}
 
     String name() {
         return "s" + number;
@@ -63,8 +63,8 @@ record NftService(
     }
 
     /** Whether it also needs the table of its address family. */
-    boolean hasBoth() {
-        return hasGates() || !asked.isEmpty();
+    boolean needsFamilyTable() {
+        return hasGates() || !clientProbes.isEmpty();
     }
 
     Family family() {
@@ -79,14 +79,14 @@ record NftService(
         String v = v6() ? "6" : "4";
         switch (service.virtual()) {
             case ServiceAddress.Address a -> {
-                leadHere(elements, "services" + v, "known" + v, key(a));
+                addDispatch(elements, "services" + v, "known" + v, key(a));
                 add(elements, "virtual" + v, key(a), "");
                 if (hasGates()) {
                     add(elements, "gated" + v, key(a), "goto " + name() + ServiceRules.LOCAL);
                 }
             }
             case ServiceAddress.Mark m -> {
-                leadHere(elements, "marked" + v, "known_marked" + v, "" + m.number());
+                addDispatch(elements, "marked" + v, "known_marked" + v, "" + m.number());
                 add(elements, "marks" + v, "" + m.number(), "");
             }
         }
@@ -99,7 +99,7 @@ record NftService(
         if (hasGates()) {
             gates(elements, v);
         }
-        asked.forEach((server, its) -> ask(elements, server, its));
+        clientProbes.forEach((server, its) -> addClientProbe(elements, server, its));
         return elements;
     }
 
@@ -107,9 +107,9 @@ record NftService(
         elements.add(new Element(Family.INET, map, key, data));
     }
 
-    private void leadHere(Set<Element> elements, String begins, String known, String key) {
+    private void addDispatch(Set<Element> elements, String begins, String known, String key) {
         add(elements, begins, key, "jump " + name());
-        if (choice.same()) {
+        if (scheduler.isDeterministic()) {
             add(elements, known, key, "jump " + name());
         }
     }
@@ -140,7 +140,7 @@ record NftService(
         }
     }
 
-    private void ask(Set<Element> elements, Endpoint server, Asked its) {
+    private void addClientProbe(Set<Element> elements, Endpoint server, ClientProbeStep its) {
         if (service.virtual() instanceof ServiceAddress.Address(_, Endpoint virtual)) {
             String mark = NftTable.hex(mark(server));
             String row = NftTable.hex(mark(server) & ServerMarks.ROW_MASK);

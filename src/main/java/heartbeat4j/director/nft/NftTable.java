@@ -44,10 +44,10 @@ public final class NftTable {
     private static final List<Integer> SLOTS = List.of(840, 420, 240, 120, 60);
 
     /** With many services each gets fewer slots, so that the tables load quickly. */
-    private static final int SLOTS_TOGETHER = 100_000;
+    private static final int TOTAL_SLOTS_MAX = 100_000;
 
     /** The minimum number of slots per real server. */
-    private static final int SLOTS_OF_A_SERVER = 4;
+    private static final int SLOTS_PER_SERVER_MIN = 4;
 
     private final ServerMarks marks;
     private final boolean afterIpvs;
@@ -81,22 +81,23 @@ public final class NftTable {
     private NftService service(
             VirtualService service, LocalServers local, SharedServers shared, DirectorFile file) {
         Set<Endpoint> own = new HashSet<>();
-        Map<Endpoint, NftService.Asked> asked = new LinkedHashMap<>();
+        Map<Endpoint, NftService.ClientProbeStep> clientProbes = new LinkedHashMap<>();
         for (RealServer server : service.servers()) {
             Endpoint endpoint = server.endpoint();
             if (server.forward() == ForwardingMethod.MASQ && shared.contains(endpoint)) {
                 own.add(endpoint);
-                shared.turn(service.virtual(), endpoint)
-                        .ifPresent(turn -> asked.put(endpoint, asked(turn, endpoint)));
+                shared.position(service.virtual(), endpoint)
+                        .ifPresent(
+                                turn -> clientProbes.put(endpoint, clientProbes(turn, endpoint)));
             }
         }
-        NftScheduler choice = NftScheduler.of(service).orElse(NftScheduler.CHANCE);
+        NftScheduler choice = NftScheduler.of(service).orElse(NftScheduler.RANDOM);
         int few =
                 SLOTS.stream()
-                        .filter(slots -> slots * file.services().size() <= SLOTS_TOGETHER)
+                        .filter(slots -> slots * file.services().size() <= TOTAL_SLOTS_MAX)
                         .findFirst()
                         .orElse(SLOTS.getLast());
-        int count = Math.max(few, SLOTS_OF_A_SERVER * service.servers().size());
+        int count = Math.max(few, SLOTS_PER_SERVER_MIN * service.servers().size());
         return new NftService(
                 marks.number(service.virtual()),
                 service,
@@ -104,12 +105,13 @@ public final class NftTable {
                 marks.of(service.virtual()),
                 own,
                 LocalServers.gates(service).filter(local::contains).collect(Collectors.toSet()),
-                asked,
-                choice.same() ? count : 0);
+                clientProbes,
+                choice.isDeterministic() ? count : 0);
     }
 
-    private NftService.Asked asked(SharedServers.Turn turn, Endpoint server) {
-        return new NftService.Asked(
+    private NftService.ClientProbeStep clientProbes(
+            SharedServers.ProbePosition turn, Endpoint server) {
+        return new NftService.ClientProbeStep(
                 turn.first(), turn.next().map(next -> marks.of(next).get(server)).orElse(0));
     }
 
@@ -122,13 +124,15 @@ public final class NftTable {
     }
 
     /** A real server within a virtual service. */
-    public record Place(VirtualService service, RealServer server) {}
+    public record ServiceServer(VirtualService service, RealServer server) {}
 
     /** The server with this mark; empty for a fallback or a server no longer configured. */
-    Optional<Place> place(int mark) {
+    Optional<ServiceServer> place(int mark) {
         return services.values().stream()
                 .map(NftService::service)
-                .flatMap(service -> service.servers().stream().map(s -> new Place(service, s)))
+                .flatMap(
+                        service ->
+                                service.servers().stream().map(s -> new ServiceServer(service, s)))
                 .filter(it -> mark(it.service(), it.server().endpoint()) == mark)
                 .findFirst();
     }
@@ -139,13 +143,13 @@ public final class NftTable {
      * Replaces all rules and static elements, whatever state the tables are in. The maps that
      * packets fill are kept, and with them the flows and persistent clients.
      */
-    String make(List<TrafficDistribution> shares) {
+    String fullRules(List<TrafficDistribution> shares) {
         StringBuilder text = new StringBuilder(SharedChains.inet(afterIpvs));
         Set<Family> families = families();
         for (Family family : List.of(Family.IP, Family.IP6)) {
             text.append(
                     families.contains(family)
-                            ? SharedChains.beside(family, afterIpvs)
+                            ? SharedChains.familyTable(family, afterIpvs)
                             : remove(family));
         }
         NftTransaction change = new NftTransaction(text.toString());
@@ -203,7 +207,7 @@ public final class NftTable {
     private Set<Family> families() {
         Set<Family> families = new LinkedHashSet<>();
         services.values().stream()
-                .filter(NftService::hasBoth)
+                .filter(NftService::needsFamilyTable)
                 .forEach(service -> families.add(service.family()));
         return families;
     }
@@ -218,7 +222,7 @@ public final class NftTable {
     // --- changes -------------------------------------------------------------------------------
 
     /** Whether the former tables can be updated incrementally to these. */
-    boolean follows(NftTable former) {
+    boolean canUpdateFrom(NftTable former) {
         return this == former
                 || (afterIpvs == former.afterIpvs && families().equals(former.families()));
     }

@@ -18,13 +18,13 @@ public final class PassiveHealthCheck {
     public static final int FAILURES = 3;
 
     /** The shortest reply timeout, for a local network. */
-    private static final Duration SILENCE_MIN = Duration.ofMillis(50);
+    private static final Duration TIMEOUT_MIN = Duration.ofMillis(50);
 
     /** The longest reply timeout, for slow servers and before the first reply. */
-    private static final Duration SILENCE_MAX = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT_MAX = Duration.ofSeconds(1);
 
     /** The timeout is this multiple of the observed reply time. */
-    private static final int USUAL_TIMES = 5;
+    private static final int TIMEOUT_FACTOR = 5;
 
     /** Unanswered connections tracked per server; further ones are ignored. */
     private static final int WAITING_MAX = 64;
@@ -33,24 +33,24 @@ public final class PassiveHealthCheck {
         /** The start times of unanswered connections, oldest first. */
         final Map<Integer, Moment> waiting = new LinkedHashMap<>();
 
-        Duration silence = SILENCE_MAX;
+        Duration timeout = TIMEOUT_MAX;
         int refused;
     }
 
-    private final BiConsumer<Integer, String> dead;
+    private final BiConsumer<Integer, String> onFailure;
     private final Map<Integer, Server> servers = new HashMap<>();
 
     /**
      * Tracks all servers by their marks.
      *
-     * @param dead receives the mark of a failed server and the reason
+     * @param onFailure receives the mark of a failed server and the reason
      */
-    PassiveHealthCheck(BiConsumer<Integer, String> dead) {
-        this.dead = dead;
+    PassiveHealthCheck(BiConsumer<Integer, String> onFailure) {
+        this.onFailure = onFailure;
     }
 
     /** Handles a conntrack event. */
-    void heard(Moment now, int mark, int id, boolean answered, boolean over) {
+    void onEvent(Moment now, int mark, int id, boolean answered, boolean over) {
         Server server = servers.computeIfAbsent(mark, _ -> new Server());
         if (answered) {
             // Only the first reply counts: later events may be caused by the client.
@@ -67,25 +67,25 @@ public final class PassiveHealthCheck {
 
     /** Older connections count as answered too, in case their events were missed. */
     private static void answered(Server server, Moment since, Duration took) {
-        server.silence = silence(took, server.silence);
+        server.timeout = timeout(took, server.timeout);
         server.waiting.values().removeIf(since::reached);
         server.refused = 0;
     }
 
     /** The timeout grows at once after a slow reply and shrinks gradually after fast ones. */
-    private static Duration silence(Duration took, Duration before) {
-        Duration wanted = took.multipliedBy(USUAL_TIMES);
+    private static Duration timeout(Duration took, Duration before) {
+        Duration wanted = took.multipliedBy(TIMEOUT_FACTOR);
         Duration slowly = before.multipliedBy(7).dividedBy(8);
         Duration next = wanted.compareTo(slowly) > 0 ? wanted : slowly;
-        return next.compareTo(SILENCE_MIN) < 0
-                ? SILENCE_MIN
-                : next.compareTo(SILENCE_MAX) > 0 ? SILENCE_MAX : next;
+        return next.compareTo(TIMEOUT_MIN) < 0
+                ? TIMEOUT_MIN
+                : next.compareTo(TIMEOUT_MAX) > 0 ? TIMEOUT_MAX : next;
     }
 
     /** Called periodically to detect timeouts. */
     void timePassed(Moment now) {
         servers.entrySet().stream()
-                .filter(server -> silent(now, server.getValue()))
+                .filter(server -> timedOut(now, server.getValue()))
                 .map(Map.Entry::getKey)
                 .toList()
                 .forEach(
@@ -95,17 +95,17 @@ public final class PassiveHealthCheck {
                                         FAILURES + " consecutive client connections timed out"));
     }
 
-    private static boolean silent(Moment now, Server server) {
+    private static boolean timedOut(Moment now, Server server) {
         return server.waiting.size() >= FAILURES
                 && server.waiting.values().stream()
                         .skip(FAILURES - 1L)
                         .findFirst()
-                        .filter(since -> now.since(since).compareTo(server.silence) >= 0)
+                        .filter(since -> now.since(since).compareTo(server.timeout) >= 0)
                         .isPresent();
     }
 
     private void report(int mark, String reason) {
         servers.remove(mark);
-        dead.accept(mark, reason);
+        onFailure.accept(mark, reason);
     }
 }

@@ -108,7 +108,7 @@ final class ServiceRules {
      * @param turn see {@link NftScheduler#slots}
      */
     void write(NftTransaction change, TrafficDistribution share, int turn) {
-        List<Slots.Part> takers = new ArrayList<>();
+        List<Slots.Part> candidates = new ArrayList<>();
         Set<Integer> members = new LinkedHashSet<>();
         Set<Integer> own = new LinkedHashSet<>();
         for (TrafficDistribution.Member member : destinations(share)) {
@@ -118,18 +118,18 @@ final class ServiceRules {
                 own.add(mark);
             }
             if (member.weight() > 0) {
-                takers.add(new Slots.Part(member.endpoint().toString(), mark, member.weight()));
+                candidates.add(new Slots.Part(member.endpoint().toString(), mark, member.weight()));
             }
         }
         if (gate) {
-            writeGate(change, takers, members, own, turn);
+            writeGate(change, candidates, members, own, turn);
             return;
         }
         if (service.hasGates()) {
-            writeLocal(change, takers, turn);
+            writeLocal(change, candidates, turn);
         }
-        takers.removeIf(part -> !own.contains(part.mark()));
-        int[] slots = service.choice().slots(takers, service.count(), turn);
+        candidates.removeIf(part -> !own.contains(part.mark()));
+        int[] slots = service.scheduler().slots(candidates, service.count(), turn);
         change.chain(family(), name, choose(change, "ct", slots, own, "goto server\n"));
     }
 
@@ -148,18 +148,18 @@ final class ServiceRules {
     }
 
     /** A server could not reply to this node's virtual IP, so local clients always get NAT. */
-    private void writeLocal(NftTransaction change, List<Slots.Part> takers, int turn) {
+    private void writeLocal(NftTransaction change, List<Slots.Part> candidates, int turn) {
         int[] slots =
                 persistent()
-                        ? Slots.steady(takers, 1)
-                        : service.choice().slots(takers, service.count(), turn);
+                        ? Slots.rendezvous(candidates, 1)
+                        : service.scheduler().slots(candidates, service.count(), turn);
         change.chain(
                 family(), name + LOCAL, lookup("ct", slots, "goto server\n") + "goto refuse\n");
     }
 
     private void writeGate(
             NftTransaction change,
-            List<Slots.Part> takers,
+            List<Slots.Part> candidates,
             Set<Integer> members,
             Set<Integer> own,
             int turn) {
@@ -173,7 +173,7 @@ final class ServiceRules {
         String forward = "goto " + name + "_gate\n";
         String known = "meta mark set " + flow + " map @" + name + "_flows meta mark ";
         Set<Integer> idle = new LinkedHashSet<>(own);
-        takers.forEach(part -> idle.remove(part.mark()));
+        candidates.forEach(part -> idle.remove(part.mark()));
         Set<Integer> busy = new LinkedHashSet<>(own);
         busy.removeAll(idle);
         // A SYN from a reused port is a new connection, which a drained server must not get.
@@ -181,11 +181,11 @@ final class ServiceRules {
                 among(known, busy, forward)
                         + among(NOT_SYN + known, idle, forward)
                         + among("meta l4proto != tcp " + known, idle, forward);
-        if (!service.choice().same()) {
+        if (!service.scheduler().isDeterministic()) {
             rules += NOT_SYN + back();
         }
         rules += "delete " + element;
-        int[] slots = service.choice().slots(takers, service.count(), turn);
+        int[] slots = service.scheduler().slots(candidates, service.count(), turn);
         if (persistent()) {
             // Clients of NAT servers are remembered too, or they would be assigned again here.
             rules +=
@@ -240,7 +240,11 @@ final class ServiceRules {
     private String lookup(String where, int[] slots, String end) {
         return IntStream.of(slots).allMatch(mark -> mark == 0)
                 ? ""
-                : where + " mark set " + service.choice().lookup(service.v6(), slots) + " " + end;
+                : where
+                        + " mark set "
+                        + service.scheduler().lookup(service.v6(), slots)
+                        + " "
+                        + end;
     }
 
     /** Leaves the table with the packet's own mark, by which the inet table finds the service. */
@@ -253,7 +257,7 @@ final class ServiceRules {
     private String client() {
         String address = service.v6() ? "ip6 saddr" : "ip saddr";
         return service.service()
-                .clients()
+                .netmask()
                 .map(mask -> address + " & " + NftTable.bare(mask))
                 .orElse(address);
     }

@@ -235,7 +235,7 @@ final class SharedChains {
      * of them. It resets the connections that it does not know, and those resets end here. Its
      * reply to the remaining copy identifies the service.
      */
-    static String beside(Family family, boolean afterIpvs) {
+    static String familyTable(Family family, boolean afterIpvs) {
         boolean v6 = family == Family.IP6;
         String ip = v6 ? "ip6" : "ip";
         String sets =
@@ -279,7 +279,7 @@ final class SharedChains {
                                                 : "icmp type destination-unreachable icmp code 4",
                                         PATH_MTU_ERRORS_MAX));
         for (int turn = SharedServers.SERVICES_MAX; turn > 0; turn--) {
-            text.append(ask(turn, ip));
+            text.append(clientProbeChain(turn, ip));
         }
         text.append(
                 """
@@ -292,7 +292,7 @@ final class SharedChains {
         return reset(family, sets, text + forward(afterIpvs, -10));
     }
 
-    private static String ask(int turn, String ip) {
+    private static String clientProbeChain(int turn, String ip) {
         String next = "meta mark set meta mark map @next goto ask" + (turn + 1) + "\n";
         return """
         chain ask%1$d {

@@ -46,10 +46,10 @@ public final class SharedServers {
 
     /** The servers whose connections do not survive a takeover. */
     public List<Endpoint> lost() {
-        return services.keySet().stream().filter(server -> !isAsked(server)).toList();
+        return services.keySet().stream().filter(server -> !isProbed(server)).toList();
     }
 
-    private boolean isAsked(Endpoint server) {
+    private boolean isProbed(Endpoint server) {
         List<ServiceAddress> all = services.getOrDefault(server, List.of());
         return !all.isEmpty()
                 && all.size() <= SERVICES_MAX
@@ -62,17 +62,17 @@ public final class SharedServers {
      * @param first it is probed first
      * @param next the service that is probed next
      */
-    record Turn(boolean first, Optional<ServiceAddress> next) {}
+    record ProbePosition(boolean first, Optional<ServiceAddress> next) {}
 
     /** Empty if the clients of this server are not probed. */
-    Optional<Turn> turn(ServiceAddress service, Endpoint server) {
-        if (!isAsked(server)) {
+    Optional<ProbePosition> position(ServiceAddress service, Endpoint server) {
+        if (!isProbed(server)) {
             return Optional.empty();
         }
         List<ServiceAddress> all = services.get(server);
         int place = all.indexOf(service);
         return Optional.of(
-                new Turn(
+                new ProbePosition(
                         place == 0,
                         place + 1 < all.size()
                                 ? Optional.of(all.get(place + 1))

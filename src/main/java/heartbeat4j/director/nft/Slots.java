@@ -19,7 +19,7 @@ final class Slots {
     /**
      * A real server and its weight.
      *
-     * @param name the hash key for {@link #steady}
+     * @param name the hash key for {@link #rendezvous}
      * @param mark identifies the server in the kernel; never 0
      */
     record Part(String name, int mark, int weight) {
@@ -34,7 +34,7 @@ final class Slots {
      * @param most beyond this many slots the weights are approximated; each server gets at least
      *     one
      */
-    static int[] inTurn(List<Part> parts, int most) {
+    static int[] roundRobin(List<Part> parts, int most) {
         record Turn(int part, int number, double at) {
             Turn next(int weight) {
                 return new Turn(part, number + 1, (number + 1.5) / weight);
@@ -86,14 +86,14 @@ final class Slots {
      * Weighted rendezvous hashing: every load balancer computes the same slots, and removing a
      * server moves only that server's slots.
      */
-    static int[] steady(List<Part> parts, int count) {
+    static int[] rendezvous(List<Part> parts, int count) {
         int[] slots = new int[parts.isEmpty() ? 0 : count];
         for (int i = 0; i < slots.length; i++) {
             double most = -1;
             for (Part part : parts) {
-                double wish = -part.weight() / Math.log(chance(part.name(), i));
-                if (wish > most) {
-                    most = wish;
+                double score = -part.weight() / Math.log(unitHash(part.name(), i));
+                if (score > most) {
+                    most = score;
                     slots[i] = part.mark();
                 }
             }
@@ -102,7 +102,7 @@ final class Slots {
     }
 
     /** A hash between 0 and 1, equal on every host. */
-    private static double chance(String name, int number) {
+    private static double unitHash(String name, int number) {
         long hash = 0xcbf29ce484222325L;
         for (int i = 0; i < name.length(); i++) {
             hash = (hash ^ name.charAt(i)) * 0x100000001b3L;

@@ -47,7 +47,7 @@ final class CheckProcess {
     private volatile String errors = "";
     private volatile String killedBecause = "";
     private volatile boolean ready;
-    private volatile boolean heard;
+    private volatile boolean active;
 
     CheckProcess(List<String> command, Listener listener) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command);
@@ -110,7 +110,7 @@ final class CheckProcess {
     }
 
     void send(long id, ServerCheck check) {
-        writer.order(
+        writer.execute(
                 () -> {
                     try {
                         requests.writeLong(id);
@@ -128,9 +128,9 @@ final class CheckProcess {
     }
 
     /** Whether it has sent anything since the last call. */
-    boolean heard() {
-        boolean was = heard;
-        heard = false;
+    boolean active() {
+        boolean was = active;
+        active = false;
         return was;
     }
 
@@ -147,7 +147,7 @@ final class CheckProcess {
             }
             ready = true;
             while (true) {
-                heard = true;
+                active = true;
                 long id = in.readLong();
                 if (id != CheckProtocol.ALIVE) {
                     listener.answered(id, CheckProtocol.readAnswer(in));
@@ -156,9 +156,9 @@ final class CheckProcess {
         } catch (EOFException _) {
             // It has exited.
         } catch (IOException e) {
-            kill(ProbeRunner.words(e));
+            kill(ProbeRunner.describe(e));
         }
-        writer.end(Duration.ZERO);
+        writer.shutDown(Duration.ZERO);
         try {
             if (!process.waitFor(EXIT_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
                 kill("closed its output without exiting");

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import heartbeat4j.director.model.CheckResult;
 import heartbeat4j.director.model.Endpoint;
 import heartbeat4j.director.model.ServerCheck;
-import heartbeat4j.director.model.ServerCheck.Account;
+import heartbeat4j.director.model.ServerCheck.Credentials;
 import heartbeat4j.director.model.ServerCheck.Scheme;
 import heartbeat4j.director.model.ServiceKind;
 import heartbeat4j.director.model.StatusCodes;
@@ -54,18 +54,18 @@ final class CheckProtocol {
             }
             case ServerCheck.Connect it -> start(out, 'c', it.server(), it.timeout());
             case ServerCheck.Agent it -> start(out, 'a', it.server(), it.timeout());
-            case ServerCheck.Page it -> {
+            case ServerCheck.Http it -> {
                 start(out, 'p', it.server(), it.timeout());
                 strings(out, it.scheme().name(), it.method(), it.request(), it.host());
                 strings(out, it.receive().orElse(""), it.good().toString());
                 strings(out, it.trust().name(), it.trust().authorities().orElse(""));
             }
-            case ServerCheck.Talk it -> {
+            case ServerCheck.Exchange it -> {
                 start(out, 't', it.server(), it.timeout());
                 strings(out, it.kind().name());
                 out.writeBoolean(it.udp());
                 strings(out, it.request(), it.receive().orElse(""));
-                Account user = it.account();
+                Credentials user = it.account();
                 strings(out, user.login(), user.password(), user.database(), user.secret());
                 strings(out, it.trust().name(), it.trust().authorities().orElse(""));
             }
@@ -103,7 +103,7 @@ final class CheckProtocol {
             case 'c' -> new ServerCheck.Connect(server, timeout);
             case 'a' -> new ServerCheck.Agent(server, timeout);
             case 'p' ->
-                    new ServerCheck.Page(
+                    new ServerCheck.Http(
                             server,
                             Scheme.valueOf(string(in)),
                             string(in),
@@ -114,13 +114,13 @@ final class CheckProtocol {
                             new TlsTrust(string(in), optional(in)),
                             timeout);
             case 't' ->
-                    new ServerCheck.Talk(
+                    new ServerCheck.Exchange(
                             server,
                             ServiceKind.valueOf(string(in)),
                             in.readBoolean(),
                             string(in),
                             optional(in),
-                            new Account(string(in), string(in), string(in), string(in)),
+                            new Credentials(string(in), string(in), string(in), string(in)),
                             new TlsTrust(string(in), optional(in)),
                             timeout);
             default -> throw new StreamCorruptedException("unknown kind of check " + (int) kind);

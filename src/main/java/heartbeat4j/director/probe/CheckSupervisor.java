@@ -46,11 +46,11 @@ public final class CheckSupervisor implements AutoCloseable {
     private static final int LOGGED_FAILURES = 10;
 
     /** The concurrency limit, indexed by the process failures that a check was involved in. */
-    private static final List<Integer> TOGETHER_MAX =
+    private static final List<Integer> CONCURRENCY_MAX =
             List.of(ProbeRunner.THREADS_MAX, ProbeRunner.THREADS_MAX, 64, 8, 1);
 
     private static final int ISOLATED = 2;
-    private static final int ALONE = TOGETHER_MAX.size() - 1;
+    private static final int ALONE = CONCURRENCY_MAX.size() - 1;
 
     private record Job(long id, ServerCheck check, Consumer<CheckResult> then, int failures) {}
 
@@ -83,7 +83,7 @@ public final class CheckSupervisor implements AutoCloseable {
      * @param then receives one result, on another thread; none while no process can run
      */
     public void run(ServerCheck check, Consumer<CheckResult> then) {
-        thread.order(
+        thread.execute(
                 () -> {
                     if (lastId == CheckProtocol.ALIVE) {
                         thread.repeat(tick, () -> List.of(shared, isolated).forEach(Lane::tick));
@@ -109,13 +109,13 @@ public final class CheckSupervisor implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.order(
+        thread.execute(
                 () -> {
                     closed = true;
                     shared.stop();
                     isolated.stop();
                 });
-        thread.end(Duration.ofSeconds(1));
+        thread.shutDown(Duration.ofSeconds(1));
     }
 
     /** One process, and the checks that run in it or wait for it. */
@@ -130,7 +130,7 @@ public final class CheckSupervisor implements AutoCloseable {
         private final Map<Long, Job> running = new HashMap<>();
         private Optional<CheckProcess> process = Optional.empty();
         private volatile Optional<String> problem = Optional.empty();
-        private int togetherMax;
+        private int concurrencyMax;
         private boolean stopping;
         private int failures;
         private int delayTicks;
@@ -149,14 +149,15 @@ public final class CheckSupervisor implements AutoCloseable {
                 start();
             }
             if (running.isEmpty()) {
-                togetherMax = ProbeRunner.THREADS_MAX;
+                concurrencyMax = ProbeRunner.THREADS_MAX;
             }
             while (process.isPresent() && !waiting.isEmpty()) {
-                int most = Math.min(togetherMax, TOGETHER_MAX.get(waiting.element().failures()));
+                int most =
+                        Math.min(concurrencyMax, CONCURRENCY_MAX.get(waiting.element().failures()));
                 if (running.size() >= most) {
                     return;
                 }
-                togetherMax = most;
+                concurrencyMax = most;
                 Job job = waiting.remove();
                 running.put(job.id(), job);
                 process.get().send(job.id(), job.check());
@@ -169,7 +170,7 @@ public final class CheckSupervisor implements AutoCloseable {
             try {
                 process = Optional.of(new CheckProcess(command.get(), this));
             } catch (IOException e) {
-                failed(ProbeRunner.words(e));
+                failed(ProbeRunner.describe(e));
             }
         }
 
@@ -185,7 +186,7 @@ public final class CheckSupervisor implements AutoCloseable {
         }
 
         private void watch(CheckProcess child) {
-            silentTicks = child.heard() ? 0 : silentTicks + 1;
+            silentTicks = child.active() ? 0 : silentTicks + 1;
             int limit = child.ready() ? SILENT_TICKS_MAX : START_TICKS_MAX;
             if (silentTicks >= limit) {
                 child.kill("no response for " + tick.multipliedBy(limit).toSeconds() + " s");
@@ -202,7 +203,7 @@ public final class CheckSupervisor implements AutoCloseable {
 
         @Override
         public void answered(long id, CheckResult answer) {
-            thread.order(
+            thread.execute(
                     () -> {
                         problem = Optional.empty();
                         Job job = running.remove(id);
@@ -216,7 +217,7 @@ public final class CheckSupervisor implements AutoCloseable {
 
         @Override
         public void ended(String reason, boolean outOfMemory) {
-            thread.order(
+            thread.execute(
                     () -> {
                         boolean ran = process.orElseThrow().ready();
                         process = Optional.empty();
@@ -249,7 +250,7 @@ public final class CheckSupervisor implements AutoCloseable {
                             .formatted(name, reason);
             problem = Optional.of(text);
             if (failures <= LOGGED_FAILURES || failures % LOGGED_FAILURES == 0) {
-                log.say(
+                log.log(
                         true,
                         failures == 1 ? text : text + " (" + failures + " failures in a row)");
             }

@@ -11,37 +11,37 @@ import javax.net.SocketFactory;
  * by class name.
  */
 public final class CurrentSockets extends SocketFactory {
-    static final ScopedValue<ProbeSockets> LOOK = ScopedValue.newInstance();
+    static final ScopedValue<ProbeSockets> CURRENT = ScopedValue.newInstance();
 
     /** JNDI's LDAP provider calls this method by reflection. */
     public static SocketFactory getDefault() {
-        return LOOK.get();
+        return CURRENT.get();
     }
 
     @Override
     public Socket createSocket() throws IOException {
-        return LOOK.get().createSocket();
+        return CURRENT.get().createSocket();
     }
 
     @Override
     public Socket createSocket(String host, int port) throws IOException {
-        return LOOK.get().createSocket(host, port);
+        return CURRENT.get().createSocket(host, port);
     }
 
     @Override
     public Socket createSocket(InetAddress host, int port) throws IOException {
-        return LOOK.get().createSocket(host, port);
+        return CURRENT.get().createSocket(host, port);
     }
 
     @Override
     public Socket createSocket(String host, int port, InetAddress from, int fromPort)
             throws IOException {
-        return LOOK.get().createSocket(host, port);
+        return CURRENT.get().createSocket(host, port);
     }
 
     @Override
     public Socket createSocket(InetAddress host, int port, InetAddress from, int fromPort)
             throws IOException {
-        return LOOK.get().createSocket(host, port);
+        return CURRENT.get().createSocket(host, port);
     }
 }

@@ -2,8 +2,8 @@ package heartbeat4j.director.probe;
 
 import heartbeat4j.director.model.Endpoint;
 import heartbeat4j.director.model.ReceivePattern;
-import heartbeat4j.director.model.ServerCheck.Talk;
-import heartbeat4j.director.probe.ProbeRunner.Found;
+import heartbeat4j.director.model.ServerCheck.Exchange;
+import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
 
 import org.xbill.DNS.AAAARecord;
 import org.xbill.DNS.ARecord;
@@ -29,34 +29,34 @@ import java.util.concurrent.TimeoutException;
 /** The DNS health check: queries a name or an address. */
 final class DnsProbe {
     /** The query is repeated after this time, because it or its response may be lost. */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
     private DnsProbe() {}
 
-    static Found look(Talk talk) throws IOException {
-        long end = System.nanoTime() + talk.timeout().toNanos();
+    static ProbeOutcome run(Exchange check) throws IOException {
+        long end = System.nanoTime() + check.timeout().toNanos();
         List<String> seen = new ArrayList<>();
-        for (Record question : questions(talk.request())) {
-            Message answer = ask(talk, question, end);
+        for (Record question : questions(check.request())) {
+            Message answer = query(check, question, end);
             if (answer.getRcode() != Rcode.NOERROR) {
-                return Found.bad("answer " + Rcode.string(answer.getRcode()));
+                return ProbeOutcome.bad("answer " + Rcode.string(answer.getRcode()));
             }
             List<String> records =
                     answer.getSection(Section.ANSWER).stream().map(DnsProbe::text).toList();
-            if (records.stream().anyMatch(text -> wanted(talk, text))) {
-                return Found.good("answer " + String.join(", ", records));
+            if (records.stream().anyMatch(text -> wanted(check, text))) {
+                return ProbeOutcome.good("answer " + String.join(", ", records));
             }
             seen.addAll(records);
         }
-        return Found.bad(
+        return ProbeOutcome.bad(
                 seen.isEmpty()
                         ? "the answer has no records"
                         : "answer %s does not match \"%s\""
-                                .formatted(String.join(", ", seen), talk.receive().orElse("")));
+                                .formatted(String.join(", ", seen), check.receive().orElse("")));
     }
 
-    private static boolean wanted(Talk talk, String text) {
-        return talk.receive().map(r -> ReceivePattern.find(r, text)).orElse(true);
+    private static boolean wanted(Exchange check, String text) {
+        return check.receive().map(r -> ReceivePattern.find(r, text)).orElse(true);
     }
 
     /** Parses {@code NAME [TYPE]}. The default is A and AAAA for a name, PTR for an address. */
@@ -74,17 +74,17 @@ final class DnsProbe {
         return types.stream().map(type -> Record.newRecord(name, type, DClass.IN)).toList();
     }
 
-    private static Message ask(Talk talk, Record question, long end) throws IOException {
-        Endpoint server = talk.server();
+    private static Message query(Exchange check, Record question, long end) throws IOException {
+        Endpoint server = check.server();
         SimpleResolver resolver =
                 new SimpleResolver(new InetSocketAddress(server.address(), server.port()));
-        resolver.setTCP(!talk.udp());
+        resolver.setTCP(!check.udp());
         while (true) {
             Duration left = Duration.ofNanos(end - System.nanoTime());
             if (!left.isPositive()) {
                 throw new SocketTimeoutException("no answer");
             }
-            resolver.setTimeout(left.compareTo(PATIENCE) < 0 ? left : PATIENCE);
+            resolver.setTimeout(left.compareTo(RETRY_INTERVAL) < 0 ? left : RETRY_INTERVAL);
             try {
                 return resolver.send(Message.newQuery(question));
             } catch (IOException e) {

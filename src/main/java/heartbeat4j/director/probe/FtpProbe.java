@@ -1,9 +1,9 @@
 package heartbeat4j.director.probe;
 
 import heartbeat4j.director.model.FileText;
-import heartbeat4j.director.model.ServerCheck.Account;
-import heartbeat4j.director.model.ServerCheck.Talk;
-import heartbeat4j.director.probe.ProbeRunner.Found;
+import heartbeat4j.director.model.ServerCheck.Credentials;
+import heartbeat4j.director.model.ServerCheck.Exchange;
+import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
 
 import org.apache.commons.net.ftp.FTPClient;
 
@@ -14,37 +14,37 @@ import java.io.InputStream;
 final class FtpProbe {
     private FtpProbe() {}
 
-    static Found look(Talk talk, ProbeSockets sockets) throws IOException {
-        FTPClient client = sockets.connected(new FTPClient(), talk.server());
+    static ProbeOutcome run(Exchange check, ProbeSockets sockets) throws IOException {
+        FTPClient client = sockets.connected(new FTPClient(), check.server());
         try {
-            Account account = talk.account();
+            Credentials account = check.account();
             if (!client.login(account.login(), account.password())) {
-                return Found.bad(
+                return ProbeOutcome.bad(
                         "login as %s failed: %s"
                                 .formatted(account.login(), client.getReplyString().strip()));
             }
-            return talk.request().isEmpty()
-                    ? Found.good("logged in as " + account.login())
-                    : file(talk, client, sockets);
+            return check.request().isEmpty()
+                    ? ProbeOutcome.good("logged in as " + account.login())
+                    : file(check, client, sockets);
         } finally {
             client.disconnect();
         }
     }
 
-    private static Found file(Talk talk, FTPClient client, ProbeSockets sockets)
+    private static ProbeOutcome file(Exchange check, FTPClient client, ProbeSockets sockets)
             throws IOException {
         client.enterLocalPassiveMode();
-        try (InputStream file = client.retrieveFileStream(talk.request())) {
+        try (InputStream file = client.retrieveFileStream(check.request())) {
             if (file == null) {
-                return Found.bad(talk.request() + ": " + client.getReplyString().strip());
+                return ProbeOutcome.bad(check.request() + ": " + client.getReplyString().strip());
             }
-            String wanted = talk.receive().orElse("");
+            String wanted = check.receive().orElse("");
             return ReceiveSearch.find(wanted, file, sockets)
-                    ? Found.good(
-                            talk.request() + " exists" + (wanted.isEmpty() ? "" : " and matches"))
-                    : Found.bad(
+                    ? ProbeOutcome.good(
+                            check.request() + " exists" + (wanted.isEmpty() ? "" : " and matches"))
+                    : ProbeOutcome.bad(
                             "%s does not match \"%s\""
-                                    .formatted(talk.request(), FileText.decoded(wanted)));
+                                    .formatted(check.request(), FileText.decoded(wanted)));
         }
     }
 }

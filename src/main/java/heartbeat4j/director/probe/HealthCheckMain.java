@@ -89,13 +89,13 @@ public final class HealthCheckMain {
     /** A failure during a stall of this process says nothing about the server: it is repeated. */
     private void run(long id, ServerCheck check) {
         long before = stalls();
-        probes.look(
+        probes.run(
                 check,
                 answer -> {
                     if (answer.good() || stalls() == before) {
                         send(id, answer);
                     } else {
-                        probes.look(check, second -> send(id, second));
+                        probes.run(check, second -> send(id, second));
                     }
                 });
     }

@@ -4,9 +4,9 @@ import static heartbeat4j.core.Invariants.check;
 
 import heartbeat4j.director.model.Endpoint;
 import heartbeat4j.director.model.FileText;
-import heartbeat4j.director.model.ServerCheck.Page;
+import heartbeat4j.director.model.ServerCheck.Http;
 import heartbeat4j.director.model.ServerCheck.Scheme;
-import heartbeat4j.director.probe.ProbeRunner.Found;
+import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
 
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.Header;
@@ -56,11 +56,11 @@ final class HttpProbe {
     private static final Pattern ILLEGAL_IN_URI =
             Pattern.compile("[^!-~]+|[\"<>\\\\^`{|}]|%(?!\\p{XDigit}{2})");
 
-    private final Page page;
+    private final Http page;
     private final ProbeSockets sockets;
     private final URI first;
 
-    private HttpProbe(Page page, ProbeSockets sockets) {
+    private HttpProbe(Http page, ProbeSockets sockets) {
         this.page = page;
         this.sockets = sockets;
         String scheme = page.scheme() == Scheme.HTTPS ? "https" : "http";
@@ -68,32 +68,32 @@ final class HttpProbe {
         this.first = uri(origin + page.request());
     }
 
-    static Found look(Page page, ProbeSockets sockets) throws IOException, HttpException {
+    static ProbeOutcome run(Http page, ProbeSockets sockets) throws IOException, HttpException {
         try {
-            return new HttpProbe(page, sockets).look();
+            return new HttpProbe(page, sockets).run();
         } catch (NoHttpResponseException _) {
-            return Found.bad("the server closed the connection without a response");
+            return ProbeOutcome.bad("the server closed the connection without a response");
         }
     }
 
-    private Found look() throws IOException, HttpException {
+    private ProbeOutcome run() throws IOException, HttpException {
         URI uri = first;
         for (int i = 0; i <= REDIRECTS_MAX; i++) {
             // Close the socket, not the response, which would wait for the rest of the body.
             try (Socket socket = connected(uri)) {
-                ClassicHttpResponse answer = ask(socket, uri);
-                int code = answer.getCode();
+                ClassicHttpResponse response = execute(socket, uri);
+                int code = response.getCode();
                 if (page.good().contains(code)) {
-                    return matched(code, answer);
+                    return matched(code, response);
                 }
-                Optional<URI> next = next(uri, answer);
+                Optional<URI> next = next(uri, response);
                 if (next.isEmpty()) {
-                    return Found.bad("HTTP " + code);
+                    return ProbeOutcome.bad("HTTP " + code);
                 }
                 uri = next.get();
             }
         }
-        return Found.bad("more than " + REDIRECTS_MAX + " redirects");
+        return ProbeOutcome.bad("more than " + REDIRECTS_MAX + " redirects");
     }
 
     private static URI uri(String url) {
@@ -133,7 +133,7 @@ final class HttpProbe {
         return (secured ? sockets.secured(page.trust()) : sockets).open(at);
     }
 
-    private ClassicHttpResponse ask(Socket socket, URI uri) throws IOException, HttpException {
+    private ClassicHttpResponse execute(Socket socket, URI uri) throws IOException, HttpException {
         DefaultBHttpClientConnection connection = new DefaultBHttpClientConnection(SMALL);
         connection.bind(socket);
         BasicClassicHttpRequest request = new BasicClassicHttpRequest(page.method(), uri);
@@ -155,9 +155,9 @@ final class HttpProbe {
     }
 
     /** The redirect target. One within the virtual host is requested from the same real server. */
-    private Optional<URI> next(URI from, ClassicHttpResponse answer) {
-        Header location = answer.getFirstHeader(HttpHeaders.LOCATION);
-        if (answer.getCode() / 100 != 3 || location == null) {
+    private Optional<URI> next(URI from, ClassicHttpResponse response) {
+        Header location = response.getFirstHeader(HttpHeaders.LOCATION);
+        if (response.getCode() / 100 != 3 || location == null) {
             return Optional.empty();
         }
         URI to = from.resolve(uri(location.getValue()));
@@ -173,21 +173,21 @@ final class HttpProbe {
         return uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery();
     }
 
-    private Found matched(int code, ClassicHttpResponse answer) throws IOException {
+    private ProbeOutcome matched(int code, ClassicHttpResponse response) throws IOException {
         if (page.receive().isEmpty() || page.method().equals("HEAD")) {
-            return Found.good("HTTP " + code);
+            return ProbeOutcome.good("HTTP " + code);
         }
         String wanted = page.receive().get();
-        return ReceiveSearch.find(wanted, body(answer), sockets)
-                ? Found.good("HTTP " + code + ", the page matches")
-                : Found.bad(
+        return ReceiveSearch.find(wanted, body(response), sockets)
+                ? ProbeOutcome.good("HTTP " + code + ", the page matches")
+                : ProbeOutcome.bad(
                         "HTTP %d, but the page does not match \"%s\""
                                 .formatted(code, FileText.decoded(wanted)));
     }
 
-    private static InputStream body(ClassicHttpResponse answer) throws IOException {
-        return answer.getEntity() == null
+    private static InputStream body(ClassicHttpResponse response) throws IOException {
+        return response.getEntity() == null
                 ? InputStream.nullInputStream()
-                : answer.getEntity().getContent();
+                : response.getEntity().getContent();
     }
 }

@@ -2,9 +2,9 @@ package heartbeat4j.director.probe;
 
 import heartbeat4j.director.model.FileText;
 import heartbeat4j.director.model.ReceivePattern;
-import heartbeat4j.director.model.ServerCheck.Account;
-import heartbeat4j.director.model.ServerCheck.Talk;
-import heartbeat4j.director.probe.ProbeRunner.Found;
+import heartbeat4j.director.model.ServerCheck.Credentials;
+import heartbeat4j.director.model.ServerCheck.Exchange;
+import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
 
 import java.util.Hashtable;
 
@@ -21,45 +21,45 @@ import javax.naming.ldap.LdapName;
 final class LdapProbe {
     private LdapProbe() {}
 
-    static Found look(Talk talk, ProbeSockets sockets) throws NamingException {
-        return ScopedValue.where(CurrentSockets.LOOK, sockets).call(() -> look(talk));
+    static ProbeOutcome run(Exchange check, ProbeSockets sockets) throws NamingException {
+        return ScopedValue.where(CurrentSockets.CURRENT, sockets).call(() -> run(check));
     }
 
     @SuppressWarnings("BanJNDI") // No attribute is asked for, so there is nothing to deserialize.
-    private static Found look(Talk talk) throws NamingException {
-        InitialDirContext context = new InitialDirContext(environment(talk));
+    private static ProbeOutcome run(Exchange check) throws NamingException {
+        InitialDirContext context = new InitialDirContext(environment(check));
         try {
             SearchControls one = new SearchControls();
             one.setSearchScope(SearchControls.OBJECT_SCOPE);
             one.setReturningAttributes(new String[] {"1.1"});
             NamingEnumeration<SearchResult> entries =
-                    context.search(new LdapName(talk.request()), "(objectClass=*)", one);
+                    context.search(new LdapName(check.request()), "(objectClass=*)", one);
             if (!entries.hasMore()) {
-                return Found.bad("no entry \"" + talk.request() + '"');
+                return ProbeOutcome.bad("no entry \"" + check.request() + '"');
             }
             String name = entries.next().getNameInNamespace();
-            String wanted = talk.receive().orElse("");
+            String wanted = check.receive().orElse("");
             return ReceivePattern.find(wanted, name)
-                    ? Found.good("entry \"" + name + '"')
-                    : Found.bad(
+                    ? ProbeOutcome.good("entry \"" + name + '"')
+                    : ProbeOutcome.bad(
                             "entry \"%s\" does not match \"%s\""
                                     .formatted(name, FileText.decoded(wanted)));
         } catch (NameNotFoundException _) {
-            return Found.bad("no entry \"" + talk.request() + '"');
+            return ProbeOutcome.bad("no entry \"" + check.request() + '"');
         } finally {
             context.close();
         }
     }
 
     @SuppressWarnings("JdkObsolete") // JNDI requires a Hashtable.
-    private static Hashtable<String, String> environment(Talk talk) {
-        Account account = talk.account();
+    private static Hashtable<String, String> environment(Exchange check) {
+        Credentials account = check.account();
         Hashtable<String, String> environment = new Hashtable<>();
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.ldap.LdapCtxFactory");
-        environment.put(Context.PROVIDER_URL, "ldap://" + talk.server());
+        environment.put(Context.PROVIDER_URL, "ldap://" + check.server());
         environment.put("java.naming.ldap.factory.socket", CurrentSockets.class.getName());
         // Longer than the check's timeout. Without a value JNDI does not use the socket factory.
-        environment.put("com.sun.jndi.ldap.connect.timeout", "" + 2 * talk.timeout().toMillis());
+        environment.put("com.sun.jndi.ldap.connect.timeout", "" + 2 * check.timeout().toMillis());
         if (account.login().isEmpty() || account.password().isEmpty()) {
             environment.put(Context.SECURITY_AUTHENTICATION, "none");
         } else {

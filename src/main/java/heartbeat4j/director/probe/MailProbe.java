@@ -1,8 +1,8 @@
 package heartbeat4j.director.probe;
 
-import heartbeat4j.director.model.ServerCheck.Account;
-import heartbeat4j.director.model.ServerCheck.Talk;
-import heartbeat4j.director.probe.ProbeRunner.Found;
+import heartbeat4j.director.model.ServerCheck.Credentials;
+import heartbeat4j.director.model.ServerCheck.Exchange;
+import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
 
 import org.apache.commons.net.imap.IMAPClient;
 import org.apache.commons.net.pop3.POP3Client;
@@ -13,12 +13,12 @@ import java.io.IOException;
 final class MailProbe {
     private MailProbe() {}
 
-    static Found pop(Talk talk, ProbeSockets sockets) throws IOException {
-        POP3Client client = sockets.connected(new POP3Client(), talk.server());
+    static ProbeOutcome pop(Exchange check, ProbeSockets sockets) throws IOException {
+        POP3Client client = sockets.connected(new POP3Client(), check.server());
         try {
-            Account account = talk.account();
+            Credentials account = check.account();
             boolean in = client.login(account.login(), account.password());
-            Found found = found(in, account, client.getReplyString());
+            ProbeOutcome found = found(in, account, client.getReplyString());
             client.logout();
             return found;
         } finally {
@@ -26,12 +26,12 @@ final class MailProbe {
         }
     }
 
-    static Found imap(Talk talk, ProbeSockets sockets) throws IOException {
-        IMAPClient client = sockets.connected(new IMAPClient(), talk.server());
+    static ProbeOutcome imap(Exchange check, ProbeSockets sockets) throws IOException {
+        IMAPClient client = sockets.connected(new IMAPClient(), check.server());
         try {
-            Account account = talk.account();
+            Credentials account = check.account();
             boolean in = client.login(quoted(account.login()), quoted(account.password()));
-            Found found = found(in, account, client.getReplyString());
+            ProbeOutcome found = found(in, account, client.getReplyString());
             client.logout();
             return found;
         } finally {
@@ -44,10 +44,10 @@ final class MailProbe {
         return '"' + word.replaceAll("([\\\\\"])", "\\\\$1") + '"';
     }
 
-    private static Found found(boolean in, Account account, String reply) {
+    private static ProbeOutcome found(boolean in, Credentials account, String reply) {
         return in
-                ? Found.good("logged in as " + account.login())
-                : Found.bad(
+                ? ProbeOutcome.good("logged in as " + account.login())
+                : ProbeOutcome.bad(
                         "login as %s failed: %s"
                                 .formatted(
                                         account.login(),

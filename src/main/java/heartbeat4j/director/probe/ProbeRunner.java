@@ -37,7 +37,7 @@ public final class ProbeRunner implements AutoCloseable {
     /** Concurrent checks, within a limit of 1024 open files. Further checks wait. */
     static final int THREADS_MAX = 800;
 
-    private static final int TURN_MILLIS = 50;
+    private static final int RETRY_MILLIS = 50;
 
     private static final int IDLE_SECONDS = 20;
 
@@ -81,20 +81,20 @@ public final class ProbeRunner implements AutoCloseable {
     }
 
     /** The result of a check, with the server's text unmodified. */
-    record Found(boolean good, String text) {
-        static Found good(String text) {
-            return new Found(true, text);
+    record ProbeOutcome(boolean good, String text) {
+        static ProbeOutcome good(String text) {
+            return new ProbeOutcome(true, text);
         }
 
-        static Found bad(String text) {
-            return new Found(false, text);
+        static ProbeOutcome bad(String text) {
+            return new ProbeOutcome(false, text);
         }
     }
 
     /** One kind of health check; closing its sockets aborts it. */
     @FunctionalInterface
-    interface Look {
-        Found now(ProbeSockets sockets) throws Exception;
+    interface ProbeTask {
+        ProbeOutcome now(ProbeSockets sockets) throws Exception;
     }
 
     /**
@@ -102,19 +102,19 @@ public final class ProbeRunner implements AutoCloseable {
      *
      * @param then receives exactly one result, on another thread
      */
-    public void look(ServerCheck check, Consumer<CheckResult> then) {
-        look(check, then, check.limit());
+    public void run(ServerCheck check, Consumer<CheckResult> then) {
+        run(check, then, check.limit());
     }
 
-    private void look(ServerCheck check, Consumer<CheckResult> then, Duration patience) {
+    private void run(ServerCheck check, Consumer<CheckResult> then, Duration slotWaitMax) {
         try {
-            Run run = new Run(check, then, patience);
+            Run run = new Run(check, then, slotWaitMax);
             if (!run.start()) {
                 // All threads are busy, which is not this server's fault: retry later.
                 ScheduledFuture<?> _ =
                         clock.schedule(
-                                () -> look(check, then, patience),
-                                TURN_MILLIS,
+                                () -> run(check, then, slotWaitMax),
+                                RETRY_MILLIS,
                                 TimeUnit.MILLISECONDS);
             }
         } catch (RejectedExecutionException _) {
@@ -139,21 +139,21 @@ public final class ProbeRunner implements AutoCloseable {
          * while it waits, so it would miss the death of its server. The time doubles with each
          * attempt, so that every check reaches the head of the queue.
          */
-        private final Duration patience;
+        private final Duration slotWaitMax;
 
         private final long start = System.nanoTime();
         private final ProbeSockets sockets = new ProbeSockets();
         private final AtomicBoolean answered = new AtomicBoolean();
-        private final FutureTask<Found> task;
+        private final FutureTask<ProbeOutcome> task;
 
         /** Cancelled with the answer: it would keep in memory all that the check has used. */
         private Optional<Future<?>> deadline = Optional.empty();
 
-        Run(ServerCheck check, Consumer<CheckResult> then, Duration patience) {
-            this.patience = patience;
+        Run(ServerCheck check, Consumer<CheckResult> then, Duration slotWaitMax) {
+            this.slotWaitMax = slotWaitMax;
             this.check = check;
             this.then = then;
-            this.task = new FutureTask<>(() -> look(check).now(sockets));
+            this.task = new FutureTask<>(() -> run(check).now(sockets));
         }
 
         /** Returns false if no thread is free. */
@@ -184,20 +184,20 @@ public final class ProbeRunner implements AutoCloseable {
         private synchronized void enforceDeadline() {
             Duration waited = Duration.ofNanos(sockets.budget().waitedNanos());
             Duration left = check.limit().plus(waited).minusNanos(System.nanoTime() - start);
-            Duration waitLeft = patience.minus(waited);
+            Duration waitLeft = slotWaitMax.minus(waited);
             if (!left.isPositive()) {
                 String reason = sockets.timeoutReason();
                 if (task.cancel(true)) {
-                    answer(Found.bad(reason));
+                    answer(ProbeOutcome.bad(reason));
                 }
             } else if (!waitLeft.isPositive() && sockets.budget().waiting()) {
                 if (task.cancel(true)) {
                     sockets.close();
-                    look(check, then, patience.multipliedBy(2));
+                    run(check, then, slotWaitMax.multipliedBy(2));
                 }
             } else if (!answered.get()) {
                 long millis =
-                        Math.max(TURN_MILLIS, Math.min(left.toMillis(), waitLeft.toMillis()) + 1);
+                        Math.max(RETRY_MILLIS, Math.min(left.toMillis(), waitLeft.toMillis()) + 1);
                 deadline =
                         Optional.of(
                                 clock.schedule(
@@ -205,7 +205,7 @@ public final class ProbeRunner implements AutoCloseable {
             }
         }
 
-        private synchronized void answer(Found found) {
+        private synchronized void answer(ProbeOutcome found) {
             if (answered.compareAndSet(false, true)) {
                 deadline.ifPresent(it -> it.cancel(false));
                 Duration took = Duration.ofNanos(System.nanoTime() - start);
@@ -215,17 +215,18 @@ public final class ProbeRunner implements AutoCloseable {
         }
     }
 
-    private Found failure(Throwable e) {
+    private ProbeOutcome failure(Throwable e) {
         if (e instanceof LinkageError error) {
             broken.accept(error);
-            return Found.bad("a class cannot be loaded: " + e);
+            return ProbeOutcome.bad("a class cannot be loaded: " + e);
         }
-        return Found.bad(e instanceof InterruptedException ? "no answer" : words(cause(e)));
+        return ProbeOutcome.bad(
+                e instanceof InterruptedException ? "no answer" : describe(cause(e)));
     }
 
     /** Masks credentials: some servers echo a rejected request, including its password. */
     private static String hidden(ServerCheck check, String text) {
-        return check instanceof ServerCheck.Talk talk ? talk.account().hidden(text) : text;
+        return check instanceof ServerCheck.Exchange talk ? talk.account().hidden(text) : text;
     }
 
     /** Finds the I/O exception that a library has wrapped. */
@@ -238,7 +239,7 @@ public final class ProbeRunner implements AutoCloseable {
     }
 
     /** Describes an exception for operators. */
-    public static String words(Throwable e) {
+    public static String describe(Throwable e) {
         String message = Optional.ofNullable(e.getMessage()).orElse(e.getClass().getSimpleName());
         return switch (e) {
             case NoRouteToHostException _ -> "no route to the server";
@@ -258,45 +259,46 @@ public final class ProbeRunner implements AutoCloseable {
         };
     }
 
-    private Look look(ServerCheck check) {
+    private ProbeTask run(ServerCheck check) {
         return switch (check) {
-            case Fixed(boolean good) -> _ -> new Found(good, "health check disabled");
+            case Fixed(boolean good) -> _ -> new ProbeOutcome(good, "health check disabled");
             case ServerCheck.Ping ping -> _ -> ping(ping);
             case ServerCheck.Connect(Endpoint server, _) ->
                     sockets -> {
                         try (Socket _ = sockets.open(server)) {
-                            return Found.good("port " + server.port() + " is open");
+                            return ProbeOutcome.good("port " + server.port() + " is open");
                         }
                     };
             case ServerCheck.Program program -> _ -> program(program);
-            case ServerCheck.Page page -> sockets -> HttpProbe.look(page, sockets);
-            case ServerCheck.Talk talk -> sockets -> ProtocolProbe.look(talk, sockets);
+            case ServerCheck.Http page -> sockets -> HttpProbe.run(page, sockets);
+            case ServerCheck.Exchange talk -> sockets -> ProtocolProbe.run(talk, sockets);
             case ServerCheck.Agent agent ->
                     sockets -> {
                         try (Socket socket = sockets.open(agent.server())) {
-                            return Found.good(ProtocolProbe.line(ProtocolProbe.reader(socket)));
+                            return ProbeOutcome.good(
+                                    ProtocolProbe.line(ProtocolProbe.reader(socket)));
                         }
                     };
-            case Alternating a -> look(a.seldom());
+            case Alternating a -> run(a.seldom());
         };
     }
 
-    private static Found ping(ServerCheck.Ping ping) throws IOException {
+    private static ProbeOutcome ping(ServerCheck.Ping ping) throws IOException {
         int millis = Math.clamp(ping.timeout().toMillis(), 1, Integer.MAX_VALUE);
         for (int i = 0; i < ping.attempts() && !Thread.currentThread().isInterrupted(); i++) {
             if (ping.host().isReachable(millis)) {
-                return Found.good("ping reply received");
+                return ProbeOutcome.good("ping reply received");
             }
         }
-        return Found.bad("no ping reply");
+        return ProbeOutcome.bad("no ping reply");
     }
 
-    private Found program(ServerCheck.Program check) throws InterruptedException {
+    private ProbeOutcome program(ServerCheck.Program check) throws InterruptedException {
         String line =
                 check.perl() ? ServerCheck.Program.PERL + " " + check.command() : check.command();
-        ProgramRunner.Ended ended = programs.run(line, check.arguments(), check.timeout());
-        String words = ended.words().isEmpty() ? "exit code 0" : ended.words();
-        return new Found(ended.succeeded(), words);
+        ProgramRunner.ProgramResult ended = programs.run(line, check.arguments(), check.timeout());
+        String describe = ended.description().isEmpty() ? "exit code 0" : ended.description();
+        return new ProbeOutcome(ended.succeeded(), describe);
     }
 
     @Override

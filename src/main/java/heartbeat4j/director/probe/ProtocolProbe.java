@@ -1,7 +1,7 @@
 package heartbeat4j.director.probe;
 
-import heartbeat4j.director.model.ServerCheck.Talk;
-import heartbeat4j.director.probe.ProbeRunner.Found;
+import heartbeat4j.director.model.ServerCheck.Exchange;
+import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -20,38 +20,39 @@ final class ProtocolProbe {
 
     private ProtocolProbe() {}
 
-    static Found look(Talk talk, ProbeSockets plain) throws Exception {
+    static ProbeOutcome run(Exchange check, ProbeSockets plain) throws Exception {
         ProbeSockets sockets =
-                switch (talk.kind()) {
-                    case IMAPS, LDAPS, POPS -> plain.secured(talk.trust());
+                switch (check.kind()) {
+                    case IMAPS, LDAPS, POPS -> plain.secured(check.trust());
                     default -> plain;
                 };
-        boolean login = !talk.account().login().isEmpty();
-        return switch (talk.kind()) {
-            case SMTP, SUBMISSION -> greeting(talk, sockets, "220");
-            case NNTP -> greeting(talk, sockets, "2");
-            case POP, POPS -> login ? MailProbe.pop(talk, sockets) : greeting(talk, sockets, "+OK");
+        boolean login = !check.account().login().isEmpty();
+        return switch (check.kind()) {
+            case SMTP, SUBMISSION -> greeting(check, sockets, "220");
+            case NNTP -> greeting(check, sockets, "2");
+            case POP, POPS ->
+                    login ? MailProbe.pop(check, sockets) : greeting(check, sockets, "+OK");
             case IMAP, IMAPS ->
-                    login ? MailProbe.imap(talk, sockets) : greeting(talk, sockets, "* OK");
-            case SIMPLETCP -> SimpleTcpProbe.look(talk, sockets);
-            case DNS -> DnsProbe.look(talk);
-            case FTP -> FtpProbe.look(talk, sockets);
-            case LDAP, LDAPS -> LdapProbe.look(talk, sockets);
-            case MYSQL, ORACLE, PGSQL -> SqlProbe.look(talk, sockets);
-            case RADIUS -> RadiusProbe.look(talk);
-            case REDIS -> RedisProbe.look(talk, sockets);
-            case SIP -> SipProbe.look(talk, sockets);
-            case TLS -> TlsProbe.look(talk, sockets);
+                    login ? MailProbe.imap(check, sockets) : greeting(check, sockets, "* OK");
+            case SIMPLETCP -> SimpleTcpProbe.run(check, sockets);
+            case DNS -> DnsProbe.run(check);
+            case FTP -> FtpProbe.run(check, sockets);
+            case LDAP, LDAPS -> LdapProbe.run(check, sockets);
+            case MYSQL, ORACLE, PGSQL -> SqlProbe.run(check, sockets);
+            case RADIUS -> RadiusProbe.run(check);
+            case REDIS -> RedisProbe.run(check, sockets);
+            case SIP -> SipProbe.run(check, sockets);
+            case TLS -> TlsProbe.run(check, sockets);
             case HTTP, HTTPS, HTTP_PROXY, NONE ->
-                    throw new IllegalStateException(talk.kind() + " has no protocol probe");
+                    throw new IllegalStateException(check.kind() + " has no protocol probe");
         };
     }
 
-    private static Found greeting(Talk talk, ProbeSockets sockets, String begin)
+    private static ProbeOutcome greeting(Exchange check, ProbeSockets sockets, String begin)
             throws IOException {
-        try (Socket socket = sockets.open(talk.server())) {
+        try (Socket socket = sockets.open(check.server())) {
             String line = line(reader(socket));
-            return new Found(line.startsWith(begin), "greeting \"" + line + "\"");
+            return new ProbeOutcome(line.startsWith(begin), "greeting \"" + line + "\"");
         }
     }
 

@@ -1,8 +1,8 @@
 package heartbeat4j.director.probe;
 
-import heartbeat4j.director.model.ServerCheck.Account;
-import heartbeat4j.director.model.ServerCheck.Talk;
-import heartbeat4j.director.probe.ProbeRunner.Found;
+import heartbeat4j.director.model.ServerCheck.Credentials;
+import heartbeat4j.director.model.ServerCheck.Exchange;
+import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
 
 import org.aaa4j.radius.client.IntervalRetransmissionStrategy;
 import org.aaa4j.radius.client.RadiusClient;
@@ -30,17 +30,17 @@ final class RadiusProbe {
 
     private RadiusProbe() {}
 
-    static Found look(Talk talk) throws RadiusClientException {
-        Account account = talk.account();
+    static ProbeOutcome run(Exchange check) throws RadiusClientException {
+        Credentials account = check.account();
         try (RadiusClient client =
                 UdpRadiusClient.newBuilder()
                         .address(
                                 new InetSocketAddress(
-                                        talk.server().address(), talk.server().port()))
+                                        check.server().address(), check.server().port()))
                         .secret(bytes(account.secret()))
                         .retransmissionStrategy(
                                 new IntervalRetransmissionStrategy(
-                                        TRIES, talk.timeout().dividedBy(TRIES)))
+                                        TRIES, check.timeout().dividedBy(TRIES)))
                         .build()) {
             Packet answer =
                     client.send(
@@ -52,9 +52,9 @@ final class RadiusProbe {
                                                     new StringData(bytes(account.password()))),
                                             new NasIdentifier(new TextData("heartbeat4j")))));
             return switch (answer) {
-                case AccessAccept _ -> Found.good("Access-Accept for " + account.login());
-                case AccessReject _ -> Found.bad("Access-Reject for " + account.login());
-                default -> Found.bad("answer " + answer.getClass().getSimpleName());
+                case AccessAccept _ -> ProbeOutcome.good("Access-Accept for " + account.login());
+                case AccessReject _ -> ProbeOutcome.bad("Access-Reject for " + account.login());
+                default -> ProbeOutcome.bad("answer " + answer.getClass().getSimpleName());
             };
         }
     }

@@ -1,9 +1,9 @@
 package heartbeat4j.director.probe;
 
 import heartbeat4j.director.model.FileText;
-import heartbeat4j.director.model.ServerCheck.Account;
-import heartbeat4j.director.model.ServerCheck.Talk;
-import heartbeat4j.director.probe.ProbeRunner.Found;
+import heartbeat4j.director.model.ServerCheck.Credentials;
+import heartbeat4j.director.model.ServerCheck.Exchange;
+import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
 
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 final class RedisProbe {
     private RedisProbe() {}
 
-    static Found look(Talk talk, ProbeSockets sockets) throws IOException {
-        Account account = talk.account();
+    static ProbeOutcome run(Exchange check, ProbeSockets sockets) throws IOException {
+        Credentials account = check.account();
         DefaultJedisClientConfig.Builder config = DefaultJedisClientConfig.builder();
         if (!account.login().isEmpty()) {
             config.user(account.login());
@@ -31,27 +31,27 @@ final class RedisProbe {
         if (!account.database().isEmpty()) {
             config.database(Integer.parseInt(account.database()));
         }
-        try (Connection connection = new Connection(() -> socket(talk, sockets), config.build())) {
-            String[] words = (talk.request().isEmpty() ? "PING" : talk.request()).split("\\s+");
+        try (Connection connection = new Connection(() -> socket(check, sockets), config.build())) {
+            String[] words = (check.request().isEmpty() ? "PING" : check.request()).split("\\s+");
             String[] rest = Arrays.copyOfRange(words, 1, words.length);
             connection.sendCommand(() -> SafeEncoder.encode(words[0]), rest);
             String answer = text(connection.getOne());
-            String wanted = talk.receive().orElse("");
+            String wanted = check.receive().orElse("");
             String command = String.join(" ", words);
             return ReceiveSearch.find(wanted, SafeEncoder.encode(answer), sockets)
-                    ? Found.good(
+                    ? ProbeOutcome.good(
                             command
                                     + " succeeded"
                                     + (wanted.isEmpty() ? "" : ", the reply matches"))
-                    : Found.bad(
+                    : ProbeOutcome.bad(
                             "the reply to %s does not match \"%s\""
                                     .formatted(command, FileText.decoded(wanted)));
         }
     }
 
-    private static java.net.Socket socket(Talk talk, ProbeSockets sockets) {
+    private static java.net.Socket socket(Exchange check, ProbeSockets sockets) {
         try {
-            return sockets.open(talk.server());
+            return sockets.open(check.server());
         } catch (IOException e) {
             throw new JedisConnectionException(e);
         }

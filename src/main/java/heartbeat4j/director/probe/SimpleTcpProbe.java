@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import heartbeat4j.director.model.CheckResult;
 import heartbeat4j.director.model.FileText;
-import heartbeat4j.director.model.ServerCheck.Talk;
-import heartbeat4j.director.probe.ProbeRunner.Found;
+import heartbeat4j.director.model.ServerCheck.Exchange;
+import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
 
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
@@ -33,26 +33,26 @@ final class SimpleTcpProbe {
     /** TCP is also tried if no datagram arrives within this time. */
     private static final int UDP_ALONE_MILLIS = 1000;
 
-    private final Talk talk;
+    private final Exchange check;
     private final ProbeSockets sockets;
 
     /** The first line of the response, as long as no line matches. */
-    private Optional<Found> mismatch = Optional.empty();
+    private Optional<ProbeOutcome> mismatch = Optional.empty();
 
-    private SimpleTcpProbe(Talk talk, ProbeSockets sockets) {
-        this.talk = talk;
+    private SimpleTcpProbe(Exchange check, ProbeSockets sockets) {
+        this.check = check;
         this.sockets = sockets;
     }
 
-    static Found look(Talk talk, ProbeSockets sockets)
+    static ProbeOutcome run(Exchange check, ProbeSockets sockets)
             throws IOException, InterruptedException, ExecutionException {
-        SimpleTcpProbe probe = new SimpleTcpProbe(talk, sockets);
-        return talk.udp() ? probe.byUdp() : probe.byTcp();
+        SimpleTcpProbe probe = new SimpleTcpProbe(check, sockets);
+        return check.udp() ? probe.byUdp() : probe.byTcp();
     }
 
     /** ldirectord drops a leading slash. */
     private String request() {
-        return talk.request().replaceFirst("^/", "");
+        return check.request().replaceFirst("^/", "");
     }
 
     private static byte[] bytes(String request) {
@@ -63,16 +63,17 @@ final class SimpleTcpProbe {
      * Sends the request as ldirectord does. Some servers disconnect a client that has shut down its
      * output, or need the leading slash; they get a second request.
      */
-    private Found byTcp() throws IOException {
-        Optional<Found> match = exchange(request(), true);
-        if (match.isEmpty() && (mismatch.isEmpty() || !request().equals(talk.request()))) {
-            match = exchange(talk.request(), false);
+    private ProbeOutcome byTcp() throws IOException {
+        Optional<ProbeOutcome> match = exchange(request(), true);
+        if (match.isEmpty() && (mismatch.isEmpty() || !request().equals(check.request()))) {
+            match = exchange(check.request(), false);
         }
-        return match.or(() -> mismatch).orElse(Found.bad("connection closed without an answer"));
+        return match.or(() -> mismatch)
+                .orElse(ProbeOutcome.bad("connection closed without an answer"));
     }
 
-    private Optional<Found> exchange(String request, boolean halfClose) throws IOException {
-        try (Socket socket = sockets.open(talk.server())) {
+    private Optional<ProbeOutcome> exchange(String request, boolean halfClose) throws IOException {
+        try (Socket socket = sockets.open(check.server())) {
             InputStream in = new BufferedInputStream(socket.getInputStream());
             try {
                 socket.getOutputStream().write(bytes(request));
@@ -91,13 +92,14 @@ final class SimpleTcpProbe {
     }
 
     /** A UDP service may report its health on a TCP port, which is tried unless UDP matches. */
-    private Found byUdp() throws IOException, InterruptedException, ExecutionException {
+    private ProbeOutcome byUdp() throws IOException, InterruptedException, ExecutionException {
         try (DatagramSocket socket = sockets.keep(new DatagramSocket())) {
-            Optional<Found> match = Optional.empty();
+            Optional<ProbeOutcome> match = Optional.empty();
             try {
                 socket.connect(
-                        new InetSocketAddress(talk.server().address(), talk.server().port()));
-                socket.setSoTimeout(Math.clamp(talk.timeout().toMillis() / 2, 1, UDP_ALONE_MILLIS));
+                        new InetSocketAddress(check.server().address(), check.server().port()));
+                socket.setSoTimeout(
+                        Math.clamp(check.timeout().toMillis() / 2, 1, UDP_ALONE_MILLIS));
                 send(socket);
                 match = matchingPacket(socket);
             } catch (SocketException _) {
@@ -110,12 +112,12 @@ final class SimpleTcpProbe {
     }
 
     /** Either protocol may stay silent, so neither waits for the other. */
-    private Found byBoth(DatagramSocket socket)
+    private ProbeOutcome byBoth(DatagramSocket socket)
             throws IOException, InterruptedException, ExecutionException {
-        FutureTask<Found> tcp =
+        FutureTask<ProbeOutcome> tcp =
                 new FutureTask<>(
                         () -> {
-                            Found found = new SimpleTcpProbe(talk, sockets).byTcp();
+                            ProbeOutcome found = new SimpleTcpProbe(check, sockets).byTcp();
                             if (found.good()) {
                                 socket.close();
                             }
@@ -125,7 +127,7 @@ final class SimpleTcpProbe {
         try {
             socket.setSoTimeout(0);
             send(socket);
-            Optional<Found> match = Optional.empty();
+            Optional<ProbeOutcome> match = Optional.empty();
             while (match.isEmpty()) {
                 match = matchingPacket(socket);
             }
@@ -142,14 +144,14 @@ final class SimpleTcpProbe {
         socket.send(new DatagramPacket(request, request.length));
     }
 
-    private Optional<Found> matchingPacket(DatagramSocket socket) throws IOException {
+    private Optional<ProbeOutcome> matchingPacket(DatagramSocket socket) throws IOException {
         byte[] buffer = new byte[PACKET_BYTES_MAX];
         DatagramPacket packet = new DatagramPacket(buffer, buffer.length);
         socket.receive(packet);
         return matchingLine(new ByteArrayInputStream(buffer, 0, packet.getLength()));
     }
 
-    private Optional<Found> matchingLine(InputStream in) throws IOException {
+    private Optional<ProbeOutcome> matchingLine(InputStream in) throws IOException {
         int total = 0;
         while (total < ReceiveSearch.RESPONSE_BYTES_MAX) {
             byte[] line = line(in);
@@ -159,16 +161,16 @@ final class SimpleTcpProbe {
             sockets.budget().delivered();
             total += line.length;
             String text = CheckResult.printable(new String(line, UTF_8).strip());
-            String wanted = talk.receive().orElse("");
+            String wanted = check.receive().orElse("");
             if (ReceiveSearch.find(wanted, line, sockets)
                     || ReceiveSearch.find(wanted, text.getBytes(UTF_8), sockets)) {
-                return Optional.of(Found.good("answer \"" + text + '"'));
+                return Optional.of(ProbeOutcome.good("answer \"" + text + '"'));
             }
             if (mismatch.isEmpty()) {
                 String reason =
                         "answer \"%s\" does not match \"%s\""
                                 .formatted(text, FileText.decoded(wanted));
-                mismatch = Optional.of(Found.bad(reason));
+                mismatch = Optional.of(ProbeOutcome.bad(reason));
                 sockets.atTimeout(reason);
             }
         }

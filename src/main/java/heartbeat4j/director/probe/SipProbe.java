@@ -1,8 +1,8 @@
 package heartbeat4j.director.probe;
 
 import heartbeat4j.director.model.Endpoint;
-import heartbeat4j.director.model.ServerCheck.Talk;
-import heartbeat4j.director.probe.ProbeRunner.Found;
+import heartbeat4j.director.model.ServerCheck.Exchange;
+import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
 
 import java.io.IOException;
 import java.io.Reader;
@@ -24,19 +24,19 @@ final class SipProbe {
 
     private SipProbe() {}
 
-    static Found look(Talk talk, ProbeSockets sockets) throws IOException {
-        return talk.udp() ? byPackets(talk, sockets) : byConnection(talk, sockets);
+    static ProbeOutcome run(Exchange check, ProbeSockets sockets) throws IOException {
+        return check.udp() ? byPackets(check, sockets) : byConnection(check, sockets);
     }
 
-    private static Found byPackets(Talk talk, ProbeSockets sockets) throws IOException {
+    private static ProbeOutcome byPackets(Exchange check, ProbeSockets sockets) throws IOException {
         try (DatagramSocket socket = sockets.keep(new DatagramSocket())) {
-            socket.connect(new InetSocketAddress(talk.server().address(), talk.server().port()));
+            socket.connect(new InetSocketAddress(check.server().address(), check.server().port()));
             Endpoint here = new Endpoint(socket.getLocalAddress(), socket.getLocalPort());
-            byte[] question = question(talk, here).getBytes(StandardCharsets.UTF_8);
+            byte[] request = request(check, here).getBytes(StandardCharsets.UTF_8);
             byte[] answer = new byte[PACKET_MAX];
             int pause = FIRST_MILLIS;
             while (true) {
-                socket.send(new DatagramPacket(question, question.length));
+                socket.send(new DatagramPacket(request, request.length));
                 socket.setSoTimeout(pause);
                 pause = Math.min(2 * pause, LAST_MILLIS);
                 try {
@@ -57,10 +57,11 @@ final class SipProbe {
         }
     }
 
-    private static Found byConnection(Talk talk, ProbeSockets sockets) throws IOException {
-        try (Socket socket = sockets.open(talk.server())) {
+    private static ProbeOutcome byConnection(Exchange check, ProbeSockets sockets)
+            throws IOException {
+        try (Socket socket = sockets.open(check.server())) {
             Endpoint here = new Endpoint(socket.getLocalAddress(), socket.getLocalPort());
-            socket.getOutputStream().write(question(talk, here).getBytes(StandardCharsets.UTF_8));
+            socket.getOutputStream().write(request(check, here).getBytes(StandardCharsets.UTF_8));
             Reader in = ProtocolProbe.reader(socket);
             String line = ProtocolProbe.line(in);
             while (preliminary(line) || !line.startsWith("SIP/")) {
@@ -74,12 +75,12 @@ final class SipProbe {
         return line.startsWith("SIP/2.0 1");
     }
 
-    private static Found found(String line) {
-        return new Found(line.startsWith("SIP/2.0 200"), "answer \"" + line.strip() + '"');
+    private static ProbeOutcome found(String line) {
+        return new ProbeOutcome(line.startsWith("SIP/2.0 200"), "answer \"" + line.strip() + '"');
     }
 
-    private static String question(Talk talk, Endpoint here) {
-        String me = "sip:" + talk.account().login().replaceFirst("^sip:", "");
+    private static String request(Exchange check, Endpoint here) {
+        String me = "sip:" + check.account().login().replaceFirst("^sip:", "");
         String id = UUID.randomUUID().toString().replace("-", "");
         return """
         OPTIONS %s SIP/2.0
@@ -96,7 +97,7 @@ final class SipProbe {
         """
                 .formatted(
                         me,
-                        talk.udp() ? "UDP" : "TCP",
+                        check.udp() ? "UDP" : "TCP",
                         here,
                         id,
                         me,

@@ -1,10 +1,10 @@
 package heartbeat4j.director.probe;
 
-import heartbeat4j.director.model.ServerCheck.Account;
-import heartbeat4j.director.model.ServerCheck.Talk;
+import heartbeat4j.director.model.ServerCheck.Credentials;
+import heartbeat4j.director.model.ServerCheck.Exchange;
 import heartbeat4j.director.model.ServiceKind;
 import heartbeat4j.director.model.SqlDriver;
-import heartbeat4j.director.probe.ProbeRunner.Found;
+import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
 
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -27,34 +27,34 @@ final class SqlProbe {
 
     private SqlProbe() {}
 
-    static Found look(Talk talk, ProbeSockets sockets) throws Exception {
-        return ScopedValue.where(CurrentSockets.LOOK, sockets).call(() -> look(talk));
+    static ProbeOutcome run(Exchange check, ProbeSockets sockets) throws Exception {
+        return ScopedValue.where(CurrentSockets.CURRENT, sockets).call(() -> run(check));
     }
 
-    private static Found look(Talk talk) throws Exception {
-        SqlDriver driver = SqlDriver.of(talk.kind()).orElseThrow();
-        String query = talk.request().isEmpty() ? driver.usual() : talk.request();
-        Account account = talk.account();
+    private static ProbeOutcome run(Exchange check) throws Exception {
+        SqlDriver driver = SqlDriver.of(check.kind()).orElseThrow();
+        String query = check.request().isEmpty() ? driver.defaultQuery() : check.request();
+        Credentials account = check.account();
         Properties properties = new Properties();
         properties.put("user", account.login());
         properties.put("password", account.password());
         properties.put("socketFactory", CurrentSockets.class.getName());
         // Oracle's driver has no socketFactory property, so it needs its own timeouts.
-        String limit = "" + talk.timeout().toMillis();
+        String limit = "" + check.timeout().toMillis();
         properties.put("oracle.net.CONNECT_TIMEOUT", limit);
         properties.put("oracle.jdbc.ReadTimeout", limit);
-        String url = driver.url().formatted(talk.server(), account.database());
-        try (Connection connection = load(talk.kind(), driver).connect(url, properties);
+        String url = driver.url().formatted(check.server(), account.database());
+        try (Connection connection = load(check.kind(), driver).connect(url, properties);
                 Statement statement = connection.createStatement()) {
             statement.setMaxRows(1);
             try (ResultSet rows = statement.executeQuery(query)) {
                 return rows.next()
-                        ? Found.good("the query returned a row")
-                        : Found.bad("the query returned no rows");
+                        ? ProbeOutcome.good("the query returned a row")
+                        : ProbeOutcome.bad("the query returned no rows");
             }
         } catch (SQLException e) {
-            String said = String.valueOf(e.getMessage()).replaceAll(FRAME, "");
-            throw new SQLException(said, e);
+            String message = String.valueOf(e.getMessage()).replaceAll(FRAME, "");
+            throw new SQLException(message, e);
         }
     }
 

@@ -1,7 +1,7 @@
 package heartbeat4j.director.probe;
 
-import heartbeat4j.director.model.ServerCheck.Talk;
-import heartbeat4j.director.probe.ProbeRunner.Found;
+import heartbeat4j.director.model.ServerCheck.Exchange;
+import heartbeat4j.director.probe.ProbeRunner.ProbeOutcome;
 
 import java.io.IOException;
 import java.security.cert.X509Certificate;
@@ -15,12 +15,12 @@ import javax.net.ssl.SSLSocket;
 final class TlsProbe {
     private TlsProbe() {}
 
-    static Found look(Talk talk, ProbeSockets sockets) throws IOException {
-        try (SSLSocket socket = (SSLSocket) sockets.secured(talk.trust()).open(talk.server())) {
+    static ProbeOutcome run(Exchange check, ProbeSockets sockets) throws IOException {
+        try (SSLSocket socket = (SSLSocket) sockets.secured(check.trust()).open(check.server())) {
             SSLSession session = socket.getSession();
             X509Certificate own = (X509Certificate) session.getPeerCertificates()[0];
             LocalDate end = LocalDate.ofInstant(own.getNotAfter().toInstant(), ZoneOffset.UTC);
-            return Found.good(session.getProtocol() + ", certificate expires " + end);
+            return ProbeOutcome.good(session.getProtocol() + ", certificate expires " + end);
         }
     }
 }

@@ -11,9 +11,9 @@ import java.util.function.Supplier;
  * What the load balancer needs from the daemon that runs it.
  *
  * @param name the name of this node
- * @param settings the file that stores the original sysctl values
- * @param orders the file that stores the operators' weight overrides
- * @param others sends weight overrides to the peers
+ * @param sysctlFile the file that stores the original sysctl values
+ * @param overridesFile the file that stores the operators' weight overrides
+ * @param sendOverrides sends weight overrides to the peers
  * @param reread reloads the named file if it has changed
  */
 public record DirectorContext(
@@ -21,8 +21,8 @@ public record DirectorContext(
         Supplier<Moment> clock,
         ProgramRunner programs,
         DirectorLog log,
-        Path settings,
-        Path orders,
-        Consumer<List<String>> others,
+        Path sysctlFile,
+        Path overridesFile,
+        Consumer<List<String>> sendOverrides,
         Consumer<String> reread,
-        Netfilter connections) {}
+        Netfilter netfilter) {}

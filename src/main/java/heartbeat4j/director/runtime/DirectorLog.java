@@ -6,7 +6,7 @@ public interface DirectorLog {
     /**
      * Writes one line.
      *
-     * @param worse whether the line is a warning
+     * @param warning whether the line is a warning
      */
-    void say(boolean worse, String line);
+    void log(boolean warning, String line);
 }

@@ -38,7 +38,7 @@ public interface Netfilter {
          * @param answered a reply packet was seen
          * @param over the entry was deleted
          */
-        void heard(int mark, int id, boolean answered, boolean over);
+        void onEvent(int mark, int id, boolean answered, boolean over);
     }
 
     /** Counts nftables transactions. */

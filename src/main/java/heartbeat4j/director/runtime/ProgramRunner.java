@@ -10,14 +10,15 @@ public interface ProgramRunner {
      * Blocks until the command has exited or was killed at its timeout.
      *
      * @param line path and arguments
-     * @param further additional arguments, passed unchanged
+     * @param arguments additional arguments, passed unchanged
      */
-    Ended run(String line, List<String> further, Duration limit) throws InterruptedException;
+    ProgramResult run(String line, List<String> arguments, Duration limit)
+            throws InterruptedException;
 
     /**
      * The result of a command.
      *
-     * @param words a description for operators; may be empty
+     * @param description a description for operators; may be empty
      */
-    record Ended(boolean succeeded, String words) {}
+    record ProgramResult(boolean succeeded, String description) {}
 }

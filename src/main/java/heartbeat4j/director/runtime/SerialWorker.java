@@ -29,7 +29,7 @@ public final class SerialWorker {
     /**
      * Queues a task. An exception goes to the uncaught exception handler; later tasks still run.
      */
-    public void order(Runnable work) {
+    public void execute(Runnable work) {
         thread.execute(work);
     }
 
@@ -46,7 +46,7 @@ public final class SerialWorker {
                     while (!thread.isShutdown()) {
                         LockSupport.parkNanos(interval.toNanos());
                         if (!queued.getAndSet(true)) {
-                            order(once);
+                            execute(once);
                         }
                     }
                 };
@@ -54,9 +54,9 @@ public final class SerialWorker {
     }
 
     /** Queues a task with a result. An exception fails the future and also goes to the handler. */
-    public <T> CompletableFuture<T> ask(Supplier<T> work) {
+    public <T> CompletableFuture<T> submit(Supplier<T> work) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        order(
+        execute(
                 () -> {
                     try {
                         answer.complete(work.get());
@@ -69,7 +69,7 @@ public final class SerialWorker {
     }
 
     /** Rejects new tasks and waits up to the limit for the queued ones. */
-    public void end(Duration limit) {
+    public void shutDown(Duration limit) {
         thread.shutdown();
         try {
             var _ = thread.awaitTermination(limit.toMillis(), TimeUnit.MILLISECONDS);

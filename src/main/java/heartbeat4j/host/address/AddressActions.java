@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
  */
 public final class AddressActions {
     /** A longer delay between reading the clock and the kernel's reply counts as a stall. */
-    private static final Duration STANDSTILL = Duration.ofMillis(100);
+    private static final Duration STALL = Duration.ofMillis(100);
 
     private static final int HOST_SCOPE = 254;
     private static final int LOOPBACK_NETWORK = 127;
@@ -102,7 +102,7 @@ public final class AddressActions {
     }
 
     /** Executes the tasks against one network snapshot and returns their results in order. */
-    public static List<Answer> carryOut(Netlink netlink, List<Task> tasks) throws IOException {
+    public static List<Answer> execute(Netlink netlink, List<Task> tasks) throws IOException {
         List<InetAddress> starting =
                 tasks.stream()
                         .filter(task -> task.verb() == Verb.START)
@@ -114,7 +114,7 @@ public final class AddressActions {
                 starting.isEmpty() ? network : network.withRoutes(netlink, starting);
         AddressActions actions =
                 new AddressActions(netlink, known.interfaces(), known.addresses(), known.routes());
-        return tasks.stream().map(actions::carryOut).toList();
+        return tasks.stream().map(actions::execute).toList();
     }
 
     /** Routes are read only if needed, because a router may hold a full Internet table. */
@@ -126,8 +126,8 @@ public final class AddressActions {
         return address.address().getAddress().length * Byte.SIZE == BITS_V4;
     }
 
-    private Answer carryOut(Task task) {
-        List<InterfaceAddress> places = addresses.places(task.address());
+    private Answer execute(Task task) {
+        List<InterfaceAddress> places = addresses.occurrences(task.address());
         boolean odd = places.stream().anyMatch(place -> !place.usable());
         return switch (task.verb()) {
             case STATUS -> odd ? forScript() : done(places.isEmpty() ? STOPPED : RUNNING);
@@ -238,7 +238,7 @@ public final class AddressActions {
         if (!(change instanceof AddressChange.Made)) {
             return refused(change);
         }
-        if (lease.isPresent() && BootClock.now().reached(before.plus(STANDSTILL))) {
+        if (lease.isPresent() && BootClock.now().reached(before.plus(STALL))) {
             // The address would outlive its lease, and another node may have taken it over.
             netlink.delete(leased);
             return tooLate(wanted);
@@ -284,7 +284,7 @@ public final class AddressActions {
         for (InterfaceAddress place : places) {
             // Without promote_secondaries the kernel also removes the subnet's secondary addresses.
             if (place.ipv4()
-                    && netlink.keepOtherAddresses(place.index())
+                    && netlink.promoteSecondaries(place.index())
                             instanceof Outcome.Failed(String reason)) {
                 return new Answer.ForScript(reason);
             }

@@ -25,12 +25,13 @@ public final class AddressOrder {
      * interface.
      *
      * @param all the addresses in the kernel's order
-     * @param floats identifies virtual IPs
+     * @param isVirtual identifies virtual IPs
      */
-    public static boolean mixed(List<InterfaceAddress> all, Predicate<InetAddress> floats) {
+    public static boolean needsReordering(
+            List<InterfaceAddress> all, Predicate<InetAddress> isVirtual) {
         Set<Integer> moving = new HashSet<>();
         for (InterfaceAddress address : all) {
-            if (address.ipv4() && floats.test(address.address())) {
+            if (address.ipv4() && isVirtual.test(address.address())) {
                 moving.add(address.index());
             } else if (address.ipv4() && moving.contains(address.index())) {
                 return true;
@@ -45,13 +46,13 @@ public final class AddressOrder {
      * @param network a current snapshot
      * @return the result; empty if the order was correct
      */
-    public static Optional<AddressChange> mend(
+    public static Optional<AddressChange> reorder(
             Netlink netlink,
             NetworkSnapshot network,
             AddressResource address,
-            Predicate<InetAddress> floats) {
-        return network.places(address).stream()
-                .filter(place -> isAhead(place, network.addresses(), floats))
+            Predicate<InetAddress> isVirtual) {
+        return network.occurrences(address).stream()
+                .filter(place -> isAhead(place, network.addresses(), isVirtual))
                 .map(place -> netlink.putLast(place.withLifetime(rest(place.lifetime()))))
                 .reduce((one, other) -> one instanceof AddressChange.Refused ? one : other);
     }
@@ -68,18 +69,18 @@ public final class AddressOrder {
      * IPv6 selects source addresses by other rules.
      *
      * @param all the addresses in the kernel's order
-     * @param floats identifies virtual IPs
+     * @param isVirtual identifies virtual IPs
      */
     public static boolean isAhead(
-            InterfaceAddress place, List<InterfaceAddress> all, Predicate<InetAddress> floats) {
+            InterfaceAddress place, List<InterfaceAddress> all, Predicate<InetAddress> isVirtual) {
         List<InterfaceAddress> beside =
                 all.stream().filter(a -> a.ipv4() && a.index() == place.index()).toList();
         int at = beside.indexOf(place);
         if (!place.ipv4() || at < 0) {
             return false;
         }
-        List<InterfaceAddress> ownBefore = own(beside.subList(0, at), floats);
-        List<InterfaceAddress> ownAfter = own(beside.subList(at + 1, beside.size()), floats);
+        List<InterfaceAddress> ownBefore = own(beside.subList(0, at), isVirtual);
+        List<InterfaceAddress> ownAfter = own(beside.subList(at + 1, beside.size()), isVirtual);
         return ownAfter.stream().anyMatch(place::sharesNetwork)
                 || (!place.secondary()
                         && ownBefore.isEmpty()
@@ -87,9 +88,9 @@ public final class AddressOrder {
     }
 
     private static List<InterfaceAddress> own(
-            List<InterfaceAddress> some, Predicate<InetAddress> floats) {
+            List<InterfaceAddress> some, Predicate<InetAddress> isVirtual) {
         return some.stream()
-                .filter(a -> a.scope() == InterfaceAddress.GLOBAL && !floats.test(a.address()))
+                .filter(a -> a.scope() == InterfaceAddress.GLOBAL && !isVirtual.test(a.address()))
                 .toList();
     }
 }

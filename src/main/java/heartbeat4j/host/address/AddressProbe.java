@@ -55,7 +55,7 @@ public final class AddressProbe {
     }
 
     /** Returns the wait after each probe, given the total time. */
-    static Duration perQuestion(Duration all) {
+    static Duration perProbe(Duration all) {
         return all.dividedBy(PROBES);
     }
 
@@ -65,9 +65,9 @@ public final class AddressProbe {
      *
      * @param own this host's MAC addresses, whose packets may be looped back
      */
-    public static Answer ask(
+    public static Answer probe(
             InterfaceState on, InetAddress address, Set<MacAddress> own, Duration wait) {
-        return ask(on, Optional.empty(), address, own, wait);
+        return probe(on, Optional.empty(), address, own, wait);
     }
 
     /**
@@ -76,31 +76,31 @@ public final class AddressProbe {
      * @param from a local IPv4 address on the interface; many hosts answer a request with a sender
      *     address for the addresses of all their interfaces
      */
-    static Answer ask(
+    static Answer probe(
             InterfaceState on,
             Optional<InetAddress> from,
             InetAddress address,
             Set<MacAddress> own,
             Duration wait) {
-        return ask(on, from, List.of(address), own, wait).get(address);
+        return probe(on, from, List.of(address), own, wait).get(address);
     }
 
     /** Probes for several addresses of one family in parallel. */
-    static Map<InetAddress, Answer> ask(
+    static Map<InetAddress, Answer> probe(
             InterfaceState on, List<InetAddress> addresses, Set<MacAddress> own, Duration wait) {
-        return ask(on, Optional.empty(), addresses, own, wait);
+        return probe(on, Optional.empty(), addresses, own, wait);
     }
 
-    private static Map<InetAddress, Answer> ask(
+    private static Map<InetAddress, Answer> probe(
             InterfaceState on,
             Optional<InetAddress> from,
             List<InetAddress> addresses,
             Set<MacAddress> own,
             Duration wait) {
         check(wait.isPositive(), "a wait of %s", wait);
-        Optional<String> mute = mute(on);
-        if (addresses.isEmpty() || mute.isPresent()) {
-            return alike(addresses, new Answer.Failed(mute.orElse("")));
+        Optional<String> unusableReason = unusableReason(on);
+        if (addresses.isEmpty() || unusableReason.isPresent()) {
+            return alike(addresses, new Answer.Failed(unusableReason.orElse("")));
         }
         boolean v4 = v4(addresses);
         int protocol = v4 ? ArpPacket.PROTOCOL : NeighbourPacket.PROTOCOL;
@@ -111,7 +111,7 @@ public final class AddressProbe {
             }
             Map<InetAddress, Answer> answers = new LinkedHashMap<>();
             for (int i = 0; i < PROBES && answers.size() < addresses.size(); i++) {
-                ask(socket, on.mac().orElseThrow(), from, addresses, own, answers);
+                probe(socket, on.mac().orElseThrow(), from, addresses, own, answers);
                 listen(socket, addresses, own, wait, answers);
             }
             addresses.forEach(address -> answers.putIfAbsent(address, new Answer.Free()));
@@ -121,7 +121,7 @@ public final class AddressProbe {
         }
     }
 
-    private static Optional<String> mute(InterfaceState on) {
+    private static Optional<String> unusableReason(InterfaceState on) {
         if (on.mac().isEmpty() || on.loopback()) {
             return Optional.of(on + " has no MAC address and cannot send probes");
         }
@@ -139,7 +139,7 @@ public final class AddressProbe {
     /**
      * Sends one round and reads replies meanwhile: the kernel queues only a few hundred packets.
      */
-    private static void ask(
+    private static void probe(
             FrameSocket socket,
             MacAddress own,
             Optional<InetAddress> from,
@@ -187,17 +187,17 @@ public final class AddressProbe {
                 left = end - System.nanoTime()) {
             socket.receive(Duration.ofNanos(left))
                     .filter(frame -> !own.contains(frame.from()))
-                    .flatMap(frame -> judgement(frame, own, v4(addresses)))
-                    .ifPresent(judge -> judge(judge, addresses, answers));
+                    .flatMap(frame -> classifier(frame, own, v4(addresses)))
+                    .ifPresent(classify -> classify(classify, addresses, answers));
         }
     }
 
-    private static void judge(
-            Function<InetAddress, Optional<Answer>> judge,
+    private static void classify(
+            Function<InetAddress, Optional<Answer>> classify,
             List<InetAddress> addresses,
             Map<InetAddress, Answer> answers) {
         for (InetAddress address : addresses) {
-            judge.apply(address).ifPresent(answer -> answers.putIfAbsent(address, answer));
+            classify.apply(address).ifPresent(answer -> answers.putIfAbsent(address, answer));
         }
     }
 
@@ -208,18 +208,18 @@ public final class AddressProbe {
     /**
      * Returns a function that evaluates the packet for an address; empty if it is not ARP or NDP.
      */
-    private static Optional<Function<InetAddress, Optional<Answer>>> judgement(
+    private static Optional<Function<InetAddress, Optional<Answer>>> classifier(
             FrameSocket.Frame frame, Set<MacAddress> own, boolean v4) {
         return v4
                 ? ArpPacket.decode(frame.packet())
                         .filter(arp -> !own.contains(arp.senderMac()))
-                        .map(arp -> address -> judge(arp, address))
+                        .map(arp -> address -> classify(arp, address))
                 : NeighbourPacket.decode(frame.packet())
-                        .map(message -> address -> judge(message, frame.from(), address));
+                        .map(message -> address -> classify(message, frame.from(), address));
     }
 
     /** The sender of a request or a reply uses its sender address. */
-    static Optional<Answer> judge(ArpPacket arp, InetAddress address) {
+    static Optional<Answer> classify(ArpPacket arp, InetAddress address) {
         if (arp.senderAddress().equals(address)) {
             return Optional.of(new Answer.Taken(arp.senderMac()));
         }
@@ -228,7 +228,8 @@ public final class AddressProbe {
                 : Optional.empty();
     }
 
-    static Optional<Answer> judge(NeighbourPacket message, MacAddress from, InetAddress address) {
+    static Optional<Answer> classify(
+            NeighbourPacket message, MacAddress from, InetAddress address) {
         if (message.claims(address) || message.source().equals(address)) {
             return Optional.of(new Answer.Taken(message.mac().orElse(from)));
         }

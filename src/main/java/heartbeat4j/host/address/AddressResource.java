@@ -54,13 +54,13 @@ public record AddressResource(
      * Returns whether the script supports the {@link #VARIABLES}, as the bundled scripts and
      * modified copies of them do. Another script of the same name may not.
      */
-    public static boolean heeds(Path script) {
-        return ScriptFingerprint.of(script).heedsDaemon();
+    public static boolean supportsVariables(Path script) {
+        return ScriptFingerprint.of(script).supportsVariables();
     }
 
     /** Returns the virtual IP only if its script supports the variables; reads the script. */
     public static Optional<AddressResource> of(Resource resource, Path script) {
-        return of(resource).filter(_ -> heeds(script));
+        return of(resource).filter(_ -> supportsVariables(script));
     }
 
     private static Optional<AddressResource> read(Resource resource, AddressArgument argument) {
@@ -121,7 +121,7 @@ public record AddressResource(
     }
 
     /** Finds the address on this host as the scripts' status does; usually at most one entry. */
-    public List<InterfaceAddress> places(
+    public List<InterfaceAddress> occurrences(
             List<InterfaceState> interfaces, List<InterfaceAddress> addresses) {
         List<Integer> on =
                 interfaces.stream().filter(mayBeOn(interfaces)).map(i -> i.index()).toList();
@@ -160,7 +160,7 @@ public record AddressResource(
     }
 
     /** Explains why {@link #place} found no interface. */
-    String placeless() {
+    String noInterfaceReason() {
         return interfaceName
                 .map(name -> "there is no interface " + name)
                 .orElse("no interface has a route to it");

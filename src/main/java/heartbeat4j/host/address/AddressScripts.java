@@ -16,16 +16,16 @@ import java.util.stream.Stream;
  * support. Heartbeat 3's scripts take the same arguments, but would leave the address on a host
  * whose daemon has died. A script that an operator has written or modified always runs.
  *
- * @param ours the directory of the bundled scripts
+ * @param bundled the directory of the bundled scripts
  */
-public record AddressScripts(Optional<Path> ours) {
+public record AddressScripts(Optional<Path> bundled) {
     /** The file that the bundled IPaddr2 and IPv6addr source. */
     static final String FUNCTIONS = "address-functions.sh";
 
     /**
      * Fingerprints of the scripts of Heartbeat 3 and of release 18442bc, which upgrades may keep.
      */
-    private static final Map<String, Set<String>> FORMER =
+    private static final Map<String, Set<String>> SUPERSEDED =
             Map.of(
                     "IPaddr",
                     Set.of(
@@ -52,7 +52,7 @@ public record AddressScripts(Optional<Path> ours) {
                     "IPv6addr", "a6a90c1a1cc044dee269f8e6acca33e6796e27db2706a41ad61c7f2febd454d0");
 
     private static final Map<String, String> SHIPPED =
-            Stream.concat(FORMER.keySet().stream(), Stream.of(FUNCTIONS))
+            Stream.concat(SUPERSEDED.keySet().stream(), Stream.of(FUNCTIONS))
                     .collect(
                             Collectors.toUnmodifiableMap(
                                     name -> name,
@@ -60,7 +60,7 @@ public record AddressScripts(Optional<Path> ours) {
 
     /** Returns the names of the address scripts. */
     public static List<String> names() {
-        return FORMER.keySet().stream().sorted().toList();
+        return SUPERSEDED.keySet().stream().sorted().toList();
     }
 
     /** Returns the scripts of the running installation, if there is one. */
@@ -72,8 +72,8 @@ public record AddressScripts(Optional<Path> ours) {
 
     /** Returns the script to run in place of the one that was found. */
     public Path inPlaceOf(Path found) {
-        Set<String> former = FORMER.getOrDefault(found.getFileName().toString(), Set.of());
-        return ours.filter(_ -> !former.isEmpty())
+        Set<String> former = SUPERSEDED.getOrDefault(found.getFileName().toString(), Set.of());
+        return bundled.filter(_ -> !former.isEmpty())
                 .map(folder -> folder.resolve(found.getFileName()))
                 .filter(Files::isExecutable)
                 .filter(_ -> former.contains(ScriptFingerprint.of(found).fingerprint()))
@@ -102,7 +102,7 @@ public record AddressScripts(Optional<Path> ours) {
 
     private boolean isUnmodified(Path script) {
         String name = script.getFileName().toString();
-        if (!FORMER.containsKey(name) || !Files.isExecutable(script)) {
+        if (!SUPERSEDED.containsKey(name) || !Files.isExecutable(script)) {
             return false;
         }
         if (ScriptFingerprint.of(script).fingerprint().equals(SELF_CONTAINED.get(name))) {
@@ -123,7 +123,7 @@ public record AddressScripts(Optional<Path> ours) {
         try {
             return Optional.of(script.toRealPath().resolveSibling(FUNCTIONS))
                     .filter(Files::exists)
-                    .or(() -> ours.map(folder -> folder.resolve(FUNCTIONS)));
+                    .or(() -> bundled.map(folder -> folder.resolve(FUNCTIONS)));
         } catch (IOException _) {
             return Optional.empty();
         }

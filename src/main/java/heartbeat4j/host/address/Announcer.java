@@ -49,10 +49,10 @@ public final class Announcer implements AutoCloseable {
             if (v4) {
                 byte[] question = ArpPacket.announcement(own, address).encoded();
                 socket.send(MacAddress.BROADCAST, question);
-                byte[] answer = ArpPacket.unaskedReply(own, address).encoded();
+                byte[] answer = ArpPacket.gratuitousReply(own, address).encoded();
                 socket.send(MacAddress.BROADCAST, answer);
             } else {
-                NeighbourPacket told = NeighbourPacket.announcement(own, address, routes(on));
+                NeighbourPacket told = NeighbourPacket.announcement(own, address, isRouter(on));
                 socket.send(told.group(), told.encoded());
             }
             return new Outcome.Done();
@@ -73,7 +73,7 @@ public final class Announcer implements AutoCloseable {
     }
 
     /** Without the router flag, neighbours would stop using a forwarding host as their router. */
-    private static boolean routes(InterfaceState on) {
+    private static boolean isRouter(InterfaceState on) {
         try {
             Path file = Path.of("/proc/sys/net/ipv6/conf", on.name(), "forwarding");
             return Files.readString(file).strip().equals("1");

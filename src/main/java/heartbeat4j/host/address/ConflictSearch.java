@@ -85,9 +85,9 @@ public final class ConflictSearch {
         }
     }
 
-    private static Finding placeless(AddressResource resource) {
+    private static Finding withoutInterface(AddressResource resource) {
         return new Finding(
-                new AddressProbe.Answer.Failed(resource.placeless()),
+                new AddressProbe.Answer.Failed(resource.noInterfaceReason()),
                 "",
                 Optional.empty(),
                 false,
@@ -107,7 +107,7 @@ public final class ConflictSearch {
     }
 
     /** Probes whether another host also uses an address that this host holds. */
-    public static AddressProbe.Answer again(
+    public static AddressProbe.Answer probeHeld(
             NetworkSnapshot network, InterfaceState on, InetAddress address, Duration time) {
         Finding finding =
                 new ConflictSearch(network, time, List.of())
@@ -117,16 +117,16 @@ public final class ConflictSearch {
     }
 
     /** Groups the addresses that are probed through one socket. */
-    private record Where(InterfaceState on, boolean v4) {}
+    private record ProbeGroup(InterfaceState on, boolean v4) {}
 
     private Map<AddressResource, Finding> all(Collection<AddressResource> resources) {
         Map<AddressResource, Finding> findings = new ConcurrentHashMap<>();
-        Map<Where, List<AddressResource>> places = new LinkedHashMap<>();
+        Map<ProbeGroup, List<AddressResource>> places = new LinkedHashMap<>();
         for (AddressResource resource : resources) {
             where(resource)
                     .ifPresentOrElse(
                             w -> places.computeIfAbsent(w, _ -> new ArrayList<>()).add(resource),
-                            () -> findings.put(resource, placeless(resource)));
+                            () -> findings.put(resource, withoutInterface(resource)));
         }
         if (places.size() == 1) {
             places.forEach((where, there) -> findings.putAll(there(where, there)));
@@ -152,17 +152,17 @@ public final class ConflictSearch {
         return findings;
     }
 
-    private Optional<Where> where(AddressResource resource) {
+    private Optional<ProbeGroup> where(AddressResource resource) {
         return resource.place(network.interfaces(), network.routes())
                         instanceof InterfaceSelector.Found(int index, int _)
                 ? network.interfaces().stream()
                         .filter(on -> on.index() == index)
-                        .map(on -> new Where(on, resource.address() instanceof Inet4Address))
+                        .map(on -> new ProbeGroup(on, resource.address() instanceof Inet4Address))
                         .findFirst()
                 : Optional.empty();
     }
 
-    private Map<AddressResource, Finding> there(Where where, List<AddressResource> resources) {
+    private Map<AddressResource, Finding> there(ProbeGroup where, List<AddressResource> resources) {
         List<InetAddress> addresses =
                 resources.stream().map(AddressResource::address).distinct().toList();
         Map<InetAddress, Finding> probed = time.isZero() ? Map.of() : probe(where.on(), addresses);
@@ -179,17 +179,17 @@ public final class ConflictSearch {
     }
 
     private Map<InetAddress, Finding> probe(InterfaceState on, List<InetAddress> addresses) {
-        Duration wait = AddressProbe.perQuestion(time);
+        Duration wait = AddressProbe.perProbe(time);
         Set<MacAddress> ignored = new HashSet<>(own(network.interfaces()));
         Map<InetAddress, AddressProbe.Answer> answers =
-                AddressProbe.ask(on, addresses, ignored, wait);
+                AddressProbe.probe(on, addresses, ignored, wait);
         ProxyDetection detection = new ProxyDetection(network, on, wait);
         Set<InetAddress> proxied = new HashSet<>(detection.proxied(answers));
         if (!proxied.isEmpty()) {
             // The proxy may only have been faster than an owner.
             proxied.forEach(it -> mac(answers.get(it)).ifPresent(ignored::add));
             Map<InetAddress, AddressProbe.Answer> others =
-                    AddressProbe.ask(on, List.copyOf(proxied), ignored, wait);
+                    AddressProbe.probe(on, List.copyOf(proxied), ignored, wait);
             others.values().removeIf(it -> mac(it).filter(by -> !ignored.contains(by)).isEmpty());
             others.keySet().removeAll(detection.proxied(others));
             answers.putAll(others);
@@ -227,9 +227,12 @@ public final class ConflictSearch {
                         .map(InterfaceAddress::address)
                         .findFirst();
         Set<MacAddress> own = own(network.interfaces());
-        Duration wait = AddressProbe.perQuestion(time);
+        Duration wait = AddressProbe.perProbe(time);
         return hosts.stream()
-                .filter(h -> mac(AddressProbe.ask(on, from, h, own, wait)).equals(Optional.of(mac)))
+                .filter(
+                        h ->
+                                mac(AddressProbe.probe(on, from, h, own, wait))
+                                        .equals(Optional.of(mac)))
                 .findFirst();
     }
 

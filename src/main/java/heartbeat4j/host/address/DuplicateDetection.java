@@ -28,32 +28,32 @@ public final class DuplicateDetection {
         record Duplicate(InterfaceAddress place, String on) implements Verdict {}
 
         /** Detection has not finished. */
-        record Open(String on) implements Verdict {}
+        record Pending(String on) implements Verdict {}
     }
 
     /** Blocks a platform thread until detection finishes or times out. */
     public static Verdict await(AddressResource address) throws IOException, InterruptedException {
         try (Netlink netlink = Netlink.open()) {
-            Verdict verdict = look(netlink, address);
+            Verdict verdict = readState(netlink, address);
             long end = System.nanoTime() + LIMIT.toNanos();
-            while (verdict instanceof Verdict.Open && System.nanoTime() < end) {
+            while (verdict instanceof Verdict.Pending && System.nanoTime() < end) {
                 Thread.sleep(PAUSE);
-                verdict = look(netlink, address);
+                verdict = readState(netlink, address);
             }
             return verdict;
         }
     }
 
-    private static Verdict look(Netlink netlink, AddressResource address) throws IOException {
+    private static Verdict readState(Netlink netlink, AddressResource address) throws IOException {
         NetworkSnapshot network = NetworkSnapshot.read(netlink);
         List<InterfaceAddress> unused =
-                network.places(address).stream().filter(place -> !place.usable()).toList();
+                network.occurrences(address).stream().filter(place -> !place.usable()).toList();
         if (unused.isEmpty()) {
             return new Verdict.Used();
         }
         InterfaceAddress place = unused.getFirst();
         String on = network.on(place).map(InterfaceState::name).orElse("an interface");
-        return place.duplicate() ? new Verdict.Duplicate(place, on) : new Verdict.Open(on);
+        return place.duplicate() ? new Verdict.Duplicate(place, on) : new Verdict.Pending(on);
     }
 
     /** Adds the address again without detection; returns the error, if any. */

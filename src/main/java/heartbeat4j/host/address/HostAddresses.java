@@ -28,8 +28,8 @@ public final class HostAddresses {
     }
 
     /** Returns the entries for a resource's address. */
-    public List<InterfaceAddress> places(AddressResource resource) {
+    public List<InterfaceAddress> occurrences(AddressResource resource) {
         List<InterfaceAddress> there = all.getOrDefault(resource.address(), List.of());
-        return there.isEmpty() ? there : resource.places(interfaces, there);
+        return there.isEmpty() ? there : resource.occurrences(interfaces, there);
     }
 }

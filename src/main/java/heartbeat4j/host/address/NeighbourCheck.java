@@ -36,7 +36,7 @@ public final class NeighbourCheck {
     private static final int ROUNDS = 3;
 
     /** After this many unrelated replies in one wait, the expected reply counts as lost. */
-    private static final int LOOKS_MAX = 1000;
+    private static final int READS_MAX = 1000;
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -73,7 +73,7 @@ public final class NeighbourCheck {
      * @param own another local address in the same subnet; without one the result is never {@link
      *     Answer.Misdirected}
      */
-    public static Answer ask(
+    public static Answer verify(
             InterfaceState on,
             InetAddress taken,
             Optional<InetAddress> own,
@@ -150,7 +150,7 @@ public final class NeighbourCheck {
 
         boolean answered(Duration wait) throws IOException {
             long end = System.nanoTime() + wait.toNanos();
-            for (int i = 0; i < LOOKS_MAX; i++) {
+            for (int i = 0; i < READS_MAX; i++) {
                 // Replies that are already queued are read even after the timeout.
                 Duration left = Duration.ofNanos(end - System.nanoTime());
                 Optional<IcmpSocket.Received> received = socket.receive(left);
@@ -186,11 +186,13 @@ public final class NeighbourCheck {
                 NeighbourPacket question = NeighbourPacket.request(on.mac().get(), from, neighbour);
                 socket.send(question.group(), question.encoded());
             }
-            return heard(socket, neighbour, wait) ? new Answer.Unproven() : new Answer.Silent();
+            return awaitReply(socket, neighbour, wait)
+                    ? new Answer.Unproven()
+                    : new Answer.Silent();
         }
     }
 
-    private static boolean heard(FrameSocket socket, InetAddress neighbour, Duration wait)
+    private static boolean awaitReply(FrameSocket socket, InetAddress neighbour, Duration wait)
             throws IOException {
         long end = System.nanoTime() + wait.toNanos();
         for (long left = wait.toNanos(); left > 0; left = end - System.nanoTime()) {

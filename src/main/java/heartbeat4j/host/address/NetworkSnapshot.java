@@ -32,8 +32,8 @@ public record NetworkSnapshot(
     }
 
     /** Returns the entries for a resource's address. */
-    public List<InterfaceAddress> places(AddressResource resource) {
-        return resource.places(interfaces, addresses);
+    public List<InterfaceAddress> occurrences(AddressResource resource) {
+        return resource.occurrences(interfaces, addresses);
     }
 
     public Optional<InterfaceState> on(InterfaceAddress place) {
@@ -44,7 +44,7 @@ public record NetworkSnapshot(
      * Returns whether the address is also on loopback, as on a load balancer's real server. The
      * other nodes are then configured alike, and deliver packets for it locally.
      */
-    public boolean servesItself(InterfaceAddress place) {
+    public boolean isOnLoopback(InterfaceAddress place) {
         return addresses.stream()
                 .filter(a -> a.address().equals(place.address()))
                 .anyMatch(a -> on(a).filter(InterfaceState::loopback).isPresent());
@@ -65,11 +65,11 @@ public record NetworkSnapshot(
         all.addAll(known);
         List<InetAddress> neighbours = new ArrayList<>(all);
         neighbours.removeIf(
-                n -> n.getClass() != place.address().getClass() || !near(place, n) || ours(n));
+                n -> n.getClass() != place.address().getClass() || !near(place, n) || isLocal(n));
         return neighbours;
     }
 
-    private boolean ours(InetAddress address) {
+    private boolean isLocal(InetAddress address) {
         return addresses.stream().anyMatch(a -> a.address().equals(address));
     }
 

@@ -18,16 +18,17 @@ import java.util.stream.Collectors;
  *
  * @param fingerprint the hash of the text without comment lines and indentation; empty if the file
  *     cannot be read
- * @param heedsDaemon whether the text, including comments, mentions the daemon's address variables
+ * @param supportsVariables whether the text, including comments, mentions the daemon's address
+ *     variables
  */
-record ScriptFingerprint(String fingerprint, boolean heedsDaemon) {
+record ScriptFingerprint(String fingerprint, boolean supportsVariables) {
     private static final ScriptFingerprint NONE = new ScriptFingerprint("", false);
 
     /** Far more than a script needs; the rest of a file is ignored. */
     private static final int BYTES_MAX = 1 << 18;
 
     /** More than there are script names; the cache is cleared at this size. */
-    private static final int KNOWN_MAX = 100;
+    private static final int CACHE_MAX = 100;
 
     private static final String STATE = "unix:ctime,ino,size";
     private static final Pattern SPACE = Pattern.compile("[ \t]+");
@@ -35,22 +36,22 @@ record ScriptFingerprint(String fingerprint, boolean heedsDaemon) {
     private record Known(Map<String, Object> state, ScriptFingerprint text) {}
 
     /** Cached because every operation on every address needs a fingerprint. */
-    private static final Map<Path, Known> KNOWN = new ConcurrentHashMap<>();
+    private static final Map<Path, Known> CACHE = new ConcurrentHashMap<>();
 
     /** Returns the fingerprint of the file's current content. */
     static ScriptFingerprint of(Path script) {
         try {
             Map<String, Object> state = Files.readAttributes(script, STATE);
-            Known known = KNOWN.get(script);
+            Known known = CACHE.get(script);
             if (known != null && known.state().equals(state)) {
                 return known.text();
             }
             try (InputStream file = Files.newInputStream(script)) {
                 ScriptFingerprint text = read(file);
-                if (KNOWN.size() >= KNOWN_MAX) {
-                    KNOWN.clear();
+                if (CACHE.size() >= CACHE_MAX) {
+                    CACHE.clear();
                 }
-                KNOWN.put(script, new Known(state, text));
+                CACHE.put(script, new Known(state, text));
                 return text;
             }
         } catch (IOException _) {

@@ -13,7 +13,7 @@ public final class ConnectionMonitor implements AutoCloseable {
     private static final int GROUPS = 0b111;
 
     private static final int CHANGED = 1 << 8;
-    private static final int FORGOTTEN = (1 << 8) | 2;
+    private static final int DESTROYED = (1 << 8) | 2;
     private static final int FIXED_BYTES = 4;
     private static final int STATUS = 3;
     private static final int ANSWERED = 0b10;
@@ -38,7 +38,7 @@ public final class ConnectionMonitor implements AutoCloseable {
          * @param answered whether a reply packet has been seen
          * @param over whether the kernel has deleted the entry
          */
-        void heard(int mark, int id, boolean answered, boolean over);
+        void onEvent(int mark, int id, boolean answered, boolean over);
     }
 
     private final int mark;
@@ -77,7 +77,7 @@ public final class ConnectionMonitor implements AutoCloseable {
         try (socket) {
             while (!closed) {
                 try {
-                    socket.receive().forEach(this::hear);
+                    socket.receive().forEach(this::handle);
                 } catch (NativeCallException _) {
                     // Lost events are acceptable: later connections show the same result.
                     Thread.sleep(RETRY);
@@ -89,19 +89,19 @@ public final class ConnectionMonitor implements AutoCloseable {
         }
     }
 
-    private void hear(NetlinkMessage message) {
-        if (message.type() != CHANGED && message.type() != FORGOTTEN) {
+    private void handle(NetlinkMessage message) {
+        if (message.type() != CHANGED && message.type() != DESTROYED) {
             return;
         }
         Map<Integer, byte[]> attributes = message.attributes(FIXED_BYTES);
         int own = number(attributes, MARK);
         boolean begins = (message.flags() & NetlinkMessage.CREATE) != 0;
         if ((own & mask) == mark && (!begins || attributes.containsKey(PROTOCOL))) {
-            listener.heard(
+            listener.onEvent(
                     own,
                     number(attributes, ID),
                     (number(attributes, STATUS) & ANSWERED) != 0,
-                    message.type() == FORGOTTEN);
+                    message.type() == DESTROYED);
         }
     }
 

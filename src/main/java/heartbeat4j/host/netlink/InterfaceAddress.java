@@ -102,7 +102,7 @@ public record InterfaceAddress(
      * Returns the same address with another prefix length. The kernel treats it as a separate
      * entry, so it can keep the address reachable while the original is removed.
      */
-    InterfaceAddress standIn() {
+    InterfaceAddress placeholder() {
         int bits = address.getAddress().length * Byte.SIZE;
         return new InterfaceAddress(
                 index,
@@ -170,7 +170,7 @@ public record InterfaceAddress(
     }
 
     /** Compares everything except the remaining lifetime. */
-    boolean sameButForTime(InterfaceAddress other) {
+    boolean equalsIgnoringLifetime(InterfaceAddress other) {
         return lifetime.forever() == other.lifetime.forever()
                 && withLifetime(other.lifetime).equals(other);
     }

@@ -43,7 +43,7 @@ final class InterfaceMessage {
      * Sets promote_secondaries. Without it, removing a primary IPv4 address also removes the
      * secondary addresses of its subnet.
      */
-    static NetlinkMessage keepOtherAddresses(int index) {
+    static NetlinkMessage promoteSecondaries(int index) {
         NetlinkMessage.Body setting = new NetlinkMessage.Body().attribute(PROMOTE_SECONDARIES, 1);
         NetlinkMessage.Body ipv4 = new NetlinkMessage.Body().nested(SETTINGS, setting);
         NetlinkMessage.Body families = new NetlinkMessage.Body().nested(AF_INET, ipv4);

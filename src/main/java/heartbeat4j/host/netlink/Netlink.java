@@ -78,7 +78,7 @@ public final class Netlink implements AutoCloseable {
     /** Adds an address; an existing one keeps its lifetime. */
     public AddressChange add(InterfaceAddress address) {
         return switch (change(AddressMessage.add(address))) {
-            case NetlinkAnswer.Told<?> _ -> new AddressChange.Made();
+            case NetlinkAnswer.Success<?> _ -> new AddressChange.Made();
             case NetlinkAnswer.Refused<?>(int errno, String reason) ->
                     errno == EEXIST
                             ? new AddressChange.AlreadyThere()
@@ -96,7 +96,7 @@ public final class Netlink implements AutoCloseable {
     public AddressChange refresh(InterfaceAddress address) {
         synchronized (PLACES) {
             return switch (change(AddressMessage.refresh(address))) {
-                case NetlinkAnswer.Told<?> _ -> new AddressChange.Made();
+                case NetlinkAnswer.Success<?> _ -> new AddressChange.Made();
                 // The errno for a missing address varies.
                 case NetlinkAnswer.Refused<?>(int errno, String reason) ->
                         absent(address)
@@ -115,12 +115,12 @@ public final class Netlink implements AutoCloseable {
      *
      * @return the address to use for subsequent refreshes
      */
-    public InterfaceAddress apartFromNetwork(InterfaceAddress address) {
+    public InterfaceAddress detachPrefixRoute(InterfaceAddress address) {
         if (!address.permanent() || !address.hasNetworkRoute()) {
             return address;
         }
         boolean shares =
-                addresses() instanceof NetlinkAnswer.Told<List<InterfaceAddress>>(var all)
+                addresses() instanceof NetlinkAnswer.Success<List<InterfaceAddress>>(var all)
                         && all.stream().anyMatch(address::sharesNetwork);
         InterfaceAddress apart = address.withoutNetworkRoute().withLifetime(Lifetime.FOREVER);
         // If no other address needs the route, the kernel removes it now, and the next refresh
@@ -130,7 +130,7 @@ public final class Netlink implements AutoCloseable {
 
     private boolean absent(InterfaceAddress address) {
         return switch (addresses()) {
-            case NetlinkAnswer.Told<List<InterfaceAddress>>(List<InterfaceAddress> there) ->
+            case NetlinkAnswer.Success<List<InterfaceAddress>>(List<InterfaceAddress> there) ->
                     there.stream().noneMatch(address::samePlace);
             case NetlinkAnswer.Refused<List<InterfaceAddress>> _ -> false;
         };
@@ -139,7 +139,7 @@ public final class Netlink implements AutoCloseable {
     public AddressChange delete(InterfaceAddress address) {
         synchronized (PLACES) {
             return switch (change(AddressMessage.delete(address))) {
-                case NetlinkAnswer.Told<?> _ -> new AddressChange.Made();
+                case NetlinkAnswer.Success<?> _ -> new AddressChange.Made();
                 case NetlinkAnswer.Refused<?>(int errno, String reason) ->
                         errno == EADDRNOTAVAIL || errno == ENODEV
                                 ? new AddressChange.NotThere()
@@ -156,17 +156,17 @@ public final class Netlink implements AutoCloseable {
      */
     public AddressChange putLast(InterfaceAddress address) {
         synchronized (PLACES) {
-            if (keepOtherAddresses(address.index()) instanceof Outcome.Failed(String reason)) {
+            if (promoteSecondaries(address.index()) instanceof Outcome.Failed(String reason)) {
                 return new AddressChange.Refused(reason);
             }
-            AddressChange standing = add(address.standIn());
+            AddressChange standing = add(address.placeholder());
             AddressChange removed =
                     standing instanceof AddressChange.Made ? delete(address) : standing;
             AddressChange added = removed instanceof AddressChange.Made ? add(address) : removed;
             if (standing instanceof AddressChange.Made
                     && !(removed instanceof AddressChange.Made
                             && added instanceof AddressChange.Refused)) {
-                delete(address.standIn());
+                delete(address.placeholder());
             }
             return added;
         }
@@ -176,9 +176,9 @@ public final class Netlink implements AutoCloseable {
      * Sets promote_secondaries, so that the removal or expiry of a primary address does not remove
      * the secondary addresses of its subnet.
      */
-    public Outcome keepOtherAddresses(int index) {
+    public Outcome promoteSecondaries(int index) {
         return outcome(
-                "set promote_secondaries", change(InterfaceMessage.keepOtherAddresses(index)));
+                "set promote_secondaries", change(InterfaceMessage.promoteSecondaries(index)));
     }
 
     /** Sets an interface up; while it is down, its IPv4 addresses exist but are unreachable. */
@@ -188,7 +188,7 @@ public final class Netlink implements AutoCloseable {
 
     private static Outcome outcome(String what, NetlinkAnswer<?> answer) {
         return switch (answer) {
-            case NetlinkAnswer.Told<?> _ -> new Outcome.Done();
+            case NetlinkAnswer.Success<?> _ -> new Outcome.Done();
             case NetlinkAnswer.Refused<?>(int errno, String reason) ->
                     new Outcome.Failed("cannot %s: %s%s".formatted(what, reason, fix(errno)));
         };
@@ -205,7 +205,8 @@ public final class Netlink implements AutoCloseable {
     // --- requests and replies -------------------------------------------------------------------
 
     NetlinkAnswer<?> change(NetlinkMessage request) {
-        return ask(request.with(NetlinkMessage.ACKNOWLEDGE, 0), _ -> Optional.empty()).answer();
+        return exchange(request.with(NetlinkMessage.ACKNOWLEDGE, 0), _ -> Optional.empty())
+                .answer();
     }
 
     /**
@@ -216,7 +217,7 @@ public final class Netlink implements AutoCloseable {
     private <T> NetlinkAnswer<List<T>> list(
             NetlinkMessage request, Supplier<Function<NetlinkMessage, Optional<T>>> decoder) {
         for (int i = 0; i < READS_MAX; i++) {
-            Read<T> read = ask(request, decoder.get());
+            Read<T> read = exchange(request, decoder.get());
             if (!read.interrupted()) {
                 return read.answer();
             }
@@ -235,7 +236,8 @@ public final class Netlink implements AutoCloseable {
         }
     }
 
-    private <T> Read<T> ask(NetlinkMessage request, Function<NetlinkMessage, Optional<T>> decoder) {
+    private <T> Read<T> exchange(
+            NetlinkMessage request, Function<NetlinkMessage, Optional<T>> decoder) {
         sequence++;
         List<T> entries = new ArrayList<>();
         boolean interrupted = false;
@@ -270,15 +272,17 @@ public final class Netlink implements AutoCloseable {
     private static <T> NetlinkAnswer<List<T>> verdict(NetlinkMessage last, List<T> entries) {
         int errno = -last.fixed(Integer.BYTES).getInt();
         if (errno == 0) {
-            return new NetlinkAnswer.Told<>(List.copyOf(entries));
+            return new NetlinkAnswer.Success<>(List.copyOf(entries));
         }
-        String words = last.type() == NetlinkMessage.ERROR ? words(last) : "";
-        String text = NativeCalls.errorText(errno) + (words.isEmpty() ? "" : " (" + words + ")");
+        String extendedAck = last.type() == NetlinkMessage.ERROR ? extendedAck(last) : "";
+        String text =
+                NativeCalls.errorText(errno)
+                        + (extendedAck.isEmpty() ? "" : " (" + extendedAck + ")");
         return new NetlinkAnswer.Refused<>(errno, text);
     }
 
     /** Returns the extended ACK text of newer kernels, which follows the request or its header. */
-    static String words(NetlinkMessage error) {
+    static String extendedAck(NetlinkMessage error) {
         if ((error.flags() & NetlinkMessage.HAS_TEXTS) == 0) {
             return "";
         }

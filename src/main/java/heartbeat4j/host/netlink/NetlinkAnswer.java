@@ -6,7 +6,7 @@ import java.util.function.Function;
 /** The result of a netlink query. */
 public sealed interface NetlinkAnswer<T> {
     /** The query succeeded. */
-    record Told<T>(T value) implements NetlinkAnswer<T> {}
+    record Success<T>(T value) implements NetlinkAnswer<T> {}
 
     /**
      * The kernel rejected the query, or it could not be sent.
@@ -19,7 +19,7 @@ public sealed interface NetlinkAnswer<T> {
     /** Transforms the value; a failure passes through unchanged. */
     default <U> NetlinkAnswer<U> map(Function<T, U> change) {
         return switch (this) {
-            case Told<T>(T value) -> new Told<>(change.apply(value));
+            case Success<T>(T value) -> new Success<>(change.apply(value));
             case Refused<T>(int errno, String reason) -> new Refused<>(errno, reason);
         };
     }
@@ -27,7 +27,7 @@ public sealed interface NetlinkAnswer<T> {
     /** Returns the value, or throws the failure. */
     default T orThrow() throws IOException {
         return switch (this) {
-            case Told<T>(T value) -> value;
+            case Success<T>(T value) -> value;
             case Refused<T>(int _, String reason) -> throw new IOException(reason);
         };
     }

@@ -3,7 +3,7 @@ package heartbeat4j.host.netlink;
 import static heartbeat4j.host.NativeCallException.ENOBUFS;
 
 import heartbeat4j.host.NativeCallException;
-import heartbeat4j.host.netlink.NetlinkAnswer.Told;
+import heartbeat4j.host.netlink.NetlinkAnswer.Success;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 
 /**
  * Reports interface and address changes from netlink, on its own thread. Events that are lost
- * because the consumer is too slow are replaced by one {@link NetworkEvent.LookAgain}.
+ * because the consumer is too slow are replaced by one {@link NetworkEvent.Resync}.
  */
 public final class NetlinkMonitor implements AutoCloseable {
     private static final int GROUPS =
@@ -35,7 +35,7 @@ public final class NetlinkMonitor implements AutoCloseable {
     private final Thread thread;
     private final Netlink netlink;
     private NetlinkSocket socket;
-    private NetworkStateTracker picture;
+    private NetworkStateTracker tracker;
     private volatile boolean closed;
 
     private NetlinkMonitor(Consumer<NetworkEvent> consumer, int bufferBytes) throws IOException {
@@ -68,10 +68,10 @@ public final class NetlinkMonitor implements AutoCloseable {
     }
 
     private void run() {
-        Optional<String> look = Optional.of("network monitoring started");
+        Optional<String> resyncReason = Optional.of("network monitoring started");
         try (netlink) {
             while (!closed) {
-                look = hear(look);
+                resyncReason = readEvents(resyncReason);
             }
         } finally {
             socket.close();
@@ -82,13 +82,13 @@ public final class NetlinkMonitor implements AutoCloseable {
      * Handles one batch of events and survives runtime exceptions, because a terminated monitor
      * would never report a lost address.
      *
-     * @param look the reason to read the full state first, if there is one
+     * @param resyncReason the reason to read the full state first, if there is one
      * @return that reason for the next call
      */
-    private Optional<String> hear(Optional<String> look) {
+    private Optional<String> readEvents(Optional<String> resyncReason) {
         try {
-            look.ifPresent(this::lookAgain);
-            hear();
+            resyncReason.ifPresent(this::resync);
+            readEvents();
             return Optional.empty();
         } catch (RuntimeException e) {
             pause();
@@ -96,10 +96,10 @@ public final class NetlinkMonitor implements AutoCloseable {
         }
     }
 
-    private void hear() {
+    private void readEvents() {
         try {
             for (NetlinkMessage message : socket.receive()) {
-                picture.heard(message).forEach(consumer);
+                tracker.update(message).forEach(consumer);
             }
         } catch (NativeCallException e) {
             String reason =
@@ -107,7 +107,7 @@ public final class NetlinkMonitor implements AutoCloseable {
                             ? "network events were lost: the netlink buffer overflowed"
                             : "cannot read network events: " + e.getMessage();
             reopen();
-            lookAgain(reason);
+            resync(reason);
         }
     }
 
@@ -123,12 +123,13 @@ public final class NetlinkMonitor implements AutoCloseable {
         }
     }
 
-    private void lookAgain(String reason) {
+    private void resync(String reason) {
         while (!closed) {
-            if (netlink.interfaces() instanceof Told<List<InterfaceState>>(var interfaces)
-                    && netlink.addresses() instanceof Told<List<InterfaceAddress>>(var addresses)) {
-                picture = new NetworkStateTracker(interfaces, addresses);
-                consumer.accept(new NetworkEvent.LookAgain(reason, interfaces, addresses));
+            if (netlink.interfaces() instanceof Success<List<InterfaceState>>(var interfaces)
+                    && netlink.addresses()
+                            instanceof Success<List<InterfaceAddress>>(var addresses)) {
+                tracker = new NetworkStateTracker(interfaces, addresses);
+                consumer.accept(new NetworkEvent.Resync(reason, interfaces, addresses));
                 return;
             }
             pause();

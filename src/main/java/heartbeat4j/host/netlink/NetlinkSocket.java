@@ -71,10 +71,10 @@ final class NetlinkSocket implements AutoCloseable {
         NativeSocket socket = NativeSocket.open(AF_NETLINK, NativeSocket.RAW, protocol);
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment on = arena.allocateFrom(JAVA_INT, 1);
-            ask(socket, SHORT_ERRORS, on);
-            ask(socket, ERROR_TEXTS, on);
-            makeRoom(socket, arena.allocateFrom(JAVA_INT, bufferBytes));
-            socket.setReceiveLimit(limit);
+            trySet(socket, SHORT_ERRORS, on);
+            trySet(socket, ERROR_TEXTS, on);
+            setBufferSize(socket, arena.allocateFrom(JAVA_INT, bufferBytes));
+            socket.setReceiveTimeout(limit);
             MemorySegment address = arena.allocate(ADDRESS_BYTES, Long.BYTES);
             address.set(JAVA_SHORT, 0, (short) AF_NETLINK);
             address.set(JAVA_INT, GROUPS_AT, groups);
@@ -91,7 +91,7 @@ final class NetlinkSocket implements AutoCloseable {
      *
      * @return false if the kernel does not support the option
      */
-    static boolean ask(NativeSocket socket, int option, MemorySegment on) {
+    static boolean trySet(NativeSocket socket, int option, MemorySegment on) {
         try {
             socket.set(SOL_NETLINK, option, on);
             return true;
@@ -100,7 +100,7 @@ final class NetlinkSocket implements AutoCloseable {
         }
     }
 
-    private static void makeRoom(NativeSocket socket, MemorySegment size)
+    private static void setBufferSize(NativeSocket socket, MemorySegment size)
             throws NativeCallException {
         try {
             // With CAP_NET_ADMIN the size may exceed net.core.rmem_max.

@@ -33,7 +33,6 @@ public sealed interface NetworkEvent {
      *
      * @param reason the cause, for the log
      */
-    record LookAgain(
-            String reason, List<InterfaceState> interfaces, List<InterfaceAddress> addresses)
+    record Resync(String reason, List<InterfaceState> interfaces, List<InterfaceAddress> addresses)
             implements NetworkEvent {}
 }

@@ -26,7 +26,7 @@ final class NetworkStateTracker {
         addresses.forEach(a -> this.addresses.put(Place.of(a), a));
     }
 
-    List<NetworkEvent> heard(NetlinkMessage message) {
+    List<NetworkEvent> update(NetlinkMessage message) {
         return switch (message.type()) {
             case AddressMessage.NEW ->
                     AddressMessage.decode(message).map(this::present).orElse(List.of());
@@ -49,7 +49,7 @@ final class NetworkStateTracker {
         if (before == null) {
             return List.of(new NetworkEvent.AddressAdded(address));
         }
-        return before.sameButForTime(address)
+        return before.equalsIgnoringLifetime(address)
                 ? List.of()
                 : List.of(new NetworkEvent.AddressChanged(before, address));
     }

@@ -3,7 +3,7 @@ package heartbeat4j.host.netlink;
 import heartbeat4j.core.Notice.Level;
 import heartbeat4j.host.NativeCallException;
 import heartbeat4j.host.netlink.NetlinkAnswer.Refused;
-import heartbeat4j.host.netlink.NetlinkAnswer.Told;
+import heartbeat4j.host.netlink.NetlinkAnswer.Success;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -80,8 +80,8 @@ public final class RouteBackups implements AutoCloseable {
 
     /** Heartbeat or an earlier release may have changed routes before this daemon saw them. */
     private void inferOriginals(Netlink netlink) {
-        if (netlink.staticRoutes() instanceof Told<List<StaticRoute>>(var routes)
-                && netlink.addresses() instanceof Told<List<InterfaceAddress>>(var addresses)) {
+        if (netlink.staticRoutes() instanceof Success<List<StaticRoute>>(var routes)
+                && netlink.addresses() instanceof Success<List<InterfaceAddress>>(var addresses)) {
             for (StaticRoute route : routes) {
                 if (virtualSource(route).isPresent()) {
                     addresses.stream()
@@ -154,7 +154,7 @@ public final class RouteBackups implements AutoCloseable {
 
     /** Returns false if the routing tables could not be read. */
     private boolean reconcile(Netlink netlink) {
-        if (!(netlink.staticRoutes() instanceof Told<List<StaticRoute>>(var routes))) {
+        if (!(netlink.staticRoutes() instanceof Success<List<StaticRoute>>(var routes))) {
             return false;
         }
         Map<StaticRoute.Key, StaticRoute> main = new LinkedHashMap<>();

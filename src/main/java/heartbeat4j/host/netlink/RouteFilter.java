@@ -29,13 +29,13 @@ final class RouteFilter {
         if (!RouteMessage.isMain(message)) {
             return Optional.empty();
         }
-        RouteMessage.Glance glance = RouteMessage.glance(message);
+        RouteMessage.Summary glance = RouteMessage.summary(message);
         return leadsToOne(glance) || isByNewRouter(glance)
                 ? RouteMessage.decode(message)
                 : Optional.empty();
     }
 
-    private boolean leadsToOne(RouteMessage.Glance route) {
+    private boolean leadsToOne(RouteMessage.Summary route) {
         for (byte[] address : about) {
             if (address.length == route.addressBytes() && covers(route, address)) {
                 return true;
@@ -44,7 +44,7 @@ final class RouteFilter {
         return false;
     }
 
-    private static boolean covers(RouteMessage.Glance route, byte[] address) {
+    private static boolean covers(RouteMessage.Summary route, byte[] address) {
         ByteBuffer destination = route.destination();
         for (int bit = 0; bit < route.prefix(); bit += Byte.SIZE) {
             int mask = 0xff00 >> Math.min(Byte.SIZE, route.prefix() - bit);
@@ -56,7 +56,7 @@ final class RouteFilter {
         return true;
     }
 
-    private boolean isByNewRouter(RouteMessage.Glance route) {
+    private boolean isByNewRouter(RouteMessage.Summary route) {
         return route.gateway().hasRemaining()
                 && routers.size() < ROUTERS_MAX
                 && routers.add(new Router(route.index(), route.gateway()));

@@ -18,7 +18,7 @@ final class RouteMessage {
     private static final int DESTINATION = 1;
     private static final int INTERFACE = 4;
     private static final int GATEWAY = 5;
-    private static final int SEVERAL_WAYS = 9;
+    private static final int MULTIPATH = 9;
     private static final int TIMES = 12;
     private static final int EXPIRES_AT = 8;
     private static final int TICKS_A_SECOND = 100;
@@ -54,10 +54,10 @@ final class RouteMessage {
      * @param destination empty for the default route
      * @param gateway empty if there is none or the route is multipath
      */
-    record Glance(
+    record Summary(
             int addressBytes, int prefix, int index, ByteBuffer destination, ByteBuffer gateway) {}
 
-    static Glance glance(NetlinkMessage message) {
+    static Summary summary(NetlinkMessage message) {
         ByteBuffer body = NetlinkMessage.wrap(message.body());
         int index = 0;
         ByteBuffer destination = NOTHING;
@@ -77,7 +77,7 @@ final class RouteMessage {
         }
         int bytes = body.get(0) == AF_INET6 ? V6_BYTES : V4_BYTES;
         int prefix = destination.hasRemaining() ? Byte.toUnsignedInt(body.get(1)) : 0;
-        return new Glance(bytes, prefix, index, destination, gateway);
+        return new Summary(bytes, prefix, index, destination, gateway);
     }
 
     /**
@@ -102,7 +102,7 @@ final class RouteMessage {
         boolean direct =
                 family == AF_INET
                         ? scope == LINK_SCOPE
-                        : gateway.isEmpty() && !attributes.containsKey(SEVERAL_WAYS);
+                        : gateway.isEmpty() && !attributes.containsKey(MULTIPATH);
         return Optional.of(
                 new Route(
                         AddressMessage.ip(destination),
@@ -127,7 +127,7 @@ final class RouteMessage {
         if (one != null) {
             return (int) NetlinkMessage.unsigned(one);
         }
-        byte[] several = attributes.getOrDefault(SEVERAL_WAYS, new byte[0]);
+        byte[] several = attributes.getOrDefault(MULTIPATH, new byte[0]);
         // In struct rtnexthop, length and flags precede the interface index.
         return several.length < 2 * Integer.BYTES
                 ? 0

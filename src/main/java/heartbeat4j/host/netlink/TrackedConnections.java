@@ -43,12 +43,12 @@ public final class TrackedConnections {
      * Deletes all entries with this mark. The next packet of such a connection starts a new one or
      * is rejected, so the client notices at once that its server is gone.
      */
-    public static Outcome forget(int mark) {
-        return forget(mark, -1);
+    public static Outcome delete(int mark) {
+        return delete(mark, -1);
     }
 
-    /** Like {@link #forget(int)}, for all marks that match in the bits of the mask. */
-    public static Outcome forget(int mark, int mask) {
+    /** Like {@link #delete(int)}, for all marks that match in the bits of the mask. */
+    public static Outcome delete(int mark, int mask) {
         try (NetlinkSocket socket = open()) {
             socket.send(
                     request(DELETE, mark & mask, mask)
@@ -88,7 +88,7 @@ public final class TrackedConnections {
     }
 
     /** Deletes the UDP flows that match by their original destination and their mark. */
-    public static void forgetUdp(BiPredicate<InetSocketAddress, Integer> matches)
+    public static void deleteUdp(BiPredicate<InetSocketAddress, Integer> matches)
             throws IOException {
         try (NetlinkSocket socket = open()) {
             dump(

@@ -41,7 +41,7 @@ public record ArpPacket(
     }
 
     /** Builds a gratuitous ARP reply; some routers accept only this form. */
-    public static ArpPacket unaskedReply(MacAddress own, InetAddress address) {
+    public static ArpPacket gratuitousReply(MacAddress own, InetAddress address) {
         return new ArpPacket(REPLY, own, address, own, address);
     }
 

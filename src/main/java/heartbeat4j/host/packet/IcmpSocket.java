@@ -95,7 +95,7 @@ public final class IcmpSocket implements AutoCloseable {
                         NativeSocket.RAW,
                         v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
         try {
-            socket.setReceiveLimit(WAIT);
+            socket.setReceiveTimeout(WAIT);
             onlyReplies(socket, v6);
             return new IcmpSocket(socket, v6, index);
         } catch (IOException e) {
@@ -137,7 +137,7 @@ public final class IcmpSocket implements AutoCloseable {
 
     /** Sets the timeout, to at least a millisecond, and calls {@link #receive()}. */
     public Optional<Received> receive(Duration limit) throws IOException {
-        socket.setReceiveLimit(limit.compareTo(LIMIT_MIN) < 0 ? LIMIT_MIN : limit);
+        socket.setReceiveTimeout(limit.compareTo(LIMIT_MIN) < 0 ? LIMIT_MIN : limit);
         return receive();
     }
 

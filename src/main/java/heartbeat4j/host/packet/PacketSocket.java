@@ -76,7 +76,7 @@ public final class PacketSocket implements AutoCloseable {
             PacketFilter.attach(socket, UdpFilter.instructions(port));
             MemorySegment bufferBytes = arena.allocateFrom(JAVA_INT, BUFFER_BYTES);
             socket.set(NativeSocket.SOL_SOCKET, SO_RCVBUF, bufferBytes);
-            socket.setReceiveLimit(WAIT);
+            socket.setReceiveTimeout(WAIT);
             MemorySegment address = arena.allocate(ADDRESS_BYTES, 4);
             address.set(JAVA_SHORT, 0, (short) AF_PACKET);
             address.set(NETWORK_SHORT, 2, (short) ETH_P_ALL);

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class OperatorCommands implements AutoCloseable {
     /** The maximum length of a result description; longer text is truncated. */
-    private static final int WORDS_MAX = 200;
+    private static final int DESCRIPTION_MAX = 200;
 
     private static final Duration POLL = Duration.ofMillis(20);
 
@@ -32,10 +32,10 @@ public final class OperatorCommands implements AutoCloseable {
      * Creates a runner, after terminating the commands that a killed daemon left running.
      *
      * @param workingDirectory the working directory of the commands
-     * @param folder a dedicated directory for their output and run records
+     * @param directory a dedicated directory for their output and run records
      */
-    public OperatorCommands(Path workingDirectory, Path folder) {
-        this.runner = new ScriptRunner(workingDirectory, folder);
+    public OperatorCommands(Path workingDirectory, Path directory) {
+        this.runner = new ScriptRunner(workingDirectory, directory);
     }
 
     /**
@@ -115,19 +115,21 @@ public final class OperatorCommands implements AutoCloseable {
      *
      * @return empty for a success without output
      */
-    public static String words(ScriptResult result) {
+    public static String describe(ScriptResult result) {
         if (result.timedOut()) {
-            return readable(result.complaint());
+            return readable(result.errorLine());
         }
-        String said = result.complaint().isEmpty() ? lastLine(result.output()) : result.complaint();
+        String said = result.errorLine().isEmpty() ? lastLine(result.output()) : result.errorLine();
         String how = result.succeeded() ? "" : "exit code " + result.exitCode();
         return readable(how + (how.isEmpty() || said.isEmpty() ? "" : ": ") + said);
     }
 
     /** Removes control characters, because the text may come from a remote server. */
-    private static String readable(String words) {
-        String shown = words.replaceAll("\\p{Cntrl}", " ");
-        return shown.length() <= WORDS_MAX ? shown : shown.substring(0, WORDS_MAX) + "...";
+    private static String readable(String describe) {
+        String shown = describe.replaceAll("\\p{Cntrl}", " ");
+        return shown.length() <= DESCRIPTION_MAX
+                ? shown
+                : shown.substring(0, DESCRIPTION_MAX) + "...";
     }
 
     private static String lastLine(String output) {

@@ -23,9 +23,10 @@ final class OrphanScriptReaper {
     /**
      * Blocks for at most the grace period plus a few seconds, however many scripts there are.
      *
-     * @param undying records each start that survives SIGKILL
+     * @param unkillable records each start that survives SIGKILL
      */
-    static List<ScriptRunner.Ended> end(Path folder, Duration grace, UnkillableCommands undying) {
+    static List<ScriptRunner.Ended> end(
+            Path folder, Duration grace, UnkillableCommands unkillable) {
         Map<RunRecord, List<Long>> running = new LinkedHashMap<>();
         for (Path file : records(folder)) {
             RunRecord.read(file)
@@ -39,7 +40,7 @@ final class OrphanScriptReaper {
                 (run, groups) -> {
                     List<Long> alive = groups.stream().filter(survivors::contains).toList();
                     if (run.isStart() && !alive.isEmpty()) {
-                        undying.remember(RunRecord.withoutVerb(run.script()), alive);
+                        unkillable.remember(RunRecord.withoutVerb(run.script()), alive);
                         obsolete.remove(run.file());
                     }
                     ended.add(
@@ -47,7 +48,7 @@ final class OrphanScriptReaper {
                                     run.abbreviated(), run.group(), alive.isEmpty()));
                 });
         // Delete the records last, so that the next daemon can resume if this one is killed too.
-        obsolete.forEach(RunRecord::forget);
+        obsolete.forEach(RunRecord::delete);
         return ended;
     }
 

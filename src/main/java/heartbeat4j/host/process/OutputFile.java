@@ -45,7 +45,7 @@ final class OutputFile {
     }
 
     /** Copies the output written since the last call, and keeps the file small. */
-    void copyNews() {
+    void copyNewOutput() {
         try (FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             // Copy only the newest FILE_BYTES_MAX: a script may write faster than this copies.
@@ -102,7 +102,7 @@ final class OutputFile {
 
     /** Copies and then truncates the file, for a service that still writes to it. */
     void empty() {
-        copyNews();
+        copyNewOutput();
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.truncate(0);
             copied = 0;

@@ -24,12 +24,12 @@ final class OutputFileCleaner {
 
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(20);
 
-    private final Path folder;
+    private final Path directory;
     private final BlockingQueue<OutputFile> arrived = new ArrayBlockingQueue<>(FILES_MAX);
 
     /** The path must be absolute and match the one that /proc reports. */
-    OutputFileCleaner(Path folder) {
-        this.folder = folder;
+    OutputFileCleaner(Path directory) {
+        this.directory = directory;
     }
 
     /** Starts the cleaner, which also adopts the files of previous daemons. */
@@ -45,7 +45,7 @@ final class OutputFileCleaner {
     }
 
     private void adopt() {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.{out,err}")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.{out,err}")) {
             for (Path file : files) {
                 add(new OutputFile(file, Optional.empty()));
             }
@@ -88,7 +88,7 @@ final class OutputFileCleaner {
             if (held) {
                 output.empty();
             } else {
-                output.copyNews();
+                output.copyNewOutput();
                 output.delete();
             }
             return held;
@@ -103,7 +103,7 @@ final class OutputFileCleaner {
         try (DirectoryStream<Path> processes =
                 Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
             for (Path process : processes) {
-                addHeldBy(process, folder, held);
+                addHeldBy(process, directory, held);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("/proc is not mounted", e);
@@ -111,11 +111,11 @@ final class OutputFileCleaner {
         return held;
     }
 
-    private static void addHeldBy(Path process, Path folder, Set<Path> held) {
+    private static void addHeldBy(Path process, Path directory, Set<Path> held) {
         try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(process.resolve("fd"))) {
             for (Path descriptor : descriptors) {
                 Path target = Files.readSymbolicLink(descriptor);
-                if (target.startsWith(folder)) {
+                if (target.startsWith(directory)) {
                     held.add(target);
                 }
             }

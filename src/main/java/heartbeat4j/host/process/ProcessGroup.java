@@ -24,7 +24,7 @@ final class ProcessGroup {
     private ProcessGroup() {}
 
     /** Zombies do not count, because a container without an init process never reaps them. */
-    static boolean lives(long group) {
+    static boolean isAlive(long group) {
         return Libc.signalGroup(group, Libc.SIGNAL_NONE) && hasLiveMember(group);
     }
 
@@ -91,14 +91,14 @@ final class ProcessGroup {
         List<Long> alive = new ArrayList<>(groups);
         BooleanSupplier allGone =
                 () -> {
-                    alive.removeIf(group -> !lives(group));
+                    alive.removeIf(group -> !isAlive(group));
                     return alive.isEmpty();
                 };
         return poll(allGone, limit) ? List.of() : alive;
     }
 
     private static boolean gone(Process leader, Duration limit) throws InterruptedException {
-        return poll(() -> !leader.isAlive() && !lives(leader.pid()), limit);
+        return poll(() -> !leader.isAlive() && !isAlive(leader.pid()), limit);
     }
 
     /** Returns false on timeout. */

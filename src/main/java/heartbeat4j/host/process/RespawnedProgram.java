@@ -53,7 +53,7 @@ final class RespawnedProgram {
     }
 
     private final RespawnedPrograms.Line line;
-    private final RespawnedPrograms.Surroundings around;
+    private final RespawnedPrograms.Context context;
     private final Path record;
     private final Map<String, String> environment;
     private final RespawnRule rule;
@@ -69,11 +69,11 @@ final class RespawnedProgram {
 
     RespawnedProgram(
             RespawnedPrograms.Line line,
-            RespawnedPrograms.Surroundings around,
+            RespawnedPrograms.Context context,
             Path record,
             Map<String, String> environment) {
         this.line = line;
-        this.around = around;
+        this.context = context;
         this.record = record;
         this.environment = environment;
         this.rule = new RespawnRule(line.failfast());
@@ -105,13 +105,13 @@ final class RespawnedProgram {
             while (again) {
                 begin();
                 first.countDown();
-                again = goesOnAfter(wakes.take());
+                again = restartsAfter(wakes.take());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
             first.countDown();
-            RunRecord.forget(record);
+            RunRecord.delete(record);
             over.countDown();
         }
     }
@@ -124,7 +124,7 @@ final class RespawnedProgram {
         try {
             long pid = begun.get(START_MAX.toSeconds(), TimeUnit.SECONDS).pid();
             state.set(new RespawnedPrograms.State.Running(pid, restarts));
-            around.say(
+            context.say(
                     Notice.Level.INFO,
                     "Starting \"%s\" as user %s (pid %d)"
                             .formatted(line.command(), line.user(), pid));
@@ -139,10 +139,10 @@ final class RespawnedProgram {
         try {
             int code =
                     ProcessLauncher.shell(
-                            around.setsid(),
+                            context.setsid(),
                             prologue + UserCommand.shell(line.user()),
                             List.of(record.toString(), line.user(), line.command(), run),
-                            around.workingDirectory(),
+                            context.workingDirectory(),
                             environment,
                             begun);
             wakes.add(new Wake.Exited(code));
@@ -153,7 +153,7 @@ final class RespawnedProgram {
     }
 
     /** Returns true when the program is to be started again now. */
-    private boolean goesOnAfter(Wake wake) throws InterruptedException {
+    private boolean restartsAfter(Wake wake) throws InterruptedException {
         return switch (wake) {
             case Wake.EndWanted _ -> ended();
             case Wake.Exited(int code) -> exited(code, how(code));
@@ -167,33 +167,33 @@ final class RespawnedProgram {
 
     private boolean exited(int code, String how) throws InterruptedException {
         String what = "Program \"%s\" (%s) %s".formatted(line.command(), line.user(), how);
-        if (endWanted.get() || around.leaving()) {
-            around.say(Notice.Level.INFO, what);
+        if (endWanted.get() || context.shuttingDown()) {
+            context.say(Notice.Level.INFO, what);
             return over("it " + how + " while being stopped");
         }
         Duration lived = Duration.ofNanos(System.nanoTime() - startedAt);
         return switch (rule.ended(code, lived)) {
             case RespawnRule.Verdict.Restart(Duration pause) -> {
-                around.say(Notice.Level.WARN, what);
-                around.say(Notice.Level.INFO, "Respawning client \"" + line.command() + "\":");
+                context.say(Notice.Level.WARN, what);
+                context.say(Notice.Level.INFO, "Respawning client \"" + line.command() + "\":");
                 yield pauses(pause, "it " + how);
             }
             case RespawnRule.Verdict.Done _ -> {
-                around.say(
+                context.say(
                         Notice.Level.INFO, what + ": not restarting it, as requested by that code");
                 yield over("it requested no restart (exit code 100)");
             }
             case RespawnRule.Verdict.GiveUp(String reason) -> {
-                around.say(Notice.Level.ERROR, what + "; not restarting it, " + reason);
+                context.say(Notice.Level.ERROR, what + "; not restarting it, " + reason);
                 state.set(new RespawnedPrograms.State.GivenUp(reason + "; it " + how));
                 yield false;
             }
             case RespawnRule.Verdict.Reboot _ -> {
-                around.say(
+                context.say(
                         Notice.Level.CRIT,
                         what + "; rebooting because it is configured as failfast");
                 state.set(new RespawnedPrograms.State.GivenUp("it " + how + ": rebooting"));
-                around.reboot(what);
+                context.reboot(what);
                 yield false;
             }
         };
@@ -216,11 +216,11 @@ final class RespawnedProgram {
     }
 
     private boolean ended() throws InterruptedException {
-        around.say(Notice.Level.INFO, "killing %s process group".formatted(line.command()));
+        context.say(Notice.Level.INFO, "killing %s process group".formatted(line.command()));
         try {
             Process leader = process.get(START_MAX.toSeconds(), TimeUnit.SECONDS);
-            if (!ProcessGroup.end(leader, around.endGrace())) {
-                around.say(
+            if (!ProcessGroup.end(leader, context.endGrace())) {
+                context.say(
                         Notice.Level.ERROR,
                         "\"%s\" (pid %d) survived SIGKILL (check ps for state D, I/O wait)"
                                 .formatted(line.command(), leader.pid()));

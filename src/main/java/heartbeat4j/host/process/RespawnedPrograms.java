@@ -26,8 +26,8 @@ public final class RespawnedPrograms implements AutoCloseable {
     /** The total timeout of {@link #close}, however many programs there are. */
     private static final Duration CLOSE_MAX = Duration.ofMinutes(5);
 
-    private final Path folder;
-    private final Surroundings around;
+    private final Path directory;
+    private final Context context;
     // A single thread preserves the order; its tasks are few and bounded by the lines of ha.cf.
     private final ExecutorService order =
             Executors.newSingleThreadExecutor(
@@ -61,7 +61,7 @@ public final class RespawnedPrograms implements AutoCloseable {
     public record View(Line line, State state) {}
 
     /** The context that all programs share. */
-    record Surroundings(
+    record Context(
             Path setsid,
             Path workingDirectory,
             Duration endGrace,
@@ -72,7 +72,7 @@ public final class RespawnedPrograms implements AutoCloseable {
             log.accept(level, text);
         }
 
-        boolean leaving() {
+        boolean shuttingDown() {
             return stopping.get();
         }
 
@@ -84,27 +84,27 @@ public final class RespawnedPrograms implements AutoCloseable {
     /**
      * Creates the supervisor, after terminating the programs that a killed daemon left running.
      *
-     * @param folder holds the run records; directly below the runtime directory
+     * @param directory holds the run records; directly below the runtime directory
      * @param log called on any thread
      * @param rebooter reboots this host immediately, given the reason
      */
     public RespawnedPrograms(
-            Path folder,
+            Path directory,
             Path workingDirectory,
             BiConsumer<Notice.Level, String> log,
             Consumer<String> rebooter) {
-        this(folder, workingDirectory, END_GRACE, log, rebooter);
+        this(directory, workingDirectory, END_GRACE, log, rebooter);
     }
 
     RespawnedPrograms(
-            Path folder,
+            Path directory,
             Path workingDirectory,
             Duration endGrace,
             BiConsumer<Notice.Level, String> log,
             Consumer<String> rebooter) {
-        this.folder = ScriptRunner.madeFolder(folder.toAbsolutePath());
-        this.around =
-                new Surroundings(
+        this.directory = ScriptRunner.realDirectory(directory.toAbsolutePath());
+        this.context =
+                new Context(
                         ScriptRunner.setsid(),
                         workingDirectory,
                         endGrace,
@@ -113,7 +113,7 @@ public final class RespawnedPrograms implements AutoCloseable {
                         rebooter);
         this.leftRunning =
                 OrphanScriptReaper.end(
-                        this.folder, ScriptRunner.KILL_GRACE, new UnkillableCommands());
+                        this.directory, ScriptRunner.KILL_GRACE, new UnkillableCommands());
     }
 
     /** Returns the programs that a previous daemon left running. */
@@ -140,7 +140,7 @@ public final class RespawnedPrograms implements AutoCloseable {
         try {
             end(surplus);
             for (Line line : missing) {
-                if (!around.leaving()) {
+                if (!context.shuttingDown()) {
                     start(line, environment);
                 }
             }
@@ -150,8 +150,8 @@ public final class RespawnedPrograms implements AutoCloseable {
     }
 
     private void start(Line line, Map<String, String> environment) throws InterruptedException {
-        Path record = folder.resolve(++lastRecord + RunRecord.SUFFIX);
-        RespawnedProgram program = new RespawnedProgram(line, around, record, environment);
+        Path record = directory.resolve(++lastRecord + RunRecord.SUFFIX);
+        RespawnedProgram program = new RespawnedProgram(line, context, record, environment);
         programs.add(program);
         program.start();
     }
@@ -165,8 +165,8 @@ public final class RespawnedPrograms implements AutoCloseable {
     }
 
     /** Marks the start of shutdown: an exit no longer causes a restart or a reboot. */
-    public void leave() {
-        around.stopping().set(true);
+    public void beginShutdown() {
+        context.stopping().set(true);
     }
 
     public List<View> view() {
@@ -179,12 +179,12 @@ public final class RespawnedPrograms implements AutoCloseable {
         if (order.isShutdown()) {
             return;
         }
-        leave();
+        beginShutdown();
         order.execute(() -> change(List.of(), Map.of()));
         order.shutdown();
         try {
             if (!order.awaitTermination(CLOSE_MAX.toSeconds(), TimeUnit.SECONDS)) {
-                around.say(Notice.Level.ERROR, "Timed out stopping respawn programs: " + view());
+                context.say(Notice.Level.ERROR, "Timed out stopping respawn programs: " + view());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -68,7 +68,7 @@ public record RunRecord(Path file, String boot, long group, long startTicks, Str
                         .isPresent();
     }
 
-    static void forget(Path file) {
+    static void delete(Path file) {
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {

@@ -40,7 +40,7 @@ final class ScriptRun {
     /** Between TERM and KILL of an aborted call; short, because a peer is about to take over. */
     private static final Duration ABORT_GRACE = Duration.ofMillis(200);
 
-    private static final Duration LOOK_INTERVAL = Duration.ofMillis(250);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final int KILLED_EXIT_CODE = 128 + Libc.SIGKILL;
     private static final int COMPLAINT_MAX = 500;
 
@@ -84,11 +84,14 @@ final class ScriptRun {
             Duration limit) {}
 
     /** The settings that all runs of a runner share. */
-    record Place(
-            Path setsid, Path workingDirectory, Duration killGrace, UnkillableCommands undying) {}
+    record Settings(
+            Path setsid,
+            Path workingDirectory,
+            Duration killGrace,
+            UnkillableCommands unkillable) {}
 
     private final Job job;
-    private final Place place;
+    private final Settings settings;
     private final Path record;
     private final OutputFile output;
     private final OutputFile errors;
@@ -98,9 +101,9 @@ final class ScriptRun {
     // Holds all possible events: one exit and one kill request.
     private final BlockingQueue<Wake> wakes = new ArrayBlockingQueue<>(2);
 
-    ScriptRun(Job job, Place place, Path record, OutputFile output, OutputFile errors) {
+    ScriptRun(Job job, Settings settings, Path record, OutputFile output, OutputFile errors) {
         this.job = job;
-        this.place = place;
+        this.settings = settings;
         this.record = record;
         this.output = output;
         this.errors = errors;
@@ -147,10 +150,10 @@ final class ScriptRun {
     /**
      * Blocks until the run has finished.
      *
-     * @param goesOn called periodically while the script is still running
+     * @param stillRunning called periodically while the script is still running
      */
-    ScriptResult perform(Runnable goesOn) throws InterruptedException {
-        Optional<String> hindrance = place.undying().against(subject());
+    ScriptResult perform(Runnable stillRunning) throws InterruptedException {
+        Optional<String> hindrance = settings.unkillable().refusal(subject());
         if (hindrance.isPresent()) {
             return neverStarted(hindrance.get());
         }
@@ -163,9 +166,9 @@ final class ScriptRun {
         }
         Thread.ofPlatform().daemon().name("script " + job.id().number()).start(this::execute);
         try {
-            return await(goesOn);
+            return await(stillRunning);
         } finally {
-            RunRecord.forget(record);
+            RunRecord.delete(record);
         }
     }
 
@@ -173,10 +176,10 @@ final class ScriptRun {
         try {
             int code =
                     ProcessLauncher.shell(
-                            place.setsid(),
+                            settings.setsid(),
                             job.user().map(ScriptRun::prologue).orElse(PROLOGUE),
                             arguments(),
-                            place.workingDirectory(),
+                            settings.workingDirectory(),
                             job.environment().get(),
                             process);
             wakes.add(new Wake.Exited(code));
@@ -187,7 +190,7 @@ final class ScriptRun {
 
     private static String prologue(String user) {
         return PROLOGUE_OF_USER
-                + (UserCommand.isOurs(user) ? "" : HAND_OVER_OUTPUT)
+                + (UserCommand.isDaemonUser(user) ? "" : HAND_OVER_OUTPUT)
                 + UserCommand.shell(user);
     }
 
@@ -202,7 +205,7 @@ final class ScriptRun {
         return words;
     }
 
-    private ScriptResult await(Runnable goesOn) throws InterruptedException {
+    private ScriptResult await(Runnable stillRunning) throws InterruptedException {
         long start = System.nanoTime();
         while (true) {
             long left = job.limit().toNanos() - (System.nanoTime() - start);
@@ -210,11 +213,11 @@ final class ScriptRun {
                     left <= 0
                             ? wakes.poll()
                             : wakes.poll(
-                                    Math.min(left, LOOK_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
-            output.copyNews();
-            errors.copyNews();
+                                    Math.min(left, POLL_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
+            output.copyNewOutput();
+            errors.copyNewOutput();
             if (wake == null && left > 0) {
-                goesOn.run();
+                stillRunning.run();
                 continue;
             }
             return switch (wake) {
@@ -242,8 +245,8 @@ final class ScriptRun {
 
     private ScriptResult killed(boolean timedOut, String reason) throws InterruptedException {
         boolean dead = killGroup();
-        output.copyNews();
-        errors.copyNews();
+        output.copyNewOutput();
+        errors.copyNewOutput();
         String last = lastLine(errors.tail());
         String complaint =
                 reason
@@ -257,14 +260,14 @@ final class ScriptRun {
         if (leader.isEmpty()) {
             return true;
         }
-        Duration grace = aborted.get() ? ABORT_GRACE : place.killGrace();
+        Duration grace = aborted.get() ? ABORT_GRACE : settings.killGrace();
         if (job.user().isEmpty() && !is(Verb.START)) {
             return ProcessGroup.end(leader.get(), grace);
         }
         // A start that survives KILL, such as a mount in disk wait, may still take effect. Until
         // it is gone, no stop or status may report the resource as stopped.
         List<Long> survivors = ProcessGroup.endWithChildren(leader.get(), grace);
-        place.undying().remember(subject(), survivors);
+        settings.unkillable().remember(subject(), survivors);
         return survivors.isEmpty();
     }
 

@@ -37,18 +37,18 @@ public final class ScriptRunner {
     private static final List<Path> SETSID =
             List.of(Path.of("/usr/bin/setsid"), Path.of("/bin/setsid"));
 
-    private final Path outputFolder;
+    private final Path outputDirectory;
     // Makes file names unique: run numbers restart with each daemon, while services started by a
     // previous one may still hold their files open.
-    private final String life = Long.toString(Libc.bootTimeNanos(), Character.MAX_RADIX);
-    private final ScriptRun.Place place;
+    private final String filePrefix = Long.toString(Libc.bootTimeNanos(), Character.MAX_RADIX);
+    private final ScriptRun.Settings settings;
     private final int jobsMax;
-    private final ScriptThrottle turns;
+    private final ScriptThrottle throttle;
 
     /** Stops never queue behind starts, because another node may be waiting for them. */
-    private final ScriptThrottle turnsOfStops;
+    private final ScriptThrottle stopThrottle;
 
-    private final OutputFileCleaner leftovers;
+    private final OutputFileCleaner cleaner;
     private final List<Ended> ended;
     private final AtomicLong runsBegun = new AtomicLong();
     private final ConcurrentHashMap<JobId, ScriptRun> runs = new ConcurrentHashMap<>();
@@ -66,28 +66,28 @@ public final class ScriptRunner {
      * previous daemon left running, which may take a few seconds.
      *
      * @param workingDirectory the scripts' working directory; "/" is used while it does not exist
-     * @param outputFolder a dedicated directory for output and run records; created if missing
+     * @param outputDirectory a dedicated directory for output and run records; created if missing
      */
-    public ScriptRunner(Path workingDirectory, Path outputFolder) {
-        this(workingDirectory, outputFolder, RUNS_MAX, JOBS_MAX, KILL_GRACE);
+    public ScriptRunner(Path workingDirectory, Path outputDirectory) {
+        this(workingDirectory, outputDirectory, RUNS_MAX, JOBS_MAX, KILL_GRACE);
     }
 
     ScriptRunner(
             Path workingDirectory,
-            Path outputFolder,
+            Path outputDirectory,
             int runsMax,
             int jobsMax,
             Duration killGrace) {
-        this.outputFolder = madeFolder(outputFolder.toAbsolutePath());
-        this.place =
-                new ScriptRun.Place(
+        this.outputDirectory = realDirectory(outputDirectory.toAbsolutePath());
+        this.settings =
+                new ScriptRun.Settings(
                         setsid(), workingDirectory, killGrace, new UnkillableCommands());
         this.jobsMax = jobsMax;
-        this.turns = new ScriptThrottle(runsMax);
-        this.turnsOfStops = new ScriptThrottle(runsMax);
-        this.ended = OrphanScriptReaper.end(this.outputFolder, killGrace, place.undying());
-        this.leftovers = new OutputFileCleaner(this.outputFolder);
-        leftovers.start();
+        this.throttle = new ScriptThrottle(runsMax);
+        this.stopThrottle = new ScriptThrottle(runsMax);
+        this.ended = OrphanScriptReaper.end(this.outputDirectory, killGrace, settings.unkillable());
+        this.cleaner = new OutputFileCleaner(this.outputDirectory);
+        cleaner.start();
     }
 
     /** Returns the path of setsid(1), which runs a program in a new session. */
@@ -173,14 +173,18 @@ public final class ScriptRunner {
                         .filter(name -> !name.isEmpty())
                         .map(Path::of);
         // Not the job ID: the cleanup of a job's first run must not delete a rerun's files.
-        String name = life + "." + runsBegun.incrementAndGet();
+        String name = filePrefix + "." + runsBegun.incrementAndGet();
         OutputFile output =
                 new OutputFile(
-                        outputFolder.resolve(name + ".out"), answer ? Optional.empty() : log);
-        OutputFile errors = new OutputFile(outputFolder.resolve(name + ".err"), log);
+                        outputDirectory.resolve(name + ".out"), answer ? Optional.empty() : log);
+        OutputFile errors = new OutputFile(outputDirectory.resolve(name + ".err"), log);
         ScriptRun run =
                 new ScriptRun(
-                        job, place, outputFolder.resolve(name + RunRecord.SUFFIX), output, errors);
+                        job,
+                        settings,
+                        outputDirectory.resolve(name + RunRecord.SUFFIX),
+                        output,
+                        errors);
         check(runs.putIfAbsent(id, run) == null, "job %d is already running", id.number());
         Thread.ofPlatform()
                 .daemon()
@@ -195,21 +199,21 @@ public final class ScriptRunner {
                     "not run: " + jobsMax + " scripts are already running or queued");
         }
         try {
-            Optional<ScriptThrottle.Turn> turn =
-                    (run.isStop() ? turnsOfStops : turns).await(run::isKillWanted);
+            Optional<ScriptThrottle.Permit> turn =
+                    (run.isStop() ? stopThrottle : throttle).await(run::isKillWanted);
             if (turn.isEmpty()) {
                 return ScriptRun.neverStarted("killed on request before it was started");
             }
-            try (ScriptThrottle.Turn running = turn.get()) {
-                makeFolder(outputFolder);
+            try (ScriptThrottle.Permit running = turn.get()) {
+                createDirectory(outputDirectory);
                 return run.perform(running::begun);
             } finally {
-                leftovers.add(output);
-                leftovers.add(errors);
+                cleaner.add(output);
+                cleaner.add(errors);
             }
         } catch (IOException e) {
             return ScriptRun.neverStarted(
-                    script + " not run: " + DurableFile.explain(outputFolder, e));
+                    script + " not run: " + DurableFile.explain(outputDirectory, e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return ScriptRun.neverStarted("interrupted");
@@ -218,9 +222,9 @@ public final class ScriptRunner {
 
     // Returns the real path, by which /proc names open files (/var/run is a link). If the directory
     // cannot be created, each run reports that.
-    static Path madeFolder(Path folder) {
+    static Path realDirectory(Path folder) {
         try {
-            makeFolder(folder);
+            createDirectory(folder);
             return folder.toRealPath();
         } catch (IOException e) {
             return folder;
@@ -228,7 +232,7 @@ public final class ScriptRunner {
     }
 
     // Also called for each run, because cleanup jobs or operators may remove the directory.
-    private static void makeFolder(Path folder) throws IOException {
+    private static void createDirectory(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             Files.createDirectories(folder);
             Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));

@@ -15,8 +15,8 @@ final class ScriptThrottle {
     /** The number of concurrent starts per CPU. */
     private static final int FOR_EACH_PROCESSOR = 2;
 
-    private final Semaphore places;
-    private final Semaphore beginnings;
+    private final Semaphore running;
+    private final Semaphore starting;
 
     /**
      * Creates a throttle.
@@ -25,52 +25,52 @@ final class ScriptThrottle {
      */
     ScriptThrottle(int runsMax) {
         int atOnce = FOR_EACH_PROCESSOR * Runtime.getRuntime().availableProcessors();
-        this.places = new Semaphore(runsMax, true);
-        this.beginnings = new Semaphore(Math.min(runsMax, atOnce), true);
+        this.running = new Semaphore(runsMax, true);
+        this.starting = new Semaphore(Math.min(runsMax, atOnce), true);
     }
 
     /** One script's permission to run; closed when the script has exited. */
-    final class Turn implements AutoCloseable {
+    final class Permit implements AutoCloseable {
         private final AtomicBoolean begins = new AtomicBoolean(true);
 
         /** Ends the script's start phase, so that the next one may start. */
         void begun() {
             if (begins.compareAndSet(true, false)) {
-                beginnings.release();
+                starting.release();
             }
         }
 
         @Override
         public void close() {
             begun();
-            places.release();
+            running.release();
         }
     }
 
     /**
      * Blocks until the script may start; returns empty if it was cancelled.
      *
-     * @param unwanted polled for cancellation while waiting
+     * @param cancelled polled for cancellation while waiting
      */
-    Optional<Turn> await(BooleanSupplier unwanted) throws InterruptedException {
-        if (!acquired(places, unwanted)) {
+    Optional<Permit> await(BooleanSupplier cancelled) throws InterruptedException {
+        if (!acquired(running, cancelled)) {
             return Optional.empty();
         }
         boolean begins = false;
         try {
-            begins = acquired(beginnings, unwanted);
+            begins = acquired(starting, cancelled);
         } finally {
             if (!begins) {
-                places.release();
+                running.release();
             }
         }
-        return begins ? Optional.of(new Turn()) : Optional.empty();
+        return begins ? Optional.of(new Permit()) : Optional.empty();
     }
 
-    private static boolean acquired(Semaphore permits, BooleanSupplier unwanted)
+    private static boolean acquired(Semaphore permits, BooleanSupplier cancelled)
             throws InterruptedException {
         while (!permits.tryAcquire(100, TimeUnit.MILLISECONDS)) {
-            if (unwanted.getAsBoolean()) {
+            if (cancelled.getAsBoolean()) {
                 return false;
             }
         }

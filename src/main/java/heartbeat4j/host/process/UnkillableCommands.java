@@ -19,9 +19,9 @@ final class UnkillableCommands {
     }
 
     /** Returns the reason not to run the command while its previous run still exists. */
-    Optional<String> against(String command) {
+    Optional<String> refusal(String command) {
         for (long group : groups.getOrDefault(command, List.of())) {
-            if (ProcessGroup.lives(group)) {
+            if (ProcessGroup.isAlive(group)) {
                 return Optional.of(
                         "not run: the previous run (pid %d) survived SIGKILL (check ps for"
                                         .formatted(group)

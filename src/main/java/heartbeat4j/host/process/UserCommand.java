@@ -11,7 +11,7 @@ final class UserCommand {
      * arguments {@code "$@"}.
      */
     static String shell(String user) {
-        return isOurs(user)
+        return isDaemonUser(user)
                 ? COMMAND + "exec \"$@\""
                 : COMMAND
                         + "g=$(id -g \"$u\") || exit 1; "
@@ -19,7 +19,7 @@ final class UserCommand {
     }
 
     /** The daemon's own user needs no user switch, which would require root. */
-    static boolean isOurs(String user) {
+    static boolean isDaemonUser(String user) {
         return user.equals(System.getProperty("user.name"));
     }
 }

@@ -77,7 +77,7 @@ public final class PidFile implements AutoCloseable {
      */
     public static OptionalLong running(Path file, String mainClass) {
         try {
-            return judge(Files.readString(file, StandardCharsets.ISO_8859_1), mainClass);
+            return livePid(Files.readString(file, StandardCharsets.ISO_8859_1), mainClass);
         } catch (IOException e) {
             return OptionalLong.empty();
         }
@@ -94,7 +94,7 @@ public final class PidFile implements AutoCloseable {
         try {
             Optional<FileLock> lock = lock(channel);
             String text = content(channel);
-            OptionalLong other = judge(text, mainClass);
+            OptionalLong other = livePid(text, mainClass);
             if (other.isPresent()) {
                 return new Claim.AlreadyRunning(other.getAsLong());
             }
@@ -133,7 +133,7 @@ public final class PidFile implements AutoCloseable {
     }
 
     // The pid alone proves nothing, because it may have been reused after a reboot.
-    private static OptionalLong judge(String text, String mainClass) {
+    private static OptionalLong livePid(String text, String mainClass) {
         String number = text.strip();
         if (!number.matches("\\d{1,10}")) {
             return OptionalLong.empty();

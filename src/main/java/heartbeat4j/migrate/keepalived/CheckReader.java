@@ -30,15 +30,15 @@ final class CheckReader {
 
     private final ServerPool.Server server;
     private final StatementValues values;
-    private final Remarks notes;
+    private final Remarks remarks;
 
     /** The checker's virtualhost statement, which applies to all its URLs. */
     private Optional<Statement> host = Optional.empty();
 
-    CheckReader(ServerPool.Server server, StatementValues values, Remarks notes) {
+    CheckReader(ServerPool.Server server, StatementValues values, Remarks remarks) {
         this.server = server;
         this.values = values;
-        this.notes = notes;
+        this.remarks = remarks;
     }
 
     /** A checker type, with its default for {@code retry} from keepalived.conf(5). */
@@ -52,14 +52,14 @@ final class CheckReader {
     void read(List<Statement> checks) {
         checks.stream()
                 .filter(check -> kind(check).isEmpty())
-                .forEach(check -> notes.unused("real_server", check));
+                .forEach(check -> remarks.unused("real_server", check));
         Optional<Statement> best =
                 checks.stream()
                         .filter(check -> kind(check).isPresent())
                         .min(Comparator.comparing(check -> KINDS.indexOf(kind(check).get())));
         for (Statement check : checks) {
             if (kind(check).isPresent() && check != best.get()) {
-                notes.leftOut(
+                remarks.leftOut(
                         check,
                         "%s: only one health check per real server is supported; %s on line %d is"
                                 + " used",
@@ -86,7 +86,7 @@ final class CheckReader {
             connectOnly(check, "keepalived queries SOA records, ldirectord only A records");
         }
         if (!kind.checktype().equals(server.settings.get("checktype").value())) {
-            check.named();
+            check.markReported();
         }
     }
 
@@ -123,7 +123,7 @@ final class CheckReader {
                     values.number(line, 0, 1_000_000)
                             .ifPresent(n -> set(settings, "failurecount", "" + (n + 1), line));
             case "inhibit_on_failure" ->
-                    set(settings, "quiescent", values.truth(line) ? "yes" : "no", line);
+                    set(settings, "quiescent", values.flag(line) ? "yes" : "no", line);
             default -> {
                 return false;
             }
@@ -145,7 +145,7 @@ final class CheckReader {
         check.inside().stream()
                 .filter(line -> line.keyword().equals("misc_path"))
                 .findFirst()
-                .flatMap(line -> CommandConverter.inScript(line, notes))
+                .flatMap(line -> CommandConverter.inScript(line, remarks))
                 .ifPresent(
                         command ->
                                 server.check = Optional.of(new ServerPool.Check(command, dynamic)));
@@ -163,7 +163,7 @@ final class CheckReader {
             case "alpha" -> line.used();
             case "type" -> type(line);
             case "misc_dynamic" ->
-                    notes.different(
+                    remarks.different(
                             line.place(),
                             "misc_dynamic: exit codes 0, and 2 or higher, count as healthy, but"
                                     + " no longer change the weight");
@@ -171,7 +171,7 @@ final class CheckReader {
             default -> {
                 host = line.keyword().equals("virtualhost") ? Optional.of(line) : host;
                 if (!common(line, server.settings, values)) {
-                    notes.unused("checker", line);
+                    remarks.unused("checker", line);
                 }
             }
         }
@@ -186,7 +186,7 @@ final class CheckReader {
 
     /** Falls back to a connect check, because a different query could fail healthy servers. */
     private void connectOnly(Statement line, String reason) {
-        notes.different(
+        remarks.different(
                 line.place(), "%s: %s; a connect check is used instead", line.title(), reason);
         set("checktype", "connect", line);
         server.settings.remove("service");
@@ -195,7 +195,7 @@ final class CheckReader {
 
     private void url(Statement block) {
         if (server.request.isPresent()) {
-            notes.leftOut(
+            remarks.leftOut(
                     block, "url: only one URL per health check is supported; the first is used");
             return;
         }
@@ -206,7 +206,7 @@ final class CheckReader {
                 case "virtualhost" -> {
                     host.ifPresent(
                             other ->
-                                    notes.leftOut(
+                                    remarks.leftOut(
                                             other.place(),
                                             "%s: overridden by the virtualhost in the url block",
                                             other.title()));
@@ -219,7 +219,7 @@ final class CheckReader {
                                         .map(Word::text)
                                         .collect(Collectors.joining(",")),
                                 line);
-                default -> notes.unused("url", line);
+                default -> remarks.unused("url", line);
             }
         }
     }

@@ -15,21 +15,21 @@ import java.util.Optional;
 /** Reads the keepalived.conf of one host. */
 public final class KeepalivedConfigReader {
     private final KeepalivedConfig host;
-    private final Problems mistakes;
-    private final Remarks notes;
+    private final Problems problems;
+    private final Remarks remarks;
     private final StatementValues values;
 
-    private KeepalivedConfigReader(KeepalivedConfig host, Problems mistakes, Remarks notes) {
+    private KeepalivedConfigReader(KeepalivedConfig host, Problems problems, Remarks remarks) {
         this.host = host;
-        this.mistakes = mistakes;
-        this.notes = notes;
-        this.values = new StatementValues(mistakes);
+        this.problems = problems;
+        this.remarks = remarks;
+        this.values = new StatementValues(problems);
     }
 
     public static KeepalivedConfig read(
-            String node, String file, List<Statement> all, Problems mistakes, Remarks notes) {
+            String node, String file, List<Statement> all, Problems problems, Remarks remarks) {
         KeepalivedConfig host = new KeepalivedConfig(node, file, all);
-        KeepalivedConfigReader reader = new KeepalivedConfigReader(host, mistakes, notes);
+        KeepalivedConfigReader reader = new KeepalivedConfigReader(host, problems, remarks);
         // global_defs supplies the instances' defaults, wherever it is in the file.
         all.stream().filter(s -> s.keyword().equals("global_defs")).forEach(reader::globals);
         all.forEach(reader::top);
@@ -38,7 +38,7 @@ public final class KeepalivedConfigReader {
 
     private void globals(Statement block) {
         GlobalDefs globals = host.globals;
-        notes.repeated(block.inside(), "");
+        remarks.repeated(block.inside(), "");
         for (Statement line : block.inside()) {
             switch (line.keyword()) {
                 case "notification_email" -> {
@@ -46,28 +46,28 @@ public final class KeepalivedConfigReader {
                     globals.mailPlace = Optional.of(line.place());
                 }
                 case "notification_email_from" ->
-                        notes.leftOut(
+                        remarks.leftOut(
                                 line.place(),
                                 "notification_email_from: this host's mail program sets the"
                                         + " sender");
                 case "smtp_alert" -> {
-                    globals.mail = Optional.of(values.truth(line));
+                    globals.mail = Optional.of(values.flag(line));
                     if (block.inside().stream()
                             .anyMatch(other -> other.title().startsWith("smtp_alert_vrrp"))) {
-                        notes.leftOut(
+                        remarks.leftOut(
                                 line,
                                 "smtp_alert: smtp_alert_vrrp overrides it for VRRP instances");
                     }
                 }
                 case "smtp_server" -> {
                     globals.mailServer = true;
-                    notes.unused("global_defs", line);
+                    remarks.unused("global_defs", line);
                 }
                 case "smtp_alert_checker" -> mailAboutServers(line);
-                case "smtp_alert_vrrp" -> globals.mailOfGroups = Optional.of(values.truth(line));
+                case "smtp_alert_vrrp" -> globals.mailOfGroups = Optional.of(values.flag(line));
                 case "script_user" -> {
                     values.first(line, "a user name");
-                    globals.user = values.user(line, 0, notes);
+                    globals.user = values.user(line, 0, remarks);
                 }
                 case "default_interface" ->
                         values.first(line, "an interface")
@@ -76,14 +76,14 @@ public final class KeepalivedConfigReader {
                         values.number(line, 2, 3).ifPresent(n -> globals.version = n);
                 case "vrrp_down_timer_adverts" ->
                         values.number(line, 1, 100).ifPresent(n -> globals.downAdverts = n);
-                default -> notes.unused("global_defs", line);
+                default -> remarks.unused("global_defs", line);
             }
         }
     }
 
     private void mailAboutServers(Statement line) {
-        host.globals.mailOfServers = Optional.of(values.truth(line));
-        notes.different(
+        host.globals.mailOfServers = Optional.of(values.flag(line));
+        remarks.different(
                 line.place(),
                 "%s: now decides whether ldirectord.cf has an emailalert",
                 line.title());
@@ -92,24 +92,24 @@ public final class KeepalivedConfigReader {
     private void top(Statement block) {
         switch (block.keyword()) {
             case "global_defs" -> {}
-            case "vrrp_script" -> watched(block, host.scripts, TrackedItem.Kind.SCRIPT);
+            case "vrrp_script" -> tracked(block, host.scripts, TrackedItem.Kind.SCRIPT);
             case "vrrp_track_process", "track_process" ->
-                    watched(block, host.processes, TrackedItem.Kind.PROCESS);
+                    tracked(block, host.processes, TrackedItem.Kind.PROCESS);
             case "track_file", "vrrp_track_file" ->
-                    watched(block, host.files, TrackedItem.Kind.FILE);
+                    tracked(block, host.files, TrackedItem.Kind.FILE);
             case "vrrp_instance" -> instance(block, host.instances);
             case "vrrp_sync_group" -> instance(block, host.syncGroups);
             case "virtual_server" -> host.virtualServers.add(block);
             case "virtual_server_group" ->
                     name(block).ifPresent(word -> host.serverGroups.put(word.text(), block));
-            default -> notes.unused(KnownKeywords.TOP, block);
+            default -> remarks.unused(KnownKeywords.TOP, block);
         }
     }
 
     private Optional<Word> name(Statement block) {
         Optional<Word> name = values.first(block, "a name");
         if (name.isPresent() && !block.hasBlock()) {
-            mistakes.at(block.place())
+            problems.at(block.place())
                     .error(
                             "expected \"{\" after %s, found the end of the line",
                             ConfigText.quoted(block.title()));
@@ -118,15 +118,15 @@ public final class KeepalivedConfigReader {
         return name;
     }
 
-    private void watched(Statement block, Map<String, TrackedItem> into, TrackedItem.Kind kind) {
+    private void tracked(Statement block, Map<String, TrackedItem> into, TrackedItem.Kind kind) {
         Optional<Word> name = name(block);
         if (name.isPresent()) {
             String text = name.get().text();
-            new TrackedItemReader(host.globals, values, mistakes, notes)
+            new TrackedItemReader(host.globals, values, problems, remarks)
                     .read(block, text, kind)
                     .ifPresentOrElse(
-                            watched -> into.put(text, watched),
-                            () -> host.unusable.put(kind.word() + " " + text, block.place()));
+                            tracked -> into.put(text, tracked),
+                            () -> host.unusable.put(kind.keyword() + " " + text, block.place()));
         }
     }
 
@@ -137,14 +137,14 @@ public final class KeepalivedConfigReader {
         }
         String text = name.get().text();
         if (into.stream().anyMatch(other -> other.name.equals(text))) {
-            mistakes.at(name.get().place())
+            problems.at(name.get().place())
                     .error(
                             "expected a new name for this %s, found %s a second time",
                             block.keyword(), ConfigText.quoted(text));
             return;
         }
         VrrpInstance instance = new VrrpInstance(block.place(), text, host.globals);
-        new VrrpInstanceReader(instance, host.globals, values, mistakes, notes).read(block);
+        new VrrpInstanceReader(instance, host.globals, values, problems, remarks).read(block);
         into.add(instance);
     }
 }

@@ -7,12 +7,12 @@ import java.util.Optional;
 /**
  * A command that keepalived runs when an instance or group changes state.
  *
- * @param word the keyword, from {@code notify} to {@code notify_stop}
+ * @param keyword the keyword, from {@code notify} to {@code notify_stop}
  */
 public record NotifyCommand(
-        SourcePosition place, String word, String command, Optional<String> user) {
+        SourcePosition place, String keyword, String command, Optional<String> user) {
     /** Whether this is the generic {@code notify}, which runs on every state change. */
-    public boolean forAll() {
-        return word.equals("notify");
+    public boolean isGeneric() {
+        return keyword.equals("notify");
     }
 }

@@ -14,9 +14,9 @@ public final class ServerPool {
     /**
      * A health check setting, as an ldirectord.cf value.
      *
-     * @param said the original keepalived statement
+     * @param original the original keepalived statement
      */
-    public record Setting(String value, SourcePosition place, String said) {}
+    public record Setting(String value, SourcePosition place, String original) {}
 
     /**
      * A MISC_CHECK command for one real server.

@@ -28,15 +28,15 @@ public final class ServerPoolReader {
     private final ServerPool pool;
     private final Statement block;
     private final StatementValues values;
-    private final Problems mistakes;
-    private final Remarks notes;
+    private final Problems problems;
+    private final Remarks remarks;
 
-    public ServerPoolReader(Statement block, Problems mistakes, Remarks notes) {
+    public ServerPoolReader(Statement block, Problems problems, Remarks remarks) {
         this.pool = new ServerPool(block.place());
         this.block = block;
-        this.values = new StatementValues(mistakes);
-        this.mistakes = mistakes;
-        this.notes = notes;
+        this.values = new StatementValues(problems);
+        this.problems = problems;
+        this.remarks = remarks;
     }
 
     public ServerPool read() {
@@ -50,8 +50,8 @@ public final class ServerPoolReader {
                             || pool.servers.stream()
                                     .anyMatch(s -> s.settings.containsValue(setting));
             if (!counts) {
-                notes.leftOut(
-                        setting.place(), "%s: every real server overrides it", setting.said());
+                remarks.leftOut(
+                        setting.place(), "%s: every real server overrides it", setting.original());
             }
         }
         return pool;
@@ -79,13 +79,13 @@ public final class ServerPoolReader {
             // Always the case: a server gets no traffic before its first successful check.
             case "alpha" -> line.used();
             case "quorum_up", "quorum_down" ->
-                    CommandConverter.whole(line, notes)
+                    CommandConverter.whole(line, remarks)
                             .ifPresent(command -> pool.quorum.put(line.keyword(), command));
             case "sh-port", "sh-fallback", "mh-port", "mh-fallback", "flag-1", "flag-2", "flag-3" ->
                     pool.flags.add(line.keyword());
             default -> {
                 if (!CheckReader.common(line, pool.settings, values)) {
-                    notes.unused("virtual_server", line);
+                    remarks.unused("virtual_server", line);
                 }
             }
         }
@@ -95,7 +95,7 @@ public final class ServerPoolReader {
         if (SCHEDULERS.contains(name.text())) {
             pool.scheduler = name.text();
         } else {
-            notes.leftOut(
+            remarks.leftOut(
                     name.place(),
                     "unknown scheduler %s is ignored, as in keepalived, whose default is wlc%s",
                     ConfigText.quoted(name.text()),
@@ -115,11 +115,11 @@ public final class ServerPoolReader {
                         .orElse("");
         pool.protocol = Optional.of(protocol).filter(word -> word.matches("tcp|udp|"));
         if (pool.protocol.isEmpty()) {
-            notes.leftOut(
+            remarks.leftOut(
                     line.place(),
                     "%s: only TCP and UDP are supported; this virtual_server is not imported",
                     line.title());
-            block.named();
+            block.markReported();
         }
     }
 
@@ -127,7 +127,7 @@ public final class ServerPoolReader {
         if (line.size() == 0) {
             pool.persistent = Optional.of(PERSISTENT);
         } else if (line.value(0).orElseThrow().text().matches("0+")) {
-            notes.leftOut(
+            remarks.leftOut(
                     line.place(), "persistence_timeout 0: persistence stays off, as in keepalived");
         } else {
             pool.persistent = values.number(line, 1, PERSISTENT_MAX);
@@ -140,7 +140,7 @@ public final class ServerPoolReader {
                         .map(Word::text)
                         .filter(mask -> mask.matches("\\d+(\\.\\d+){3}|\\d{1,3}"));
         if (pool.netmask.isEmpty()) {
-            notes.leftOut(line.place(), "%s: invalid netmask", line.title());
+            remarks.leftOut(line.place(), "%s: invalid netmask", line.title());
         }
     }
 
@@ -148,13 +148,13 @@ public final class ServerPoolReader {
         Optional<Word> word = values.first(line, "NAT, DR or TUN");
         Optional<String> forward = word.map(w -> FORWARDS.get(w.text()));
         if (word.isPresent() && forward.isEmpty()) {
-            mistakes.at(word.get().place())
+            problems.at(word.get().place())
                     .error(
                             "expected NAT, DR or TUN, found %s",
                             ConfigText.quoted(word.get().text()));
         }
         if (line.size() > 1 && !line.title().endsWith("TUN type ipip")) {
-            notes.leftOut(line, "%s: only ipip tunnels are supported", line.title());
+            remarks.leftOut(line, "%s: only ipip tunnels are supported", line.title());
         } else {
             line.used();
         }
@@ -178,7 +178,7 @@ public final class ServerPoolReader {
                 new ServerPool.Server(line.place(), address.get(), port(line), pool);
         // Checkers inherit the real server's settings, so read those first.
         line.inside().stream().filter(l -> !isCheck(l)).forEach(l -> detail(server, l));
-        new CheckReader(server, values, notes)
+        new CheckReader(server, values, remarks)
                 .read(line.inside().stream().filter(ServerPoolReader::isCheck).toList());
         pool.servers.add(server);
     }
@@ -197,7 +197,7 @@ public final class ServerPoolReader {
             case "uthreshold" -> limit(line).ifPresent(n -> server.limits += " u:" + n);
             default -> {
                 if (!CheckReader.common(line, server.settings, values)) {
-                    notes.unused("real_server", line);
+                    remarks.unused("real_server", line);
                 }
             }
         }

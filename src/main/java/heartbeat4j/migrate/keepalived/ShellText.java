@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
  * command.
  *
  * @param line one program with its arguments, for {@code exec}
- * @param signs whether the command has shell syntax that keepalived did not interpret
+ * @param shellSyntax whether the command has shell syntax that keepalived did not interpret
  */
-public record ShellText(String line, boolean signs) {
+public record ShellText(String line, boolean shellSyntax) {
     private static final String QUOTED = "'[^']*'|\"(?:\\\\.|[^\"\\\\])*\"";
     private static final Pattern PIECE =
             Pattern.compile("(?s)(?:" + QUOTED + "|\\\\.|\\$\\([^()]*\\)|`[^`]*`|[^\\s'\"\\\\])+");
@@ -53,31 +53,31 @@ public record ShellText(String line, boolean signs) {
         List<String> kept = background ? pieces.subList(0, pieces.size() - 1) : pieces;
         List<String> words = new ArrayList<>();
         boolean several = false;
-        boolean signs = background;
+        boolean shellSyntax = background;
         for (String text : kept) {
             String bare = KEPT.matcher(text).replaceAll("");
             Matcher redirection = REDIRECTION.matcher(text);
             if (redirection.matches()) {
-                signs = true;
+                shellSyntax = true;
                 words.addAll(redirected(redirection));
             } else if (text.contains("://") || !FOR_SHELL.matcher(bare).find()) {
                 words.add(literal(text, bare));
             } else {
-                signs = true;
+                shellSyntax = true;
                 several = true;
                 words.add(text);
             }
         }
         String line = ordered(words);
         boolean bash = command.contains("/dev/tcp/") || command.contains("/dev/udp/");
-        boolean wrapped = several || line.startsWith("<") || (bash && signs);
+        boolean wrapped = several || line.startsWith("<") || (bash && shellSyntax);
         // keepalived itself uses a shell only for commands that begin with "<".
-        signs &= !command.startsWith("<");
+        shellSyntax &= !command.startsWith("<");
         return new ShellText(
                 wrapped
                         ? (bash ? "bash" : "sh") + " -c '" + line.replace("'", "'\\''") + "'"
                         : line,
-                signs);
+                shellSyntax);
     }
 
     /** Rewrites {@code &>}, which sh would parse as a background command and a redirection. */

@@ -33,15 +33,15 @@ public record TrackedItem(
         FILE("track_file"),
         INTERFACE("track_interface");
 
-        private final String word;
+        private final String keyword;
 
-        Kind(String word) {
-            this.word = word;
+        Kind(String keyword) {
+            this.keyword = keyword;
         }
 
         /** The keyword, which is the same in keepalived.conf and ha.cf. */
-        public String word() {
-            return word;
+        public String keyword() {
+            return keyword;
         }
     }
 }

@@ -17,8 +17,8 @@ final class TrackedItemReader {
     private static final double TIME_MAX = 1_000_000;
 
     private final StatementValues values;
-    private final Problems mistakes;
-    private final Remarks notes;
+    private final Problems problems;
+    private final Remarks remarks;
 
     private Optional<String> target = Optional.empty();
     private Optional<String> user;
@@ -30,10 +30,10 @@ final class TrackedItemReader {
     private boolean reverse;
 
     TrackedItemReader(
-            GlobalDefs globals, StatementValues values, Problems mistakes, Remarks notes) {
+            GlobalDefs globals, StatementValues values, Problems problems, Remarks remarks) {
         this.values = values;
-        this.mistakes = mistakes;
-        this.notes = notes;
+        this.problems = problems;
+        this.remarks = remarks;
         this.user = globals.user;
     }
 
@@ -50,7 +50,7 @@ final class TrackedItemReader {
         block.inside().forEach(line -> line(table, line));
         if (target.isEmpty()) {
             if (block.inside().stream().noneMatch(line -> line.title().matches(TARGET))) {
-                notes.leftOut(
+                remarks.leftOut(
                         block.place(),
                         "%s: no script, process or file is specified",
                         block.title());
@@ -78,7 +78,7 @@ final class TrackedItemReader {
 
     private void line(String table, Statement line) {
         switch (line.keyword()) {
-            case "script" -> target = CommandConverter.whole(line, notes);
+            case "script" -> target = CommandConverter.whole(line, remarks);
             case "process", "file" -> target = values.first(line, "a name").map(Word::text);
             case "interval" ->
                     values.seconds(line, TIME_MAX)
@@ -93,16 +93,16 @@ final class TrackedItemReader {
                     values.number(line, 1, 10_000).ifPresent(n -> others += " quorum=" + n);
             case "user" -> {
                 values.first(line, "a user name");
-                user = values.user(line, 0, notes);
+                user = values.user(line, 0, remarks);
             }
             case "weight" -> weight(line);
-            default -> notes.unused(table, line);
+            default -> remarks.unused(table, line);
         }
     }
 
     private long interval(Statement line, long millis) {
         if (millis < 100) {
-            mistakes.at(line.place())
+            problems.at(line.place())
                     .error("expected an interval of 0.1 or more, found %s", line.title());
         }
         return millis;
@@ -116,7 +116,7 @@ final class TrackedItemReader {
                         word -> {
                             reverse = word.text().equals("reverse");
                             if (!reverse) {
-                                notes.leftOut(
+                                remarks.leftOut(
                                         word.place(),
                                         "%s after the weight has no effect",
                                         ConfigText.quoted(word.text()));

@@ -38,17 +38,17 @@ public record VirtualAddress(
     /**
      * Reads a line of virtual_ipaddress.
      *
-     * @param usual the interface of the instance
+     * @param defaultDevice the interface of the instance
      */
     static Optional<VirtualAddress> read(
-            Statement line, String usual, Problems mistakes, Remarks notes) {
+            Statement line, String defaultDevice, Problems problems, Remarks remarks) {
         Word first = line.used().getFirst();
         String[] parts = first.text().split("/", 2);
         Optional<IpAddress> address = IpAddress.parse(parts[0]);
         int most = address.isPresent() && address.get().v4() ? 32 : 128;
         int prefix = parts.length == 1 ? most : prefix(parts[1], most);
         if (address.isEmpty() || prefix < 0) {
-            mistakes.at(first.place())
+            problems.at(first.place())
                     .error(
                             "expected an address such as 192.0.2.10/24, found %s",
                             ConfigText.quoted(first.text()));
@@ -63,7 +63,7 @@ public record VirtualAddress(
             String name = option.text();
             boolean alone = ALONE.contains(name) || name.equals("use_vmac");
             if (!alone && !rest.hasNext()) {
-                mistakes.at(option.place())
+                problems.at(option.place())
                         .error(
                                 "expected dev, label, brd or scope with a value, found %s",
                                 ConfigText.quoted(name));
@@ -74,7 +74,7 @@ public record VirtualAddress(
                 case "label" -> label = Optional.of(rest.next().text());
                 case "brd", "broadcast" ->
                         broadcast = IpAddress.parse(rest.next().text()).map(IpAddress::text);
-                default -> other(option, alone, rest, mistakes, notes);
+                default -> other(option, alone, rest, problems, remarks);
             }
         }
         return Optional.of(
@@ -82,7 +82,7 @@ public record VirtualAddress(
                         line.place(),
                         address.get(),
                         prefix,
-                        device.orElse(usual),
+                        device.orElse(defaultDevice),
                         device.isPresent(),
                         label,
                         broadcast));
@@ -97,9 +97,9 @@ public record VirtualAddress(
     }
 
     private static void other(
-            Word option, boolean alone, Iterator<Word> rest, Problems mistakes, Remarks notes) {
+            Word option, boolean alone, Iterator<Word> rest, Problems problems, Remarks remarks) {
         if (!alone && !WITH_VALUE.contains(option.text())) {
-            mistakes.at(option.place())
+            problems.at(option.place())
                     .error(
                             "expected dev, label, brd or scope, found %s%s",
                             ConfigText.quoted(option.text()),
@@ -110,7 +110,7 @@ public record VirtualAddress(
         }
         String value = alone ? "" : rest.next().text();
         if (!value.equals("global")) {
-            notes.leftOut(
+            remarks.leftOut(
                     option.place(),
                     "%s: this option of a virtual IP is not supported",
                     option.text());

@@ -26,32 +26,32 @@ public record VirtualServer(SourcePosition place, String title, String forScript
 
     /** Returns the address of a virtual_server block, or the addresses of its group. */
     public static List<VirtualServer> of(
-            Statement block, KeepalivedConfig host, Problems mistakes, Remarks notes) {
+            Statement block, KeepalivedConfig host, Problems problems, Remarks remarks) {
         if (!block.value(0).map(Word::text).equals(Optional.of("group"))) {
-            return read(block.values(), block, mistakes, notes).toList();
+            return read(block.values(), block, problems, remarks).toList();
         }
         String name = block.value(1).map(Word::text).orElse("");
         Optional<Statement> group = Optional.ofNullable(host.serverGroups.get(name));
         if (group.isEmpty()) {
-            mistakes.at(block.place())
+            problems.at(block.place())
                     .error(
                             "expected the name of a virtual_server_group, found %s%s",
                             ConfigText.quoted(name),
                             ConfigText.didYouMean(name, host.serverGroups.keySet()));
         }
         return group.map(Statement::inside).orElse(List.of()).stream()
-                .flatMap(line -> read(line.used(), line, mistakes, notes))
+                .flatMap(line -> read(line.used(), line, problems, remarks))
                 .toList();
     }
 
     private static Stream<VirtualServer> read(
-            List<Word> words, Statement line, Problems mistakes, Remarks notes) {
+            List<Word> words, Statement line, Problems problems, Remarks remarks) {
         if (words.size() > 1 && words.getFirst().text().equals("fwmark")) {
             String mark = words.get(1).text();
             return Stream.of(new VirtualServer(line.place(), mark, mark + ":0", true));
         }
         if (words.isEmpty()) {
-            mistakes.at(line.place())
+            problems.at(line.place())
                     .error("expected an address after %s, found nothing", line.title());
             return Stream.empty();
         }
@@ -59,7 +59,7 @@ public record VirtualServer(SourcePosition place, String title, String forScript
         String first = words.getFirst().text();
         List<IpAddress> range = range(first);
         if (range.isEmpty() && first.matches(".*[-/].*")) {
-            notes.leftOut(
+            remarks.leftOut(
                     line.place(),
                     "%s: this address range is not supported; add one virtual line per address,"
                             + " or use a firewall mark (fwmark)",
@@ -68,7 +68,7 @@ public record VirtualServer(SourcePosition place, String title, String forScript
         }
         List<IpAddress> addresses =
                 range.isEmpty()
-                        ? new StatementValues(mistakes).address(words.getFirst()).stream().toList()
+                        ? new StatementValues(problems).address(words.getFirst()).stream().toList()
                         : range;
         return addresses.stream().map(address -> of(line.place(), address, port));
     }

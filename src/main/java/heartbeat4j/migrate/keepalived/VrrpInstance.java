@@ -25,7 +25,7 @@ public final class VrrpInstance {
 
     public final List<VirtualAddress> addresses = new ArrayList<>();
     public final List<TrackReference> tracks = new ArrayList<>();
-    public final List<NotifyCommand> told = new ArrayList<>();
+    public final List<NotifyCommand> notifications = new ArrayList<>();
     public final List<IpAddress> peers = new ArrayList<>();
     public final List<Statement> routes = new ArrayList<>();
     public final List<Statement> rules = new ArrayList<>();
@@ -64,13 +64,13 @@ public final class VrrpInstance {
     }
 
     /** Whether this host's file alone suggests that it is the backup. */
-    public boolean second() {
+    public boolean isBackup() {
         int own = effectivePriority();
         return !master && (own < PRIORITY || (backup && own == PRIORITY));
     }
 
     /** The number of unicast peers, excluding this host's own address if it is listed. */
-    public int others() {
+    public int peerCount() {
         return (int) peers.stream().filter(peer -> !source.equals(Optional.of(peer))).count();
     }
 }

@@ -18,8 +18,8 @@ final class VrrpInstanceReader {
     private final VrrpInstance instance;
     private final GlobalDefs globals;
     private final StatementValues values;
-    private final Problems mistakes;
-    private final Remarks notes;
+    private final Problems problems;
+    private final Remarks remarks;
 
     /** Whether the block has a unicast_peer list anywhere. */
     private boolean unicast;
@@ -28,17 +28,17 @@ final class VrrpInstanceReader {
             VrrpInstance instance,
             GlobalDefs globals,
             StatementValues values,
-            Problems mistakes,
-            Remarks notes) {
+            Problems problems,
+            Remarks remarks) {
         this.instance = instance;
         this.globals = globals;
         this.values = values;
-        this.mistakes = mistakes;
-        this.notes = notes;
+        this.problems = problems;
+        this.remarks = remarks;
     }
 
     void read(Statement block) {
-        notes.repeated(block.inside(), "state|notify.*");
+        remarks.repeated(block.inside(), "state|notify.*");
         unicast = block.inside().stream().anyMatch(l -> l.title().startsWith("unicast_peer"));
         // The instance's interface is the default for its virtual IPs, so read it first.
         block.inside().stream()
@@ -77,7 +77,7 @@ final class VrrpInstanceReader {
                     values.number(line, 1, 100).ifPresent(n -> instance.downAdverts = n);
             case "mcast_src_ip", "unicast_src_ip" -> source(line);
             case "mcast_dst_ip" ->
-                    notes.different(
+                    remarks.different(
                             line.place(),
                             "mcast_dst_ip: heartbeats use a different multicast group");
             case "nopreempt" -> instance.nopreempt = Optional.of(line.place());
@@ -88,10 +88,10 @@ final class VrrpInstanceReader {
             case "dont_track_primary", "dont_track_interface" ->
                     instance.tracksOwnInterface = false;
             case "sync_group_tracking_weight" -> instance.weighted = true;
-            case "smtp_alert" -> instance.mail = Optional.of(values.truth(line));
+            case "smtp_alert" -> instance.mail = Optional.of(values.flag(line));
             case "notify", "notify_master", "notify_backup", "notify_fault", "notify_stop" ->
-                    told(line);
-            default -> notes.unused(table, line);
+                    notification(line);
+            default -> remarks.unused(table, line);
         }
     }
 
@@ -99,7 +99,7 @@ final class VrrpInstanceReader {
         instance.source = values.first(line, "an address").flatMap(values::withoutPrefix);
         instance.unicast |= line.keyword().startsWith("unicast");
         if (!instance.unicast && !unicast) {
-            notes.different(
+            remarks.different(
                     line.place(),
                     "mcast_src_ip: multicast heartbeats are sent from the interface's own address");
         }
@@ -108,12 +108,12 @@ final class VrrpInstanceReader {
     private void state(Statement line) {
         String word = values.first(line, "MASTER or BACKUP").map(Word::text).orElse("");
         if (word.equals("BACKUP") && instance.master) {
-            notes.leftOut(
+            remarks.leftOut(
                     line.place(), "state BACKUP: ignored after state MASTER, as in keepalived");
             return;
         }
         if (!word.matches("MASTER|BACKUP|")) {
-            notes.different(
+            remarks.different(
                     line.place(),
                     "state %s: treated as BACKUP, as in keepalived",
                     ConfigText.visible(word));
@@ -122,18 +122,19 @@ final class VrrpInstanceReader {
         instance.backup = !instance.master;
     }
 
-    private void told(Statement line) {
+    private void notification(Statement line) {
         values.first(line, "a command");
-        if (instance.told.stream().anyMatch(told -> told.word().equals(line.keyword()))) {
-            notes.leftOut(
+        if (instance.notifications.stream()
+                .anyMatch(notification -> notification.keyword().equals(line.keyword()))) {
+            remarks.leftOut(
                     line, "%s: only the first such command runs, as in keepalived", line.title());
             return;
         }
-        Optional<String> user = values.user(line, 1, notes).or(() -> globals.user);
-        CommandConverter.of(line, notes)
+        Optional<String> user = values.user(line, 1, remarks).or(() -> globals.user);
+        CommandConverter.of(line, remarks)
                 .ifPresent(
                         command ->
-                                instance.told.add(
+                                instance.notifications.add(
                                         new NotifyCommand(
                                                 line.place(), line.keyword(), command, user)));
     }
@@ -144,7 +145,7 @@ final class VrrpInstanceReader {
             case "virtual_ipaddress", "virtual_ipaddress_excluded" ->
                     lines.forEach(
                             line ->
-                                    VirtualAddress.read(line, instance.device, mistakes, notes)
+                                    VirtualAddress.read(line, instance.device, problems, remarks)
                                             .ifPresent(instance.addresses::add));
             case "unicast_peer" -> {
                 instance.unicast = true;
@@ -158,7 +159,7 @@ final class VrrpInstanceReader {
             case "track_file" -> lines.forEach(line -> track(TrackedItem.Kind.FILE, line));
             case "track_interface" ->
                     lines.forEach(line -> track(TrackedItem.Kind.INTERFACE, line));
-            default -> notes.unused(table, block);
+            default -> remarks.unused(table, block);
         }
     }
 
@@ -168,7 +169,7 @@ final class VrrpInstanceReader {
             Word word = words.next();
             if (word.text().matches("min_ttl|max_ttl") && words.hasNext()) {
                 words.next();
-                notes.leftOut(
+                remarks.leftOut(
                         word.place(),
                         "%s: not needed, because heartbeats are authenticated",
                         word.text());
@@ -184,12 +185,12 @@ final class VrrpInstanceReader {
         if (option.isPresent() && option.get().text().equals("weight")) {
             Optional<Word> number = line.value(1);
             if (number.isEmpty()) {
-                mistakes.at(option.get().place())
+                problems.at(option.get().place())
                         .error("expected a number after \"weight\", found nothing");
             }
             weight = number.flatMap(word -> values.number(word, -WEIGHT_MAX, WEIGHT_MAX));
         } else if (option.isPresent()) {
-            mistakes.at(option.get().place())
+            problems.at(option.get().place())
                     .error(
                             "expected \"weight\" or the end of the line, found %s",
                             ConfigText.quoted(option.get().text()));

@@ -14,18 +14,18 @@ public final class BlockReader {
     private static final int DEPTH_MAX = 20;
 
     private final List<Token> tokens;
-    private final Problems mistakes;
+    private final Problems problems;
     private int next;
 
-    private BlockReader(List<Token> tokens, Problems mistakes) {
+    private BlockReader(List<Token> tokens, Problems problems) {
         this.tokens = tokens;
-        this.mistakes = mistakes;
+        this.problems = problems;
     }
 
-    public static List<Statement> read(List<SourceLine> lines, Problems mistakes) {
+    public static List<Statement> read(List<SourceLine> lines, Problems problems) {
         List<Token> tokens = new ArrayList<>();
-        lines.forEach(line -> new Lexer(line, mistakes).addTo(tokens));
-        return new BlockReader(tokens, mistakes).all();
+        lines.forEach(line -> new Lexer(line, problems).addTo(tokens));
+        return new BlockReader(tokens, problems).all();
     }
 
     private List<Statement> all() {
@@ -33,7 +33,7 @@ public final class BlockReader {
         while (next < tokens.size()) {
             statements.addAll(statements(0));
             if (next < tokens.size()) {
-                mistakes.at(tokens.get(next).place())
+                problems.at(tokens.get(next).place())
                         .error("expected a keyword, found \"}\" although no block is open");
                 next++;
             }
@@ -48,7 +48,7 @@ public final class BlockReader {
             switch (tokens.get(next)) {
                 case Token.Text _ -> statements.add(statement(depth));
                 case Token.Open(SourcePosition place) -> {
-                    mistakes.at(place).error("expected a keyword before \"{\"");
+                    problems.at(place).error("expected a keyword before \"{\"");
                     block("{", place, depth);
                 }
                 case Token.End _, Token.Close _ -> next++;
@@ -79,7 +79,7 @@ public final class BlockReader {
     private List<Statement> block(String title, SourcePosition place, int depth) {
         next++;
         if (depth == DEPTH_MAX) {
-            mistakes.at(place).error("blocks are nested more than %d levels deep", DEPTH_MAX);
+            problems.at(place).error("blocks are nested more than %d levels deep", DEPTH_MAX);
             next = tokens.size();
             return List.of();
         }
@@ -87,7 +87,7 @@ public final class BlockReader {
         if (next < tokens.size()) {
             next++;
         } else {
-            mistakes.at(place)
+            problems.at(place)
                     .error(
                             "expected \"}\" for the block %s that begins here, found the end of"
                                     + " the file",

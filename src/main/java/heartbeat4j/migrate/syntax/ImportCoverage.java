@@ -18,7 +18,7 @@ import java.util.TreeSet;
  */
 public final class ImportCoverage {
     /** The outcome for a word, worst first. */
-    public enum Fate {
+    public enum Outcome {
         /** Never read; {@link #close} reports it. */
         OVERLOOKED,
         /** An extra argument that its keyword does not take. */
@@ -32,7 +32,7 @@ public final class ImportCoverage {
     }
 
     /** By position and text, because the words expanded from one definition share a position. */
-    private final Map<SourcePosition, Map<String, Fate>> words = new HashMap<>();
+    private final Map<SourcePosition, Map<String, Outcome>> words = new HashMap<>();
 
     private final Set<String> lines = new HashSet<>();
     private final Map<String, SourcePosition> definitions = new LinkedHashMap<>();
@@ -41,13 +41,13 @@ public final class ImportCoverage {
     private final Set<SourcePosition> missing = new TreeSet<>();
 
     /** Records a line that the preprocessor consumed or rewrote. */
-    void workedOff(SourceLine line) {
+    void consumed(SourceLine line) {
         lines.add(key(line.place(0)));
     }
 
     /** Records a definition, which is reported if it stays unused. */
     void defined(String name, SourceLine line) {
-        workedOff(line);
+        consumed(line);
         definitions.putIfAbsent(name, line.place(0));
     }
 
@@ -67,7 +67,7 @@ public final class ImportCoverage {
 
     /** Records a conditional ({@code @ID}) line. */
     void condition(String host, SourceLine line) {
-        workedOff(line);
+        consumed(line);
         conditions.putIfAbsent(host, line.place(0));
     }
 
@@ -77,54 +77,54 @@ public final class ImportCoverage {
     }
 
     /** Adds a remark for each unused definition and each word that is not accounted for. */
-    public void close(List<Statement> statements, Remarks notes) {
+    public void close(List<Statement> statements, Remarks remarks) {
         definitions.forEach(
                 (name, place) -> {
                     if (!usedDefinitions.contains(name)) {
-                        notes.leftOut(place, "$%s: this definition is unused", name);
+                        remarks.leftOut(place, "$%s: this definition is unused", name);
                     }
                 });
-        Set<String> named = notes.lines();
+        Set<String> named = remarks.lines();
         statements.forEach(statement -> enter(statement, named));
-        statements.forEach(statement -> name(statement, notes));
+        statements.forEach(statement -> name(statement, remarks));
     }
 
     /** A file may be read for several hosts; a word counts as used if any of them uses it. */
     private void enter(Statement statement, Set<String> named) {
         boolean read = statement.words().getFirst().used();
-        Fate unused =
+        Outcome unused =
                 named.contains(key(statement.place()))
-                        ? Fate.NAMED
-                        : read ? Fate.SURPLUS : Fate.OVERLOOKED;
+                        ? Outcome.NAMED
+                        : read ? Outcome.SURPLUS : Outcome.OVERLOOKED;
         for (Word word : statement.words()) {
             words.computeIfAbsent(word.place(), _ -> new HashMap<>())
-                    .merge(word.text(), fate(word, unused), ImportCoverage::better);
+                    .merge(word.text(), outcome(word, unused), ImportCoverage::better);
         }
         statement.inside().forEach(line -> enter(line, named));
     }
 
-    private static Fate fate(Word word, Fate unused) {
-        return word.named() ? Fate.NAMED : word.used() ? Fate.USED : unused;
+    private static Outcome outcome(Word word, Outcome unused) {
+        return word.reported() ? Outcome.NAMED : word.used() ? Outcome.USED : unused;
     }
 
-    private static Fate better(Fate one, Fate other) {
+    private static Outcome better(Outcome one, Outcome other) {
         return one.compareTo(other) > 0 ? one : other;
     }
 
-    private void name(Statement statement, Remarks notes) {
-        List<Fate> fates =
+    private void name(Statement statement, Remarks remarks) {
+        List<Outcome> fates =
                 statement.words().stream().map(w -> words.get(w.place()).get(w.text())).toList();
-        int surplus = fates.indexOf(Fate.SURPLUS);
-        if (fates.contains(Fate.OVERLOOKED)) {
-            notes.leftOut(statement.place(), "%s: not imported", statement.title());
+        int surplus = fates.indexOf(Outcome.SURPLUS);
+        if (fates.contains(Outcome.OVERLOOKED)) {
+            remarks.leftOut(statement.place(), "%s: not imported", statement.title());
         } else if (surplus > 0) {
-            notes.leftOut(
+            remarks.leftOut(
                     statement.place(),
                     "%s: arguments after %s are ignored",
                     statement.title(),
                     ConfigText.quoted(statement.words().get(surplus - 1).text()));
         }
-        statement.inside().forEach(line -> name(line, notes));
+        statement.inside().forEach(line -> name(line, remarks));
     }
 
     private static String key(SourcePosition place) {
@@ -132,9 +132,9 @@ public final class ImportCoverage {
     }
 
     /** The outcome for the word at a position; valid after {@link #close}. */
-    public Fate fate(SourcePosition place) {
-        Map<String, Fate> found = words.getOrDefault(place, Map.of());
-        Fate without = lines.contains(key(place)) ? Fate.STRUCTURE : Fate.OVERLOOKED;
+    public Outcome outcome(SourcePosition place) {
+        Map<String, Outcome> found = words.getOrDefault(place, Map.of());
+        Outcome without = lines.contains(key(place)) ? Outcome.STRUCTURE : Outcome.OVERLOOKED;
         return found.values().stream().min(Comparator.naturalOrder()).orElse(without);
     }
 }

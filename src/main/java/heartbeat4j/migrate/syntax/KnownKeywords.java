@@ -211,7 +211,7 @@ public final class KnownKeywords {
     }
 
     /** Returns the keywords of a block that are imported. */
-    static List<String> takenOver(String block) {
+    static List<String> imported(String block) {
         return BLOCKS.get(block).entrySet().stream()
                 .filter(word -> word.getValue().isEmpty())
                 .map(Map.Entry::getKey)

@@ -23,13 +23,13 @@ final class Lexer {
 
     private final SourceLine line;
     private final String text;
-    private final Problems mistakes;
+    private final Problems problems;
     private int at;
 
-    Lexer(SourceLine line, Problems mistakes) {
+    Lexer(SourceLine line, Problems problems) {
         this.line = line;
         this.text = line.text();
-        this.mistakes = mistakes;
+        this.problems = problems;
     }
 
     void addTo(List<Token> tokens) {
@@ -38,7 +38,7 @@ final class Lexer {
             if (Character.isWhitespace(c)) {
                 at++;
             } else if (text.startsWith("{{", at) || text.startsWith("{%", at)) {
-                mistakes.at(line.place(at))
+                problems.at(line.place(at))
                         .error(
                                 "expected a value, found the template syntax \"%s\"; import the"
                                         + " rendered file",
@@ -86,7 +86,7 @@ final class Lexer {
     private void checkMark() {
         for (String mark : TYPOGRAPHIC) {
             if (text.startsWith(mark, at)) {
-                mistakes.at(line.place(at))
+                problems.at(line.place(at))
                         .error("expected a plain quotation mark (\"), found a typographic one");
             }
         }
@@ -105,7 +105,7 @@ final class Lexer {
             }
         }
         if (at == text.length()) {
-            mistakes.at(line.place(begin))
+            problems.at(line.place(begin))
                     .error(
                             "expected a closing %c for the quotation mark here, found the end of"
                                     + " the line",

@@ -34,8 +34,8 @@ public final class Preprocessor {
     private final String id;
     private final IncludeResolver sources;
     private final ImportCoverage coverage;
-    private final Problems mistakes;
-    private final Remarks notes;
+    private final Problems problems;
+    private final Remarks remarks;
     private final Map<String, List<String>> definitions = new HashMap<>();
     private final Deque<SourceLine> waiting = new ArrayDeque<>();
     private final List<SourceLine> ready = new ArrayList<>();
@@ -51,13 +51,13 @@ public final class Preprocessor {
             String id,
             IncludeResolver sources,
             ImportCoverage coverage,
-            Problems mistakes,
-            Remarks notes) {
+            Problems problems,
+            Remarks remarks) {
         this.id = id;
         this.sources = sources;
         this.coverage = coverage;
-        this.mistakes = mistakes;
-        this.notes = notes;
+        this.problems = problems;
+        this.remarks = remarks;
         definitions.put("_INSTANCE", List.of(id));
         definitions.put("_HASH", List.of("#"));
         definitions.put("_BANG", List.of("!"));
@@ -69,13 +69,13 @@ public final class Preprocessor {
         while (!waiting.isEmpty()) {
             SourceLine line = waiting.removeFirst();
             if (++count > LINES_MAX) {
-                mistakes.at(line.place(0))
+                problems.at(line.place(0))
                         .error(
                                 "more than %d lines; does a file or a definition contain itself?",
                                 LINES_MAX);
                 return List.of();
             }
-            work(line.changed() ? line : withoutComment(line));
+            process(line.changed() ? line : withoutComment(line));
         }
         return ready;
     }
@@ -105,7 +105,7 @@ public final class Preprocessor {
         return line;
     }
 
-    private void work(SourceLine line) {
+    private void process(SourceLine line) {
         Matcher condition = CONDITION.matcher(line.text());
         Matcher definition = DEFINITION.matcher(line.text());
         Matcher include = INCLUDE.matcher(line.text());
@@ -126,7 +126,7 @@ public final class Preprocessor {
         } else if (!replaced(line)) {
             SourceLine whole = joined(line);
             if (whole.changed()) {
-                coverage.workedOff(whole);
+                coverage.consumed(whole);
             }
             ready.add(whole);
         }
@@ -147,7 +147,7 @@ public final class Preprocessor {
     private String continued() {
         while (!waiting.isEmpty()) {
             SourceLine next = waiting.removeFirst();
-            coverage.workedOff(next);
+            coverage.consumed(next);
             String text = withoutComment(next).text().stripTrailing();
             if (next.text().isBlank()) {
                 return "";
@@ -160,12 +160,12 @@ public final class Preprocessor {
     }
 
     private void include(SourceLine line, String pattern) {
-        coverage.workedOff(line);
+        coverage.consumed(line);
         String plain = pattern.replaceAll("^[\"']|[\"']$", "");
         List<IncludeResolver.Source> found = sources.matching(plain, line.file());
         if (found.isEmpty()) {
             coverage.missing(line);
-            notes.leftOut(
+            remarks.leftOut(
                     line.place(0),
                     "include %s: file not found, so its settings are not imported; copy it to"
                             + " this host and import again",
@@ -173,7 +173,7 @@ public final class Preprocessor {
         }
         files += found.size();
         if (files > FILES_MAX) {
-            mistakes.at(line.place(0))
+            problems.at(line.place(0))
                     .error("more than %d files; does one include itself?", FILES_MAX);
             return;
         }
@@ -182,7 +182,7 @@ public final class Preprocessor {
                     .ifPresent(
                             problem -> {
                                 coverage.missing(line);
-                                notes.leftOut(
+                                remarks.leftOut(
                                         line.place(0),
                                         "include: %s %s, so its settings are not imported",
                                         ConfigText.visible(source.file()),
@@ -195,12 +195,12 @@ public final class Preprocessor {
     }
 
     private void repeat(SourceLine line) {
-        coverage.workedOff(line);
+        coverage.consumed(line);
         int end = Math.max(0, line.text().indexOf(')'));
         String numbers = filled(line.file(), line.text().substring(0, end));
         Optional<Repetition> repetition = Repetition.parse(numbers + line.text().substring(end));
         if (repetition.isEmpty()) {
-            mistakes.at(line.place(0))
+            problems.at(line.place(0))
                     .error(
                             "expected ~SEQ(NAME, FIRST, STEP, LAST) or ~LST(NAME, VALUE, ...),"
                                     + " found %s",
@@ -241,7 +241,7 @@ public final class Preprocessor {
             }
             text = before + value.getFirst() + after;
         }
-        mistakes.at(line.place(0)).error("recursive definition");
+        problems.at(line.place(0)).error("recursive definition");
         return true;
     }
 

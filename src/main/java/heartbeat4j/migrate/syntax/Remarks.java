@@ -32,7 +32,7 @@ public final class Remarks {
     /** Reports a statement, including its block, as not imported. */
     @FormatMethod
     public void leftOut(Statement statement, @FormatString String format, Object... values) {
-        statement.named();
+        statement.markReported();
         leftOut(statement.place(), format, values);
     }
 
@@ -56,7 +56,7 @@ public final class Remarks {
 
     /** Reports an unhandled statement, with the reason from {@link KnownKeywords} or as unknown. */
     public void unused(String block, Statement statement) {
-        statement.named();
+        statement.markReported();
         String word = statement.keyword();
         Optional<String> reason = KnownKeywords.reason(block, word);
         if (reason.isEmpty()) {

@@ -71,9 +71,9 @@ public final class Statement {
     }
 
     /** Marks the statement and its block as covered by a remark. */
-    public void named() {
-        words.forEach(Word::name);
-        inside().forEach(Statement::named);
+    public void markReported() {
+        words.forEach(Word::markReported);
+        inside().forEach(Statement::markReported);
     }
 
     /** The statement's text, without its block. */

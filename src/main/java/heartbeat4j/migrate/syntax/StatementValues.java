@@ -7,17 +7,17 @@ import java.util.Optional;
 
 /** Parses the values of statements, and reports invalid ones. */
 public final class StatementValues {
-    private final Problems mistakes;
+    private final Problems problems;
 
-    public StatementValues(Problems mistakes) {
-        this.mistakes = mistakes;
+    public StatementValues(Problems problems) {
+        this.problems = problems;
     }
 
     /** Returns the first value, or reports that it is missing. */
     public Optional<Word> first(Statement statement, String expected) {
         Optional<Word> word = statement.value(0);
         if (word.isEmpty()) {
-            mistakes.at(statement.place())
+            problems.at(statement.place())
                     .error(
                             "expected %s after %s, found nothing",
                             expected, ConfigText.quoted(statement.keyword()));
@@ -36,7 +36,7 @@ public final class StatementValues {
                 return Optional.of(number);
             }
         }
-        mistakes.at(word.place())
+        problems.at(word.place())
                 .error(
                         "expected a number from %d to %d, found %s",
                         least, most, ConfigText.quoted(word.text()));
@@ -59,7 +59,7 @@ public final class StatementValues {
                 return Optional.of(Math.round(seconds * 1000));
             }
         }
-        mistakes.at(word.place())
+        problems.at(word.place())
                 .error(
                         "expected seconds from %s to %d, found %s",
                         least == 0 ? "0" : "" + least, (long) most, ConfigText.quoted(word.text()));
@@ -70,7 +70,7 @@ public final class StatementValues {
     public Optional<IpAddress> address(Word word) {
         Optional<IpAddress> address = IpAddress.parse(word.text());
         if (address.isEmpty()) {
-            mistakes.at(word.place())
+            problems.at(word.place())
                     .error("expected an IP address, found %s", ConfigText.quoted(word.text()));
         }
         return address;
@@ -83,13 +83,13 @@ public final class StatementValues {
     }
 
     /** Returns a user name. A different group after it is reported as not imported. */
-    public Optional<String> user(Statement line, int index, Remarks notes) {
+    public Optional<String> user(Statement line, int index, Remarks remarks) {
         Optional<String> user = line.value(index).map(Word::text);
         line.value(index + 1)
                 .filter(group -> !user.equals(Optional.of(group.text())))
                 .ifPresent(
                         group ->
-                                notes.leftOut(
+                                remarks.leftOut(
                                         group.place(),
                                         "group %s: commands run with the groups of their user",
                                         group.text()));
@@ -97,12 +97,12 @@ public final class StatementValues {
     }
 
     /** Parses a boolean; a keyword without a value means true. */
-    public boolean truth(Statement statement) {
+    public boolean flag(Statement statement) {
         Optional<Word> word = statement.value(0);
         String text = word.map(Word::text).orElse("on");
         boolean yes = text.matches("on|true|yes");
         if (!yes && !text.matches("off|false|no")) {
-            mistakes.at(word.orElseThrow().place())
+            problems.at(word.orElseThrow().place())
                     .error(
                             "expected on, off, true, false, yes or no, found %s",
                             ConfigText.quoted(text));

@@ -8,7 +8,7 @@ public final class Word {
     private final boolean quoted;
     private final SourcePosition place;
     private boolean used;
-    private boolean named;
+    private boolean reported;
 
     /**
      * Creates an unused word.
@@ -41,16 +41,16 @@ public final class Word {
     }
 
     /** Marks the word as covered by a remark about it or its block. */
-    void name() {
-        named = true;
+    void markReported() {
+        reported = true;
     }
 
     boolean used() {
         return used;
     }
 
-    boolean named() {
-        return named;
+    boolean reported() {
+        return reported;
     }
 
     @Override

@@ -1,0 +1,30 @@
+package heartbeat4j.cli.common;
+
+import heartbeat4j.control.ControlResult;
+
+import java.time.Duration;
+
+/**
+ * Why the daemon did not answer a request, worded for operators.
+ *
+ * @param reason the cause and remedy, printed after the command's name
+ */
+public record RequestFailure(ExitCode code, String reason) {
+    public static RequestFailure of(ControlResult.Unanswered result) {
+        return switch (result) {
+            case ControlResult.NotRunning _ ->
+                    failure("heartbeat is not running on this machine; start it first");
+            case ControlResult.Denied(String reason) -> failure(reason + "; run it as root (sudo)");
+            case ControlResult.Refused(String reason) -> failure("refused: " + reason);
+            case ControlResult.Failed(String reason) -> failure(reason);
+            case ControlResult.Hung(Duration waited) ->
+                    new RequestFailure(
+                            ExitCode.HUNG,
+                            "the daemon did not respond within " + waited.toSeconds() + " s");
+        };
+    }
+
+    public static RequestFailure failure(String reason) {
+        return new RequestFailure(ExitCode.FAILURE, reason);
+    }
+}

@@ -1,0 +1,106 @@
+package heartbeat4j.core.groups;
+
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.ConfigDigest;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.Quorum;
+import heartbeat4j.core.policy.Timing;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceIdentity;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Checksums of the settings that must match on all nodes. Comments, line order, the spelling of an
+ * address and node-local settings do not affect them.
+ */
+public final class ConfigChecksums {
+    /** Base64 characters per checksum: enough for a few thousand resources. */
+    private static final int LENGTH = 6;
+
+    private ConfigChecksums() {}
+
+    static SortedMap<String, String> of(Policy policy) {
+        SortedMap<String, String> sums = new TreeMap<>();
+        sums.put(ConfigDigest.GROUPS, sum(new TreeSet<>(lines(policy)).toString()));
+        Timing timing = policy.timing();
+        sums.put(
+                "times",
+                sum(
+                        "%s %s %s"
+                                .formatted(
+                                        timing.keepalive(), timing.deadtime(), timing.initdead())));
+        // With more than two nodes, their order determines the successor.
+        List<NodeName> nodes =
+                policy.nodes().size() > 2
+                        ? policy.nodes()
+                        : policy.nodes().stream().sorted().toList();
+        sums.put("nodes", sum(nodes.toString()));
+        sums.put("auto_failback", sum(policy.failback().name()));
+        if (policy.nodes().size() > 2) {
+            sums.put("quorum", sum(text(policy.quorum())));
+        } else {
+            sums.put("tiebreaker", sum(policy.tiebreaker().toString()));
+        }
+        if (policy.moves() != GroupMoves.AS_HEARTBEAT) {
+            sums.put(ConfigDigest.MOVES, sum(policy.moves().advertised().name()));
+        }
+        if (policy.nodes().size() > 2 && limitsSpreading(policy)) {
+            // Nodes spread groups only while all checksums match. This one stops an earlier release
+            // that would spread every line, and is not reported there as a mismatch.
+            sums.put("colocation", sum(policy.moves().name()));
+        }
+        return sums;
+    }
+
+    /** Peers of earlier releases hash exactly this text. */
+    private static String text(Quorum quorum) {
+        return "Quorum[required=%s, witnesses=%s]".formatted(quorum.required(), quorum.witnesses())
+                + (quorum.selfFence() ? " self_fence" : "");
+    }
+
+    private static boolean limitsSpreading(Policy policy) {
+        List<String> keys =
+                policy.groups().stream()
+                        .flatMap(line -> ResourceIdentity.exclusiveKeys(line).stream())
+                        .toList();
+        boolean shared = new TreeSet<>(keys).size() < keys.size();
+        return policy.moves() == GroupMoves.LINKED
+                || (policy.moves() == GroupMoves.ALONE && shared);
+    }
+
+    private static List<String> lines(Policy policy) {
+        return policy.groups().stream().map(group -> line(policy, group)).toList();
+    }
+
+    /** With more than two nodes, votes name a group as written, so its spelling counts. */
+    static String line(Policy policy, Group group) {
+        String nodes = group.order().stream().map(NodeName::text).collect(Collectors.joining(","));
+        String name = policy.nodes().size() > 2 ? group.name().text() : "";
+        return sum(
+                nodes + " " + name + " " + group.resources().stream().map(Resource::key).toList());
+    }
+
+    public static String sum(String text) {
+        byte[] bytes = new byte[2 * text.length()];
+        for (int i = 0; i < text.length(); i++) {
+            bytes[2 * i] = (byte) (text.charAt(i) >> Byte.SIZE);
+            bytes[2 * i + 1] = (byte) text.charAt(i);
+        }
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
+            return Base64.getUrlEncoder().encodeToString(digest).substring(0, LENGTH);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("the JVM lacks SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package heartbeat4j.core.groups;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.status.Status.GroupState;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
+
+/** The state of one group on this node, the reason for it, and the time of the next retry. */
+final class GroupRunState {
+    static final String OWNED = "this node is its owner";
+    static final String RELEASED = "this node is releasing it";
+
+    private final GroupLine line;
+    private final Outbox outbox;
+    private GroupState state = GroupState.UNKNOWN;
+    private String reason = "it has not been probed yet";
+    private boolean knownToRun;
+    private boolean complete;
+    private Moment retryAt = Moment.NEVER;
+
+    GroupRunState(GroupLine line, Outbox outbox) {
+        this.line = line;
+        this.outbox = outbox;
+    }
+
+    GroupState state() {
+        return state;
+    }
+
+    boolean is(GroupState one) {
+        return state == one;
+    }
+
+    String reason() {
+        return reason;
+    }
+
+    void because(String text) {
+        reason = text;
+    }
+
+    /** Whether a resource of the group may be running here. */
+    boolean mayRun() {
+        return state.mayRun();
+    }
+
+    /** Whether resources were started and not all of them have been stopped. */
+    boolean knownToRun() {
+        return knownToRun;
+    }
+
+    void started() {
+        knownToRun = true;
+    }
+
+    /** Logs a start or stop. The cause of a change of owner is the ownership protocol's to log. */
+    void announce(String prefix, String because) {
+        boolean plain = because.equals(OWNED) || because.equals(RELEASED);
+        outbox.decide(Notice.Level.INFO, prefix + line.current().line(), plain ? "" : because);
+    }
+
+    void enter(GroupState next, String because) {
+        state = next;
+        reason = because;
+        switch (next) {
+            case RUNNING, BLOCKED -> knownToRun = true;
+            case STOPPED, FAILED -> {
+                knownToRun = false;
+                outbox.add(new Action.GroupReleased(line.current().name()));
+                line.want(line.wanted(), true);
+            }
+            case UNKNOWN, STARTING, STOPPING -> {}
+        }
+        if (next != GroupState.FAILED && next != GroupState.BLOCKED) {
+            retryAt = Moment.NEVER;
+        }
+    }
+
+    /** Sets the state from the first probe after daemon startup. */
+    void probed(boolean leftRunning, boolean running) {
+        if (leftRunning) {
+            enter(GroupState.RUNNING, "it was running when the previous daemon exited");
+        } else if (running) {
+            enter(GroupState.RUNNING, "its first resource was running when the daemon started");
+        } else {
+            enter(GroupState.STOPPED, "it was not running when the daemon started");
+        }
+    }
+
+    /** Whether all resources were started or found running. */
+    boolean complete() {
+        return complete;
+    }
+
+    void complete(boolean all) {
+        complete = all;
+    }
+
+    void retry(Moment from) {
+        retryAt = from;
+    }
+
+    /** Makes a failed operation due immediately. */
+    void retryNow() {
+        retryAt = Moment.NEVER;
+    }
+
+    boolean dueAgain(Moment now) {
+        return retryAt.equals(Moment.NEVER) || now.reached(retryAt);
+    }
+
+    Moment retryAt() {
+        return retryAt;
+    }
+}

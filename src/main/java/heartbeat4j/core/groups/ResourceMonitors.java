@@ -1,0 +1,197 @@
+package heartbeat4j.core.groups;
+
+import static heartbeat4j.core.Notice.Level.ERROR;
+import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.Formats;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.policy.Monitor;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.ResourceStatus;
+import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Outbox;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The monitored resources of one group: which to check next, and which to restart. */
+final class ResourceMonitors {
+    private final GroupName group;
+    private final Outbox outbox;
+    private List<MonitoredService> services = List.of();
+
+    /**
+     * The start time of each resource that has passed no check since. Kept here, so that a grace
+     * period survives a reload that changes its rule.
+     */
+    private final Map<Resource, Moment> launched = new LinkedHashMap<>();
+
+    private boolean unhealthy;
+    private boolean cleared;
+
+    ResourceMonitors(GroupName group, Outbox outbox) {
+        this.group = group;
+        this.outbox = outbox;
+    }
+
+    /** Sets the monitors; one whose rule is unchanged keeps its history. */
+    void setRules(List<Resource> resources, List<Monitor> monitors) {
+        List<MonitoredService> next = new ArrayList<>();
+        for (int i = 0; i < resources.size(); i++) {
+            Optional<Monitor> monitor = of(resources.get(i), monitors);
+            if (monitor.isPresent()) {
+                var service = new MonitoredService(i, resources.get(i), monitor.get());
+                next.add(services.stream().filter(service::equivalent).findFirst().orElse(service));
+            }
+        }
+        services = List.copyOf(next);
+        launched.keySet().retainAll(resources);
+        unhealthy = unhealthy().isPresent();
+    }
+
+    /** A resource's own rule overrides that of its group. */
+    private Optional<Monitor> of(Resource resource, List<Monitor> monitors) {
+        List<Monitor> ours = monitors.stream().filter(m -> m.group().equals(group)).toList();
+        return ours.stream()
+                .filter(m -> m.resource().equals(Optional.of(resource)))
+                .findFirst()
+                .or(() -> ours.stream().filter(m -> m.resource().isEmpty()).findFirst());
+    }
+
+    /** The resource whose check is most overdue; the leftmost on a tie. */
+    Optional<MonitoredService> due(Moment now) {
+        return services.stream()
+                .filter(service -> now.reached(service.due(now)))
+                .min(Comparator.comparing(service -> service.due(now)));
+    }
+
+    boolean monitors(int index) {
+        return services.stream().anyMatch(service -> service.index() == index);
+    }
+
+    /** The start script of that resource has ended, which begins its grace period. */
+    void launched(Moment now, Resource resource) {
+        launched.put(resource, now);
+    }
+
+    void record(Moment now, int index, ScriptResult result) {
+        // A reload may have removed the monitor meanwhile.
+        services.stream().filter(s -> s.index() == index).forEach(s -> record(now, s, result));
+        logHealthChange("its monitored resources pass their checks");
+    }
+
+    private void record(Moment now, MonitoredService service, ScriptResult result) {
+        Resource resource = service.resource();
+        boolean waited = service.starting();
+        Moment start = launched.get(resource);
+        service.record(now, result, start != null && !now.reached(start.plus(service.grace())));
+        boolean runs = ResourceStatus.of(resource, result) == ResourceStatus.RUNNING;
+        if (runs) {
+            launched.remove(resource);
+        }
+        if (waited == service.starting()) {
+            return;
+        }
+        String period = "its start grace period of " + Formats.minutesOrSeconds(service.grace());
+        if (service.starting()) {
+            outbox.decide(
+                    INFO,
+                    "Waiting for %s to pass a check".formatted(resource),
+                    "failures do not count in " + period);
+        } else if (runs) {
+            outbox.decide(INFO, "%s is ready".formatted(resource), "it has passed a check");
+        } else {
+            outbox.decide(
+                    WARN,
+                    "Failed checks of %s count from now on".formatted(resource),
+                    "it has passed none in " + period);
+        }
+    }
+
+    /** The leftmost resource to restart; all resources to its right depend on it. */
+    Optional<MonitoredService> broken(Moment now) {
+        return services.stream().filter(service -> service.awaitsRestart(now)).findFirst();
+    }
+
+    /** Suspends monitoring while the whole group is checked and started. */
+    void started() {
+        cleared = false;
+        services.forEach(MonitoredService::interrupted);
+    }
+
+    /**
+     * Called after every event.
+     *
+     * @param here the group may be running on this node
+     */
+    void settle(Moment now, boolean here) {
+        if (!here) {
+            launched.clear();
+        }
+        services.forEach(service -> service.settle(now, here));
+        logHealthChange("its last failure on this node has expired");
+    }
+
+    private void logHealthChange(String whyHealthy) {
+        Optional<String> why = unhealthy();
+        if (why.isPresent() != unhealthy) {
+            unhealthy = why.isPresent();
+            outbox.decide(
+                    unhealthy ? ERROR : INFO,
+                    "This node is %s for group %s"
+                            .formatted(unhealthy ? "unhealthy" : "healthy again", group),
+                    why.orElse(whyHealthy));
+        }
+    }
+
+    /** Clears the recorded failures on an operator's command. */
+    void clear() {
+        services.forEach(MonitoredService::clear);
+        unhealthy = false;
+        cleared = true;
+        outbox.decide(
+                INFO,
+                "Cleared the failures of group %s on this node".formatted(group),
+                "an operator ran ha clear");
+    }
+
+    /** Whether the failures were cleared since the last start. */
+    boolean cleared() {
+        return cleared;
+    }
+
+    /** Why another node should have the group, a clause. */
+    Optional<String> unhealthy() {
+        // Called several times per group and step.
+        for (MonitoredService service : services) {
+            if (service.unhealthy()) {
+                return Optional.of(service.failure());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * The next timer deadline.
+     *
+     * @param monitored the group runs here and is being monitored
+     */
+    Moment wakeAt(boolean monitored) {
+        Moment wake = Moment.NEVER;
+        for (MonitoredService service : services) {
+            wake = Moment.earlier(wake, service.wakeAt(monitored));
+        }
+        return wake;
+    }
+
+    List<Status.CheckView> views(Moment now) {
+        return services.stream().map(service -> service.view(now)).toList();
+    }
+}

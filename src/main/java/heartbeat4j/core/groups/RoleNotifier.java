@@ -1,0 +1,104 @@
+package heartbeat4j.core.groups;
+
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.Role;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Notifies the operator's programs once of each change in this node's role for a group. The role is
+ * derived again after every step, and does not change while a start or stop is in progress.
+ */
+public final class RoleNotifier {
+    private final ResourceTable resources;
+    private final Supplier<Function<GroupName, Optional<String>>> unhealthy;
+    private final Outbox outbox;
+    private final Map<GroupName, Role> notified = new LinkedHashMap<>();
+    private Policy policy;
+
+    /**
+     * Creates a notifier that has reported no role yet.
+     *
+     * @param unhealthy called once per step; gives for each group why this node is unhealthy for
+     *     it, if it is
+     */
+    public RoleNotifier(
+            Policy policy,
+            ResourceTable resources,
+            Supplier<Function<GroupName, Optional<String>>> unhealthy,
+            Outbox outbox) {
+        this.policy = policy;
+        this.resources = resources;
+        this.unhealthy = unhealthy;
+        this.outbox = outbox;
+    }
+
+    public void setPolicy(Policy changed) {
+        policy = changed;
+    }
+
+    /**
+     * Reports the roles that have changed.
+     *
+     * @param ends the daemon is about to exit
+     */
+    public void settle(boolean ends) {
+        Function<GroupName, Optional<String>> whyUnhealthy = unhealthy.get();
+        for (Group group : policy.groups()) {
+            if (notified.containsKey(group.name())
+                    || policy.candidates(group).contains(policy.self())) {
+                resources
+                        .find(group.name())
+                        .ifPresent(runner -> settle(runner, whyUnhealthy, ends));
+            }
+        }
+        for (GroupName group : List.copyOf(notified.keySet())) {
+            if (resources.find(group).isEmpty()) {
+                notifyRole(group, Role.STOP, "it was removed from haresources");
+                notified.remove(group);
+            }
+        }
+    }
+
+    private void settle(
+            GroupRunner group, Function<GroupName, Optional<String>> whyUnhealthy, boolean ends) {
+        GroupName name = group.group().name();
+        if (ends && resources.released(name)) {
+            notifyRole(name, Role.STOP, "the daemon is shutting down");
+            return;
+        }
+        switch (group.state()) {
+            case RUNNING -> {
+                if (group.whole()) {
+                    notifyRole(name, Role.MASTER, group.reason());
+                }
+            }
+            case STOPPED -> {
+                Optional<String> why = whyUnhealthy.apply(name);
+                notifyRole(
+                        name,
+                        why.isPresent() ? Role.FAULT : Role.BACKUP,
+                        why.orElse(group.reason()));
+            }
+            case FAILED, BLOCKED -> notifyRole(name, Role.FAULT, group.reason());
+            case UNKNOWN, STARTING, STOPPING -> {}
+        }
+    }
+
+    private void notifyRole(GroupName group, Role role, String because) {
+        Role before = notified.put(group, role);
+        if (before != role) {
+            outbox.addBeforeEnd(
+                    new Action.NotifyRole(group, role, Optional.ofNullable(before), because));
+        }
+    }
+}

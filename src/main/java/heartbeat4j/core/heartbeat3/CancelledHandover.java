@@ -1,0 +1,109 @@
+package heartbeat4j.core.heartbeat3;
+
+import static heartbeat4j.core.Notice.Level.INFO;
+
+import heartbeat4j.core.Holdings;
+import heartbeat4j.core.membership.Transmitter;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Body.AskResources.Step;
+import heartbeat4j.core.step.Outbox;
+
+/**
+ * Closes a handover with Heartbeat 3 that this node has cancelled. That protocol has no cancel
+ * message: the peer would wait for an hour, and neither shut down nor start another handover.
+ *
+ * <pre>
+ * NONE --cancelled--> OPEN --acked, send done--> CLOSED --acked--> HEARD --next handover--> NONE
+ * </pre>
+ */
+final class CancelledHandover {
+    /**
+     * Heartbeat 3 acknowledges every tenth message; after this many, no acknowledgement will come.
+     */
+    private static final int UNACKNOWLEDGED_MAX = 50;
+
+    /** The peer may be waiting (OPEN), was sent "done" (CLOSED), or has acknowledged it (HEARD). */
+    private enum State {
+        NONE,
+        OPEN,
+        CLOSED,
+        ACKNOWLEDGED
+    }
+
+    private final LegacyPeerState other;
+    private final Transmitter transmitter;
+    private final Outbox outbox;
+    private State state = State.NONE;
+
+    /** The last message that the peer must acknowledge before the next step. */
+    private long lastSequence;
+
+    CancelledHandover(LegacyPeerState other, Transmitter transmitter, Outbox outbox) {
+        this.other = other;
+
+        this.transmitter = transmitter;
+        this.outbox = outbox;
+    }
+
+    /**
+     * While true no handover may begin: a late message of this one would be mistaken for its own.
+     */
+    boolean pending() {
+        return state == State.OPEN || state == State.CLOSED;
+    }
+
+    /** Records a cancellation. A heartbeat4j peer sees it in the heartbeats and needs nothing. */
+    void cancelled() {
+        if (other.isHeartbeat3()) {
+            enter(State.OPEN);
+        }
+    }
+
+    void peerReturned() {
+        enter(state);
+    }
+
+    /** The peer has restarted or is in another handover, so it waits for no earlier one. */
+    void forget() {
+        enter(State.NONE);
+    }
+
+    /** Handles a step that had no effect here: the peer agreed late, or has only now stopped. */
+    void ignoredStep(Body.AskResources request) {
+        if (request.step() == Step.OTHER || (request.step() == Step.DONE && state != State.NONE)) {
+            cancelled();
+        }
+    }
+
+    /** Called while this node is stable and no handover is in progress. */
+    void settle() {
+        boolean heard =
+                other.peer().acknowledged() >= lastSequence
+                        || transmitter.lastSent() - lastSequence > UNACKNOWLEDGED_MAX;
+        if (heard && other.ready()) {
+            switch (state) {
+                case NONE, ACKNOWLEDGED -> {}
+                case OPEN -> close();
+                case CLOSED -> enter(State.ACKNOWLEDGED);
+            }
+        }
+    }
+
+    private void close() {
+        outbox.decide(
+                INFO,
+                "Closing the cancelled handover with " + other.name(),
+                "the peer may still be waiting for it to complete");
+        other.followed(other.peer().window().highest());
+        // A receiving peer fails to take "none", and then waits for a second "done" as a releasing
+        // peer does.
+        transmitter.send(new Body.AskResources(Holdings.NONE, Step.DONE));
+        transmitter.send(new Body.AskResources(Holdings.NONE, Step.DONE));
+        enter(State.CLOSED);
+    }
+
+    private void enter(State next) {
+        state = next;
+        lastSequence = transmitter.lastSent();
+    }
+}

@@ -1,0 +1,222 @@
+package heartbeat4j.core.membership;
+
+import static heartbeat4j.core.Notice.Level.INFO;
+import static heartbeat4j.core.Notice.Level.WARN;
+
+import heartbeat4j.core.Durations;
+import heartbeat4j.core.Formats;
+import heartbeat4j.core.Generation;
+import heartbeat4j.core.LinkName;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.ClientEvent;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.policy.PingNodes;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
+
+/**
+ * The failure detector for ping nodes. They are local to this node: peers may be configured with
+ * different ones.
+ */
+public final class PingMonitor {
+    static final String PING = "ping";
+
+    private static final String SENT_AT = "h4j_asked";
+    private static final Pattern NANOS = Pattern.compile("[0-9]{1,18}");
+
+    private static final class Watched {
+        private final PingNodes.PingNode node;
+        private String state = Peer.INIT;
+        private Moment lastReply;
+
+        Watched(PingNodes.PingNode node, Moment since) {
+            this.node = node;
+            this.lastReply = since;
+        }
+
+        boolean dead() {
+            return state.equals(Peer.DEAD);
+        }
+    }
+
+    private final Outbox outbox;
+    private final Duration initialLimit;
+    private final Map<NodeName, Watched> watched = new LinkedHashMap<>();
+    private PingNodes policy = PingNodes.NONE;
+    private boolean allKnown;
+
+    /** Until all are known, the timeout is at least {@code initialLimit}, as it is for peers. */
+    public PingMonitor(PingNodes policy, Outbox outbox, Moment now, Duration initialLimit) {
+        this.outbox = outbox;
+        this.initialLimit = initialLimit;
+        setPolicy(now, policy);
+    }
+
+    /** Applies a reload: existing ping nodes keep their state, and new ones get a full deadping. */
+    public void setPolicy(Moment now, PingNodes changed) {
+        policy = changed;
+        watched.keySet().removeIf(name -> changed.find(name).isEmpty());
+        changed.nodes().forEach(node -> watched.putIfAbsent(node.name(), new Watched(node, now)));
+    }
+
+    /** Pings each node with a message in that node's name, which the reply echoes. */
+    public void ping(Moment now) {
+        for (PingNodes.PingNode node : policy.nodes()) {
+            outbox.add(new Action.Ping(request(now, node.name(), node.kind())));
+        }
+    }
+
+    /** Builds a ping request that carries its send time, so that the reply does too. */
+    static Message request(Moment now, NodeName to, String kind) {
+        Message body = Transmitter.unsequenced(to, new Body.PingStatus(PING, kind));
+        return new Message(
+                body.header(),
+                body.body(),
+                List.of(new Message.Text(SENT_AT, Long.toString(now.nanos()))));
+    }
+
+    /** The send time echoed in a reply; long ago if it is missing or invalid. */
+    public static Moment sentAt(Moment now, List<Message.Text> echo) {
+        String nanos = Message.text(echo, SENT_AT).orElse("");
+        if (!NANOS.matcher(nanos).matches()) {
+            return Moment.LONG_AGO;
+        }
+        Moment at = new Moment(Long.parseLong(nanos));
+        return now.reached(at) ? at : Moment.LONG_AGO;
+    }
+
+    /** When each replying ping node becomes suspect: half of deadping after its last reply. */
+    List<Moment> suspectFrom() {
+        Duration half = Durations.part(policy.deadping(), 2);
+        List<Moment> suspectFrom = new ArrayList<>();
+        for (Watched node : watched.values()) {
+            if (node.state.equals(PING)) {
+                suspectFrom.add(node.lastReply.plus(half));
+            }
+        }
+        return suspectFrom;
+    }
+
+    public void replied(Moment now, NodeName name) {
+        Watched node = watched.get(name);
+        if (node == null) {
+            return; // A reload removed it while the reply was in flight.
+        }
+        node.lastReply = now;
+        if (node.state.equals(PING)) {
+            return;
+        }
+        boolean first = node.state.equals(Peer.INIT);
+        node.state = PING;
+        outbox.announce(INFO, "Link %s:%s up.".formatted(name, name));
+        outbox.add(new Action.NotifyLink(name, new LinkName(name.text()), true));
+        outbox.decide(
+                INFO,
+                "Status update for node %s: status ping".formatted(name),
+                first ? "it replies to ping" : "it replies to ping again");
+        Body body = new Body.PingStatus(PING, node.node.kind());
+        outbox.add(new Action.RunHandler("NS_st", Transmitter.synthetic(name, body)));
+        notifyClients(new ClientEvent.Received(Transmitter.unsequenced(name, body), true));
+    }
+
+    /** Declares ping nodes dead whose timeout has expired; called when no input is waiting. */
+    public void evaluate(Moment now, StallDetector stalls) {
+        for (Watched node : watched.values()) {
+            if (!node.dead() && now.reached(deathOf(node, stalls))) {
+                die(now, node, stalls);
+            }
+        }
+    }
+
+    private Moment deathOf(Watched node, StallDetector stalls) {
+        Duration limit = stalls.health().extended(limit());
+        return Moment.later(node.lastReply.plus(limit), stalls.detectFrom());
+    }
+
+    private Duration limit() {
+        return allKnown ? policy.deadping() : Durations.longer(policy.deadping(), initialLimit);
+    }
+
+    private void die(Moment now, Watched node, StallDetector stalls) {
+        NodeName name = node.node.name();
+        boolean answeredBefore = node.state.equals(PING);
+        node.state = Peer.DEAD;
+        outbox.decide(
+                WARN,
+                "node %s: is dead".formatted(name),
+                "no ping reply was received for %s; the timeout is %s"
+                        .formatted(
+                                Formats.seconds(now.since(node.lastReply)),
+                                Formats.seconds(stalls.health().extended(limit()))));
+        if (answeredBefore) {
+            outbox.announce(INFO, "Link %s:%s dead.".formatted(name, name));
+            outbox.add(new Action.NotifyLink(name, new LinkName(name.text()), false));
+        }
+        Body dead = new Body.Status(Peer.DEAD, OptionalLong.empty(), false, Optional.empty());
+        Message.Text kind = new Message.Text("info", node.node.kind());
+        Message message =
+                new Message(Transmitter.synthetic(name, dead).header(), dead, List.of(kind));
+        outbox.add(new Action.RunHandler("status", message));
+        notifyClients(new ClientEvent.NodeDied(name, node.node.kind()));
+    }
+
+    private void notifyClients(ClientEvent news) {
+        outbox.add(new Action.NotifyClients(news));
+    }
+
+    /**
+     * True once each ping node has replied or is dead, and the members are known too; stays true.
+     * As in Heartbeat, a node does not join earlier.
+     */
+    public boolean allKnown(boolean membersKnown) {
+        allKnown |= watched.values().stream().noneMatch(n -> n.state.equals(Peer.INIT));
+        return allKnown && membersKnown;
+    }
+
+    public int count() {
+        return watched.size();
+    }
+
+    public int answering() {
+        return (int) watched.values().stream().filter(n -> n.state.equals(PING)).count();
+    }
+
+    /** The status of a ping node; its only link is named after it. */
+    public Status.Node view(Moment now, NodeName name) {
+        Watched node = watched.get(name);
+        boolean answers = node.state.equals(PING);
+        return new Status.Node(
+                name,
+                Status.Kind.PING,
+                false,
+                node.state,
+                Generation.UNKNOWN,
+                answers
+                        ? OptionalLong.of(now.since(node.lastReply).toMillis())
+                        : OptionalLong.empty(),
+                Optional.empty(),
+                List.of(new Status.Link(new LinkName(name.text()), answers ? "up" : "dead")));
+    }
+
+    public Moment wakeAt(StallDetector stalls) {
+        Moment wake = Moment.NEVER;
+        for (Watched node : watched.values()) {
+            if (!node.dead()) {
+                wake = Moment.earlier(wake, deathOf(node, stalls));
+            }
+        }
+        return wake;
+    }
+}

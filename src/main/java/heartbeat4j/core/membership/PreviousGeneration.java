@@ -1,0 +1,39 @@
+package heartbeat4j.core.membership;
+
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.AddressReport;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The state that a node carries into its next generation when it rejoins, as after a stall during
+ * which its peers took over.
+ *
+ * @param joined the node had joined, so deadtime applies to silent peers instead of initdead
+ * @param peers the peers from which heartbeats were received
+ * @param takeoverWait the longest wait for a self-fencing node; it outlives the daemon too
+ */
+public record PreviousGeneration(
+        boolean joined, SortedMap<NodeName, PeerMemory> peers, Duration takeoverWait) {
+    /** The daemon has just started. */
+    public static final PreviousGeneration NONE = stored(Duration.ZERO);
+
+    /**
+     * What a peer last advertised; a planned restart lengthens its deadtime and lease.
+     *
+     * @param deadtime the silence after which the peer is to be declared dead
+     */
+    public record PeerMemory(Duration deadtime, AddressReport addresses, PeerEndpoints endpoints) {}
+
+    public PreviousGeneration {
+        peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
+    }
+
+    /** The daemon has just started, and has read this wait from the disk. */
+    public static PreviousGeneration stored(Duration takeoverWait) {
+        return new PreviousGeneration(false, new TreeMap<>(), takeoverWait);
+    }
+}

@@ -1,0 +1,59 @@
+package heartbeat4j.core.membership;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.policy.PingNodes;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.policy.Tiebreaker;
+import heartbeat4j.core.step.Action;
+import heartbeat4j.core.step.Outbox;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Pings the tie-breakers with every heartbeat, and tracks the latest reply of each. */
+public final class TiebreakerMonitor {
+    private final Outbox outbox;
+    private final Map<NodeName, Moment> replied = new LinkedHashMap<>();
+    private Policy policy;
+
+    public TiebreakerMonitor(Policy policy, Outbox outbox) {
+        this.outbox = outbox;
+        setPolicy(policy);
+    }
+
+    public void setPolicy(Policy changed) {
+        policy = changed;
+        replied.keySet().retainAll(changed.tiebreaker().addresses());
+    }
+
+    public Tiebreaker policy() {
+        return policy.tiebreaker();
+    }
+
+    /** Pings the tie-breakers, except those that {@link PingMonitor} pings anyway. */
+    public void ping(Moment now) {
+        for (NodeName address : policy().addresses()) {
+            if (policy.pings().find(address).isEmpty()) {
+                outbox.add(new Action.Ping(PingMonitor.request(now, address, PingNodes.HOST)));
+            }
+        }
+    }
+
+    /** Records a reply by the send time of its request, since it may have been delayed. */
+    public void replied(NodeName address, Moment sentAt) {
+        if (policy().addresses().contains(address)) {
+            replied.merge(address, sentAt, Moment::later);
+        }
+    }
+
+    /** The number of tie-breakers that have replied to a request sent after that moment. */
+    public int reached(Moment since) {
+        return (int) replied.values().stream().filter(at -> at.compareTo(since) > 0).count();
+    }
+
+    /** The send time of the newest request that was answered. */
+    public Moment newest() {
+        return replied.values().stream().reduce(Moment.LONG_AGO, Moment::later);
+    }
+}

@@ -1,0 +1,134 @@
+package heartbeat4j.core.observer;
+
+import heartbeat4j.core.Holdings;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.heartbeat3.Standby;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Body.AskResources.Step;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/**
+ * Follows the message exchange of a handover between two observed nodes; only one runs at a time.
+ * While it lasts, no owner is expected for the groups that it moves.
+ *
+ * <pre>
+ * none --me--> asked --other--> agreed --releaser's done--> released --taker's done--> none
+ *                |                 +---------both stable again, or a node ended----->--+
+ *                +--no answer within 10 s------------------------------------------->--+
+ * </pre>
+ */
+final class ObservedHandover {
+    /** How a handover ended. */
+    enum End {
+        COMPLETED,
+        UNANSWERED,
+        ABORTED
+    }
+
+    /** A finished handover. */
+    record Ended(NodeName releaser, Holdings scope, End how, Duration took) {}
+
+    /** Slightly above Heartbeat's timeout, which it checks only when a message arrives. */
+    private static final Duration ANSWER_LIMIT = Standby.ANSWER_LIMIT.plusSeconds(2);
+
+    private record Running(NodeName releaser, Holdings scope, Moment since, boolean agreed) {}
+
+    private final TreeSet<NodeName> stableAgain = new TreeSet<>();
+    private Optional<Running> running = Optional.empty();
+    private boolean released;
+
+    boolean moves(NodeName preferred) {
+        return running.filter(r -> touches(r.releaser(), r.scope(), preferred)).isPresent();
+    }
+
+    static boolean touches(NodeName releaser, Holdings scope, NodeName preferred) {
+        return releaser.equals(preferred) ? scope.local() : scope.foreign();
+    }
+
+    boolean idle() {
+        return running.isEmpty();
+    }
+
+    /** Processes a message; returns the handover that it ends, if any. */
+    Optional<Ended> received(Moment now, NodeName sender, Body.AskResources words) {
+        if (words.step() == Step.ME) {
+            if (running.isEmpty()) {
+                running = Optional.of(new Running(sender, words.scope(), now, false));
+                stableAgain.clear();
+                released = false;
+            }
+            return Optional.empty();
+        }
+        if (running.isEmpty()) {
+            return Optional.empty();
+        }
+        Running current = running.get();
+        boolean byReleaser = sender.equals(current.releaser());
+        return switch (words.step()) {
+            case ME -> Optional.empty();
+            case OTHER -> {
+                stableAgain.clear();
+                running =
+                        Optional.of(
+                                new Running(
+                                        current.releaser(),
+                                        current.scope(),
+                                        current.since(),
+                                        current.agreed() || !byReleaser));
+                yield Optional.empty();
+            }
+            case DONE -> {
+                if (byReleaser) {
+                    released = true;
+                    stableAgain.clear();
+                    yield Optional.empty();
+                }
+                yield released ? end(now, End.COMPLETED) : Optional.empty();
+            }
+            case NOT -> end(now, End.ABORTED);
+        };
+    }
+
+    /** Records that a node reports a stable state; the handover is over once both have. */
+    Optional<Ended> stable(Moment now, NodeName node, int nodes) {
+        if (running.isEmpty() || !running.get().agreed()) {
+            return Optional.empty();
+        }
+        stableAgain.add(node);
+        return stableAgain.size() == nodes
+                ? end(now, released ? End.COMPLETED : End.ABORTED)
+                : Optional.empty();
+    }
+
+    /** Ends the handover because a node has stopped or restarted. */
+    Optional<Ended> interrupted(Moment now) {
+        return end(now, End.ABORTED);
+    }
+
+    Optional<Ended> timePassed(Moment now) {
+        return now.reached(wakeAt())
+                ? end(now, running.get().agreed() ? End.ABORTED : End.UNANSWERED)
+                : Optional.empty();
+    }
+
+    private Optional<Ended> end(Moment now, End how) {
+        Optional<Ended> ended =
+                running.map(r -> new Ended(r.releaser(), r.scope(), how, now.since(r.since())));
+        running = Optional.empty();
+        return ended;
+    }
+
+    Moment wakeAt() {
+        return running.map(r -> r.since().plus(r.agreed() ? Standby.STEP_LIMIT : ANSWER_LIMIT))
+                .orElse(Moment.NEVER);
+    }
+
+    String word() {
+        return running.map(r -> r.releaser() + " hands over [" + r.scope().word() + "]")
+                .orElse("no hand-over");
+    }
+}

@@ -1,0 +1,47 @@
+package heartbeat4j.core.ownership;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.admin.Administration;
+import heartbeat4j.core.groups.Checks;
+import heartbeat4j.core.groups.FailbackSchedule;
+import heartbeat4j.core.groups.ResourceTable;
+import heartbeat4j.core.membership.LocalHealth;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.TiebreakerMonitor;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.step.Outbox;
+
+import java.util.List;
+
+/** The local state that ownership decisions depend on: health, watchdog and admin settings. */
+public record LocalCondition(
+        LocalHealth health,
+        TiebreakerMonitor tiebreaker,
+        Checks checks,
+        FailbackSchedule failbackSchedule,
+        SelfFence selfFence,
+        Administration admin) {
+    public static LocalCondition of(
+            Moment now,
+            Policy policy,
+            LocalHealth health,
+            List<Peer> peers,
+            ResourceTable resources,
+            Outbox outbox) {
+        return new LocalCondition(
+                health,
+                new TiebreakerMonitor(policy, outbox),
+                new Checks(now, policy.health(), resources, outbox),
+                new FailbackSchedule(policy.health()),
+                new SelfFence(now, policy, resources, outbox),
+                new Administration(policy, peers, resources, outbox));
+    }
+
+    public void setPolicy(Moment now, Policy changed) {
+        tiebreaker.setPolicy(changed);
+        checks.setRules(now, changed.health());
+        failbackSchedule.setRules(changed.health());
+        selfFence.setPolicy(changed);
+        admin.setPolicy(now, changed);
+    }
+}
