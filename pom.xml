@@ -24,6 +24,8 @@
     <format.mode>check</format.mode>
     <!-- The tests that start real daemons; -DskipLab leaves them out. -->
     <skipLab>${skipTests}</skipLab>
+    <!-- Live tests that run at the same time; they mostly wait. -->
+    <lab.parallel>7</lab.parallel>
     <bouncycastle.version>1.82</bouncycastle.version>
     <aaa4j.version>0.4.0</aaa4j.version>
     <commonmark.version>0.27.0</commonmark.version>
@@ -130,6 +132,11 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -413,6 +420,8 @@
           </environmentVariables>
           <systemPropertyVariables>
             <heartbeat.home>${project.build.directory}/heartbeat</heartbeat.home>
+            <junit.jupiter.execution.parallel.config.fixed.parallelism>${lab.parallel}</junit.jupiter.execution.parallel.config.fixed.parallelism>
+            <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${lab.parallel}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
             <!-- @Disabled and its relatives would skip a live test unnoticed by LiveTestPolicy. -->
             <junit.jupiter.conditions.deactivate>org.junit.*</junit.jupiter.conditions.deactivate>
           </systemPropertyVariables>

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -53,6 +55,7 @@ class SabotageTest {
                 "DEAF_NODE_SAYS_THAT_IT_HEARS",
                 "MOVES_ARE_NOT_COUNTED"
             })
+    @Execution(ExecutionMode.CONCURRENT)
     void everyBrokenRuleIsFound(Sabotage sabotage) {
         OptionalLong seed =
                 seeds(sabotage)

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import heartbeat4j.core.policy.GroupMoves;
 
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -67,6 +69,7 @@ class ScenarioTest {
 
     @ParameterizedTest
     @MethodSource("scenarios")
+    @Execution(ExecutionMode.CONCURRENT)
     void happensAsItIsWritten(String name) throws IOException {
         Path file = Path.of("test/scenarios", name);
         List<String> expected = Files.readAllLines(file);

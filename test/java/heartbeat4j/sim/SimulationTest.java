@@ -23,8 +23,7 @@ class SimulationTest {
     /** Where nobody asks for new seeds, these are tried: the same ones each time. */
     private static final long MORE_FROM = 10_000_000;
 
-    private static final long MORE_IN_CI = 800;
-    private static final long MORE = 200;
+    private static final long MORE = share(800);
 
     /** Seeds that once failed, each with its story; they stay for ever. */
     private static final long[] KEPT = {
@@ -179,15 +178,20 @@ class SimulationTest {
         14152073096102028L, // the check for a settled cluster fell into a failback that was due
     };
 
-    private static final int FIXED = 300;
-    private static final int FIXED_WITH_PINGS = 100;
-    private static final int FIXED_MIXED = 150;
-    private static final int FIXED_COUNCILS = 24;
-    private static final int FIXED_WATCHED_COUNCILS = 8;
-    private static final int FIXED_WITHOUT_QUORUM = 12;
-    private static final int FIXED_SIDES = 60;
-    private static final int FIXED_MANY_GROUPS = 12;
-    private static final int FIXED_EXCHANGED = 60;
+    private static final int FIXED = share(300);
+    private static final int FIXED_WITH_PINGS = share(100);
+    private static final int FIXED_MIXED = share(150);
+    private static final int FIXED_COUNCILS = share(24);
+    private static final int FIXED_WATCHED_COUNCILS = share(8);
+    private static final int FIXED_WITHOUT_QUORUM = share(12);
+    private static final int FIXED_SIDES = share(60);
+    private static final int FIXED_MANY_GROUPS = share(12);
+    private static final int FIXED_EXCHANGED = share(60);
+
+    /** CI runs all fixed seeds; a local run, which must be short, runs the first tenth. */
+    private static int share(int seeds) {
+        return "true".equals(System.getenv("CI")) ? seeds : Math.ceilDiv(seeds, 10);
+    }
 
     @Test
     @EnabledIfSystemProperty(named = "sim.seed", matches = "-?\\d+")
@@ -315,7 +319,7 @@ class SimulationTest {
         boolean asked = count != null || seconds != null;
         long first = Long.getLong("sim.first", asked ? System.currentTimeMillis() : MORE_FROM);
         if (!asked) {
-            count = "true".equals(System.getenv("CI")) ? MORE_IN_CI : MORE;
+            count = MORE;
         }
         Integer nodes = Integer.getInteger("sim.nodes");
         Campaign campaign =

@@ -41,7 +41,6 @@ public final class CrossChecks {
         FenceConfigValidator.run(draft);
         checks.pingNodes();
         checks.tiebreaker();
-        checks.groupsMove();
         checks.ipfail();
         checks.times();
         checks.lease();
@@ -100,8 +99,6 @@ public final class CrossChecks {
             draft.placeOf("respawn").warn("ipfail has no effect with more than two nodes");
         }
     }
-
-    private void groupsMove() {}
 
     private void tiebreaker() {
         if (draft.tiebreakers.isEmpty()) {
