@@ -11,6 +11,27 @@ import java.util.List;
  * Checks the manual's guarantee table per resource, against what the hosts really run. A resource
  * is active from the launch of its start script until it has stopped. Two rules apply when it is
  * active on two hosts: {@link #mayBegin} and {@link #mayLast}.
+ *
+ * <p>With a fencing device or self-fencing, a second start fails the run. In the other two rows,
+ * the table's terms mean:
+ *
+ * <ul>
+ *   <li>"unreachable, no heartbeats": none arrived for {@code deadtime}, and that gap ended at most
+ *       {@code deadtime} ago
+ *   <li>"hung": the daemon is stopped or the host suspended; after a VM pause, until its votes
+ *       expire by its own clock
+ *   <li>"dead": no daemon runs, or a new one has found the resource running and has not yet had
+ *       {@code initdead} plus one vote timeout
+ *   <li>"still stopping": a stop or status script of the line runs, or a stop has failed. Under
+ *       quorum the stop began half a vote timeout earlier. The owner must keep sending heartbeats
+ *       unless its peer is an earlier release
+ *   <li>"plus one stop": once the cause has ended, at most twice {@code deadtime} passes in which
+ *       neither node is stopping
+ * </ul>
+ *
+ * <p>The check does not apply where the table does not: to a group whose status script lies, to a
+ * service that lines of different nodes name, and with self-fencing to a host that was paused or
+ * suspended within the takeover wait.
  */
 final class GuaranteeCheck {
     /** One resource that is active on two hosts. */

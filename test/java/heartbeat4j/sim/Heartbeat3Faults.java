@@ -6,7 +6,21 @@ import heartbeat4j.core.policy.Failback;
 import heartbeat4j.core.resource.GroupName;
 
 /**
- * The faults by which a Heartbeat 3 in a mixed pair breaks the guarantee; simulator.md lists them.
+ * The faults by which a Heartbeat 3 in a mixed pair breaks the guarantee, and when each is exempt.
+ * Heartbeat 3:
+ *
+ * <ul>
+ *   <li>stops nothing when it finds a second owner, so the length of an overlap is checked only
+ *       after healing (always)
+ *   <li>finishes a takeover although its peer is back (always)
+ *   <li>acts on the death of a daemon whose successor it already hears (always)
+ *   <li>starts a group after it has handed it over (in runs without faults)
+ *   <li>does not report what a killed daemon left running, or what it is still starting (in runs
+ *       with faults)
+ *   <li>starts a group, or counts it as its own, after its peer has begun to acquire it; this
+ *       covers every start by Heartbeat 3 (in runs with faults)
+ *   <li>with {@code auto_failback legacy}, reports no takeover (in runs with faults)
+ * </ul>
  */
 final class Heartbeat3Faults {
     private final World world;
