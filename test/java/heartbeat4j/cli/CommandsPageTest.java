@@ -18,19 +18,17 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The pages on the commands name every command, switch and exit code that there is. */
+/** The page on the commands names every command, switch and exit code that there is. */
 class CommandsPageTest {
     private static final Path PAGES = Path.of("src/site/markdown");
 
-    private static String pages() throws IOException {
-        return Files.readString(PAGES.resolve("commands.md"))
-                + Files.readString(PAGES.resolve("ha.md"))
-                + Files.readString(PAGES.resolve("cl_status.md"));
+    private static String page() throws IOException {
+        return Files.readString(PAGES.resolve("commands.md"));
     }
 
     @Test
     void pageNamesEverySubCommandOfHaAndItsSwitches() throws IOException {
-        String page = pages();
+        String page = page();
         TreeSet<String> missing = new TreeSet<>();
 
         for (CommandLine command : Ha.commandLine().getSubcommands().values()) {
@@ -49,7 +47,7 @@ class CommandsPageTest {
 
     @Test
     void pageNamesEveryExitCode() throws IOException {
-        String page = pages();
+        String page = page();
 
         List<Integer> missing =
                 Arrays.stream(ExitCode.values())
@@ -62,7 +60,7 @@ class CommandsPageTest {
 
     @Test
     void pageNamesEverySubCommandOfClStatus() throws IOException {
-        String page = pages();
+        String page = page();
 
         List<String> missing =
                 ClStatus.USAGE

@@ -134,7 +134,6 @@ class PagesTest {
         // A drawing, and a driver that would be loaded into the kernel of the machine that tests.
         assertEquals(
                 List.of(
-                        "core.md: machine     states",
                         "developers.md: sockets - link --+",
                         "watchdog.md: echo softdog >/etc/modules-load.d/softdog.conf"),
                 untried.stream().map(line -> line.replaceFirst("--\\+ .*", "--+")).toList());

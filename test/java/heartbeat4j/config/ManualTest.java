@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The manual's table of directives is the one that the daemon uses. */
+/** The manual's directives are those of the daemon. */
 class ManualTest {
-    private static final Path PAGE = Path.of("src/site/markdown/directives.md");
+    private static final Path PAGE = Path.of("src/site/markdown/ha.cf.md");
     private static final Pattern PIECE =
             Pattern.compile("\n```text (ha\\.cf|haresources|authkeys)\n(.*?)```\n", Pattern.DOTALL);
     private static final String BEGIN =
@@ -28,21 +28,39 @@ class ManualTest {
     private static final String END = "<!-- End of what is written. -->\n";
 
     @Test
-    void tableOfDirectivesIsThatOfTheDaemon() throws IOException {
+    void compatibilityListsAreThoseOfTheDaemon() throws IOException {
         String page = Files.readString(PAGE);
         int begin = page.indexOf(BEGIN) + BEGIN.length();
         int end = page.indexOf(END);
         assertTrue(begin >= BEGIN.length() && end >= begin, PAGE + " has lost its marks");
 
         if (System.getProperty("rewrite") != null) {
-            Files.writeString(PAGE, page.substring(0, begin) + table() + page.substring(end));
+            Files.writeString(PAGE, page.substring(0, begin) + lists() + page.substring(end));
             return;
         }
 
         assertEquals(
-                table(),
+                lists(),
                 page.substring(begin, end),
                 PAGE + " is old; repair: mvn test -Dtest=ManualTest -Drewrite");
+    }
+
+    @Test
+    void everyEffectiveDirectiveHasARowWithAnExample() throws IOException {
+        String rows =
+                Files.readAllLines(PAGE).stream()
+                        .filter(line -> line.startsWith("| `") && line.contains("Example: `"))
+                        .collect(Collectors.joining("\n"));
+
+        List<String> missing =
+                Stream.concat(names(Directive.Effect.WORKS), names(Directive.Effect.OWN))
+                        .filter(
+                                name ->
+                                        !rows.contains("| `" + name + " ")
+                                                && !rows.contains("`" + name + "`"))
+                        .toList();
+
+        assertEquals(List.of(), missing);
     }
 
     /** Blocks that begin with "```text ha.cf" are lines that a reader may add to his file. */
@@ -84,35 +102,24 @@ class ManualTest {
         }
     }
 
-    private static String table() {
-        String head =
-                """
-
-                | Directive | Arguments | Recorded default | Description | Support |
-                | --- | --- | --- | --- | --- |
-                """;
-        return Directive.all().stream()
-                .map(ManualTest::row)
-                .collect(Collectors.joining("", head, "\n"));
+    private static String lists() {
+        Stream<String> defaults =
+                Directive.all().stream()
+                        .flatMap(it -> it.initial().map(value -> it.name() + " " + value).stream());
+        return list("Only in heartbeat4j", names(Directive.Effect.OWN))
+                + list("Accepted without effect", names(Directive.Effect.NONE))
+                + list("Not implemented", names(Directive.Effect.LATER))
+                + list("Recorded defaults", defaults)
+                + "\n";
     }
 
-    private static String row(Directive directive) {
-        List<String> cells =
-                List.of(
-                        "`" + directive.name() + "`",
-                        "`" + directive.grammar() + "`",
-                        directive.initial().map(value -> "`" + value + "`").orElse(""),
-                        directive.help(),
-                        here(directive));
-        return "| " + String.join(" | ", cells) + " |\n";
+    private static Stream<String> names(Directive.Effect effect) {
+        return Directive.all().stream().filter(it -> it.effect() == effect).map(Directive::name);
     }
 
-    private static String here(Directive directive) {
-        return switch (directive.effect()) {
-            case WORKS -> "supported";
-            case LATER -> "**not implemented**";
-            case NONE -> "no effect";
-            case OWN -> "heartbeat4j only";
-        };
+    private static String list(String title, Stream<String> items) {
+        String text =
+                items.sorted().map(item -> "`" + item + "`").collect(Collectors.joining(", "));
+        return text.isEmpty() ? "" : "\n**" + title + ":** " + text + ".\n";
     }
 }

@@ -31,7 +31,7 @@ final class SpeedTable {
         return all.stream().sorted().toList().get(all.size() / 2);
     }
 
-    /** A table as the manual has it. */
+    /** The results as a Markdown table. */
     String text() {
         StringBuilder text = new StringBuilder("| ms without the address: least, median, most |");
         for (Contender contender : Contender.values()) {
