@@ -39,8 +39,9 @@ public final class DirectorExplanation {
             lines.addAll(healthChecks(service));
             if (service.passive() && !ipvs) {
                 lines.add(
-                        "  a real server is also removed after %d consecutive failed client"
-                                + " connections".formatted(PassiveHealthCheck.FAILURES));
+                        ("  a real server is also removed after %d consecutive failed client"
+                                        + " connections")
+                                .formatted(PassiveHealthCheck.FAILURES));
             }
             if (!service.alerts().to().isEmpty()) {
                 lines.add("  email alerts go to " + String.join(", ", service.alerts().to()));

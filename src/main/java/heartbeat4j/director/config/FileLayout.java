@@ -45,8 +45,9 @@ public record FileLayout(List<Entry> globals, List<Service> services) {
     }
 
     /**
-     * The result of a syntax check, without host name resolution. @param findings in line order
+     * The result of a syntax check, without host name resolution.
      *
+     * @param problems in line order
      * @param problems in the order of the lines
      */
     public record Parsed(FileLayout layout, boolean valid, List<Problem> problems) {
