@@ -196,7 +196,8 @@ public final class Moves {
         Bundle bundle = candidacy.bundle();
         if (bundle.empty()
                 || (bundle.wholeResourceSet() && bundle.groups().size() > bundle.parts().size())) {
-            return Optional.of(TOGETHER.formatted("\"groups_move alone\" is not set in ha.cf"));
+            return Optional.of(
+                    TOGETHER.formatted("\"groups_move alone\" on both nodes would separate them"));
         }
         GroupName group = bundle.names().getFirst();
         if (!electorate.mayOwn(to, candidacy)) {
