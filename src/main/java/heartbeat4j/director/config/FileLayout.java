@@ -48,7 +48,6 @@ public record FileLayout(List<Entry> globals, List<Service> services) {
      * The result of a syntax check, without host name resolution.
      *
      * @param problems in line order
-     * @param problems in the order of the lines
      */
     public record Parsed(FileLayout layout, boolean valid, List<Problem> problems) {
         public Parsed {
