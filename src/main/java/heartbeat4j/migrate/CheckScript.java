@@ -32,7 +32,7 @@ final class CheckScript {
                     pool.servers.stream().filter(s -> s.host.equals(server.host)).count() == 1;
             String address =
                     server.host.v4() ? server.host.text() : "[" + server.host.compressed() + "]";
-            String port = alone ? ":\"*" : ":" + server.port.orElse("0") + "\"";
+            String port = alone ? ":\"*" : ":" + port(service, server) + "\"";
             ServerPool.Check check = server.check.get();
             String run =
                     check.dynamic()
@@ -40,6 +40,13 @@ final class CheckScript {
                             : "exec " + check.command();
             cases.add("\"" + service + " " + address + port + ") " + run + " ;;");
         }
+    }
+
+    /** Returns the port that the load balancer passes for the server: only NAT can change it. */
+    private static String port(String service, ServerPool.Server server) {
+        String servicePort = service.substring(service.lastIndexOf(':') + 1);
+        boolean ownPortApplies = servicePort.equals("0") || server.forward.equals("masq");
+        return server.port.filter(port -> ownPortApplies && !port.equals("0")).orElse(servicePort);
     }
 
     void addAll(CheckScript other) {

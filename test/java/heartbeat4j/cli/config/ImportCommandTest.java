@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import picocli.CommandLine;
@@ -218,10 +219,45 @@ class ImportCommandTest {
         assertEquals(0, checked("192.0.2.10", "198.51.100.24"));
     }
 
-    /** As ldirectord calls it. */
+    @ParameterizedTest
+    @CsvSource({"'', NAT", "0, NAT", "81, DR"})
+    void serverThatSharesItsAddressIsCheckedOnThePortOfTheService(String port, String method)
+            throws Exception {
+        Path file =
+                Files.writeString(
+                        folder.resolve("a.conf"),
+                        """
+                        virtual_server 192.0.2.10 80 {
+                          lb_kind NAT
+                          real_server 198.51.100.21 8080 {
+                            MISC_CHECK {
+                              misc_path "/bin/sh -c 'exit 6'"
+                            }
+                          }
+                          real_server 198.51.100.21 %s {
+                            lvs_method %s
+                            MISC_CHECK {
+                              misc_path "/bin/sh -c 'exit 7'"
+                            }
+                          }
+                        }
+                        """
+                                .formatted(port, method));
+
+        assertEquals(0, run(file, "--node", "alice", "-o", folder), out.toString());
+
+        assertEquals(7, checked("192.0.2.10", "198.51.100.21"));
+        assertEquals(6, checked("192.0.2.10", "198.51.100.21", "8080"));
+    }
+
     private int checked(String service, String server) throws Exception {
+        return checked(service, server, "80");
+    }
+
+    /** As ldirectord calls it. */
+    private int checked(String service, String server, String port) throws Exception {
         String script = folder.resolve("ldirectord-checks").toString();
-        return new ProcessBuilder(script, service, "80", server, "80").start().waitFor();
+        return new ProcessBuilder(script, service, "80", server, port).start().waitFor();
     }
 
     @Test
