@@ -23,6 +23,7 @@ import org.subethamail.smtp.server.SMTPServer;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -189,5 +190,36 @@ class EmailAlertsTest {
                                         .send(alerts("a@example.org", Optional.empty()), "x", "x"));
         assertTrue(
                 missing.getMessage().endsWith(" is missing or not executable"), missing::toString);
+    }
+
+    @Test
+    void sendmailThatDoesNotReadItsInputTimesOut(@TempDir Path folder) throws IOException {
+        Mailer mailer = new Mailer(1, stalledSendmail(folder), Duration.ofSeconds(1));
+        AlertSettings alerts = alerts("a@example.org", Optional.empty());
+        String largerThanAPipe = "x".repeat(2 << 20);
+
+        IOException failure =
+                assertThrows(IOException.class, () -> mailer.send(alerts, "x", largerThanAPipe));
+
+        assertTrue(failure.getMessage().endsWith(" timed out after 1 s"), failure::toString);
+    }
+
+    @Test
+    void interruptedWaitForSendmailIsAnIoError(@TempDir Path folder) throws IOException {
+        Mailer mailer = new Mailer(1, stalledSendmail(folder));
+        AlertSettings alerts = alerts("a@example.org", Optional.empty());
+
+        Thread.currentThread().interrupt();
+        try {
+            assertThrows(InterruptedIOException.class, () -> mailer.send(alerts, "x", "x"));
+        } finally {
+            assertTrue(Thread.interrupted());
+        }
+    }
+
+    private static Path stalledSendmail(Path folder) throws IOException {
+        Path program = Files.writeString(folder.resolve("sendmail"), "#!/bin/sh\nexec sleep 20\n");
+        Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
+        return program;
     }
 }

@@ -11,13 +11,17 @@ import org.apache.commons.net.smtp.SimpleSMTPHeader;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.Writer;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Sends email over SMTP or through the local sendmail program. */
 final class Mailer {
@@ -34,13 +38,19 @@ final class Mailer {
 
     private final int port;
     private final Path program;
+    private final Duration timeout;
 
     Mailer() {
         this(PORT, AlertSettings.SENDMAIL);
     }
 
     Mailer(int port, Path program) {
+        this(port, program, REPLY_TIMEOUT);
+    }
+
+    Mailer(int port, Path program, Duration timeout) {
         this.port = port;
+        this.timeout = timeout;
         this.program = program;
     }
 
@@ -72,8 +82,8 @@ final class Mailer {
     private void bySmtp(String server, AlertSettings alerts, String mail) throws IOException {
         SMTPClient client = new SMTPClient(StandardCharsets.UTF_8.name());
         client.setSocketFactory(new BoundedSockets());
-        client.setConnectTimeout((int) REPLY_TIMEOUT.toMillis());
-        client.setDefaultTimeout((int) REPLY_TIMEOUT.toMillis());
+        client.setConnectTimeout((int) timeout.toMillis());
+        client.setDefaultTimeout((int) timeout.toMillis());
         client.connect(server, port);
         try {
             String from = bare(alerts.from());
@@ -145,21 +155,40 @@ final class Mailer {
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start();
+        // A write to a full pipe has no timeout, so another thread does it.
+        FutureTask<Void> input = new FutureTask<>(() -> write(process, mail));
+        Thread.ofPlatform().daemon().name("mail-input").start(input);
+        try {
+            await(process, input);
+        } catch (TimeoutException e) {
+            throw new IOException(program + " timed out after " + timeout.toSeconds() + " s", e);
+        } catch (ExecutionException e) {
+            throw new IOException(program + " did not read the whole message", e);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for " + program);
+        } finally {
+            // Process.destroy() also closes standard input, which waits for a blocked write.
+            process.toHandle().destroyForcibly();
+        }
+    }
+
+    private static Void write(Process process, String mail) throws IOException {
         try (Writer in = process.outputWriter(StandardCharsets.UTF_8)) {
             in.write(mail.replace("\r\n", "\n"));
         }
-        try {
-            if (!process.waitFor(REPLY_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                throw new IOException(
-                        program + " timed out after " + REPLY_TIMEOUT.toSeconds() + " s");
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        } finally {
-            process.destroy();
+        return null;
+    }
+
+    private void await(Process process, FutureTask<Void> input)
+            throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        if (!process.waitFor(timeout)) {
+            throw new TimeoutException();
         }
         if (process.exitValue() != 0) {
             throw new IOException(program + " failed with exit code " + process.exitValue());
         }
+        input.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
 }
