@@ -49,7 +49,16 @@ final class LinkFailures {
                 "cannot send to " + target + " on " + medium.interfaceName() + ": " + errorText,
                 refused
                         ? "allow UDP port " + medium.port() + " in this host's firewall"
-                        : "check address, route and cable (ip -4 route get " + target + ")");
+                        : "check address, route and cable (" + routeCommand(target, medium) + ")");
+    }
+
+    /** The ip command infers the address family, but rejects an IPv6 scope such as "%eth0". */
+    private static String routeCommand(String target, Medium medium) {
+        int scope = target.indexOf('%');
+        return "ip route get "
+                + (scope < 0
+                        ? target
+                        : target.substring(0, scope) + " oif " + medium.interfaceName());
     }
 
     static LinkFailure ofPingSocket(Exception problem, PingTarget target) {
