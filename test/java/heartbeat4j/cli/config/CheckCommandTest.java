@@ -182,6 +182,21 @@ class CheckCommandTest {
     }
 
     @Test
+    void excessProblemsOfALoadBalancerFileAreCounted() throws IOException {
+        write(HA_CF);
+        Files.writeString(folder.resolve("ldirectord.cf"), "nonsense = 1\n".repeat(803));
+
+        check("--node", "alice");
+
+        List<String> problems =
+                out.toString().lines().filter(line -> line.startsWith("ldirectord.cf:")).toList();
+        assertEquals(801, problems.size());
+        assertEquals(
+                "ldirectord.cf: note: 3 more problems are not shown; fix these first",
+                problems.getLast());
+    }
+
+    @Test
     void loadBalancerIsExplained() throws IOException {
         write(HA_CF);
         Files.writeString(

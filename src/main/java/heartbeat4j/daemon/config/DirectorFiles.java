@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,11 @@ public final class DirectorFiles {
 
     private static final List<Path> NFT =
             List.of(Path.of("/usr/sbin/nft"), Path.of("/sbin/nft"), Path.of("/usr/bin/nft"));
+
+    /** By line; the count of omitted problems has no line and comes last. */
+    private static final Comparator<Problem> ORDER =
+            Comparator.comparing((Problem problem) -> problem.line() == 0)
+                    .thenComparing(Comparator.naturalOrder());
 
     private DirectorFiles() {}
 
@@ -154,7 +160,9 @@ public final class DirectorFiles {
         }
         List<Problem> problems =
                 Stream.concat(
-                                findings.stream().map(finding -> problem(name, finding)).sorted(),
+                                findings.stream()
+                                        .map(finding -> problem(name, finding))
+                                        .sorted(ORDER),
                                 firewall.stream())
                         .toList();
         return new Verdict(file, used, valid, problems, description);

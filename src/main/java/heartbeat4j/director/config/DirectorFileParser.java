@@ -29,15 +29,15 @@ public final class DirectorFileParser {
         ServiceAssembler assembly = new ServiceAssembler(sections, cut.known, problems, resolver);
         DirectorFile file = assembly.file();
         if (problems.failed()) {
-            return new Read.Refused(problems.kept());
+            return new Read.Refused(problems.sorted());
         }
         before.remember(cut, assembly.cacheable());
-        return new Read.Accepted(file, problems.kept());
+        return new Read.Accepted(file, problems.sorted());
     }
 
     /**
      * Problems carry the default file name, because the parser gets only text. Those beyond the
-     * limits are dropped.
+     * limits are only counted.
      */
     static Problems newProblems() {
         return new Problems("ldirectord.cf", ERRORS_MAX, REMARKS_MAX);

@@ -66,7 +66,7 @@ final class UnsupportedFeatures {
                                                         + " server has weight 0 until its first"
                                                         + " successful health check"));
         globals.get("callback").ifPresent(it -> command(it.line(), "callback", it.text()));
-        return problems.kept();
+        return problems.sorted();
     }
 
     /**
