@@ -178,6 +178,8 @@ class CheckCommandTest {
         assertTrue(
                 out.toString().contains("there is no such file; starting its resource fails"),
                 out.toString());
+        assertTrue(out.toString().contains("ldirectord.cf: missing: 0 errors"), out.toString());
+        assertFalse(out.toString().contains("INVALID"), out.toString());
         assertEquals(6, check("--node", "alice", "--strict"), out.toString());
     }
 

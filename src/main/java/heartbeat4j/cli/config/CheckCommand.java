@@ -148,7 +148,12 @@ public final class CheckCommand implements Callable<Integer> {
     }
 
     private static String verdict(Verdict balancer) {
-        String verdict = balancer.valid() ? "valid" : "INVALID, the load balancer would not start";
+        // Only a missing file is unusable without an error; see exitCode.
+        String unusable =
+                count(balancer.problems(), Severity.ERROR) > 0
+                        ? "INVALID, the load balancer would not start"
+                        : "missing";
+        String verdict = balancer.valid() ? "valid" : unusable;
         String use = balancer.used() ? "" : " (haresources does not name it)";
         return balancer.file() + ": " + verdict + ": " + counts(balancer.problems()) + use;
     }
