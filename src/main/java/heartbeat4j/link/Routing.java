@@ -23,13 +23,8 @@ final class Routing {
      * The result of one inspection.
      *
      * @param partialFailure why the link works only in part
-     * @param pending true while names are being resolved
      */
-    record View(
-            Device device,
-            LinkDestinations route,
-            Optional<LinkFailure> partialFailure,
-            boolean pending) {}
+    record View(Device device, LinkDestinations route, Optional<LinkFailure> partialFailure) {}
 
     private record Peer(Medium.Ucast medium, HostLookup lookup) {}
 
@@ -74,8 +69,7 @@ final class Routing {
                 : new View(
                         device,
                         view.route(),
-                        Optional.of(LinkFailures.interfaceDown(medium.interfaceName())),
-                        view.pending());
+                        Optional.of(LinkFailures.interfaceDown(medium.interfaceName())));
     }
 
     private Device device() throws IOException {
@@ -125,14 +119,13 @@ final class Routing {
 
     private static View complete(Device device, LinkDestinations.Destination destination) {
         LinkDestinations route = new LinkDestinations(device.index(), List.of(destination));
-        return new View(device, route, Optional.empty(), false);
+        return new View(device, route, Optional.empty());
     }
 
     private View viewOfPeers(Device device) throws SocketException {
         Set<InetAddress> own = new LinkedHashSet<>();
         List<InetSocketAddress> targets = new ArrayList<>();
         Optional<LinkFailure> partialFailure = Optional.empty();
-        boolean pending = false;
         for (Peer peer : peers) {
             switch (peer.lookup().answer()) {
                 case HostLookup.Answer.Found(InetAddress address) -> {
@@ -142,7 +135,7 @@ final class Routing {
                         targets.add(new InetSocketAddress(address, peer.medium().port()));
                     }
                 }
-                case HostLookup.Answer.Pending() -> pending = true;
+                case HostLookup.Answer.Pending() -> {}
                 case HostLookup.Answer.Unknown(String reason) -> {
                     partialFailure = Optional.of(unknownHost(peer.medium(), reason));
                     peer.lookup().refresh();
@@ -151,8 +144,7 @@ final class Routing {
         }
         List<LinkDestinations.Destination> ways =
                 targets.stream().map(to -> destination(device, to, own)).toList();
-        return new View(
-                device, new LinkDestinations(device.index(), ways), partialFailure, pending);
+        return new View(device, new LinkDestinations(device.index(), ways), partialFailure);
     }
 
     // All nodes share one ha.cf that names every node, so this node's address is among the peers.
