@@ -130,7 +130,7 @@ class OrdersIT {
                     () -> sandbox.run(sbin + "/ha", "status").text().contains("Web"));
             for (String name : List.of("hb_standby", "hb_takeover")) {
                 Shell.Output output = sandbox.run(sbin + "/" + name, "everything");
-                assertFalse(output.text().contains("not complete"), output::text);
+                assertFalse(output.text().contains("installation is incomplete"), output::text);
                 assertFalse(output.text().contains("Exception"), output::text);
             }
             sandbox.run(sbin + "/heartbeat", "-k").mustSucceed();

@@ -113,7 +113,6 @@ class ImportsTest {
     }
 
     private static boolean matters(String line) {
-        return !line.isBlank()
-                && !line.matches("(# Made|# The same|# |logfacility|node |flap_damping ).*");
+        return !line.isBlank() && !line.matches("(# |logfacility|node |flap_damping ).*");
     }
 }

@@ -2,6 +2,8 @@ package heartbeat4j.sim;
 
 import static heartbeat4j.sim.Verifier.require;
 
+import heartbeat4j.core.ownership.FenceLog;
+
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongBiFunction;
@@ -33,7 +35,7 @@ final class FenceSafety {
     }
 
     void begins(Machine by, Machine victim, String reason) {
-        if (reason.startsWith("it is dead")) {
+        if (reason.startsWith(FenceLog.REASON_DEAD)) {
             requireEvidence(by, victim);
             requireTurn(by, victim);
         }
