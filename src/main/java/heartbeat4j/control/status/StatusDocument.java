@@ -123,6 +123,8 @@ public record StatusDocument(
      *
      * @param standing absent if a peer reports only local and foreign resource sets
      * @param wanted absent while no node is eligible, and from an older daemon
+     * @param ageMillis the time since this node saw its owners or its state change; absent from an
+     *     observer and from an older daemon
      */
     public record GroupView(
             String name,
@@ -132,7 +134,8 @@ public record StatusDocument(
             String reason,
             Optional<Standing> standing,
             Optional<Wanted> wanted,
-            List<ResourceView> resources) {
+            List<ResourceView> resources,
+            OptionalLong ageMillis) {
         public GroupView {
             resources = List.copyOf(resources);
         }
@@ -343,7 +346,8 @@ public record StatusDocument(
                 group.because(),
                 Optional.empty(),
                 Optional.empty(),
-                List.of());
+                List.of(),
+                OptionalLong.empty());
     }
 
     private static Node of(Status.Node node) {
@@ -370,7 +374,8 @@ public record StatusDocument(
                 group.wanted().map(it -> new Wanted(it.node().text(), it.because())),
                 group.resources().stream()
                         .map(r -> new ResourceView(r.text(), r.lastRun()))
-                        .toList());
+                        .toList(),
+                OptionalLong.empty());
     }
 
     static Overlap of(Status.Overlap overlap) {

@@ -102,6 +102,7 @@ public final class StatusJson {
         group.standing().ifPresent(standing -> json.add("standing", standing(standing)));
         group.wanted().ifPresent(wanted -> json.add("wanted", wanted(wanted)));
         json.add("resources", array(group.resources(), StatusJson::resource));
+        group.ageMillis().ifPresent(millis -> json.addProperty("ageMillis", millis));
         return json;
     }
 
@@ -322,7 +323,10 @@ public final class StatusJson {
                 list(
                         json,
                         "resources",
-                        r -> new StatusDocument.ResourceView(text(r, "text"), text(r, "lastRun"))));
+                        r -> new StatusDocument.ResourceView(text(r, "text"), text(r, "lastRun"))),
+                json.has("ageMillis")
+                        ? OptionalLong.of(json.get("ageMillis").getAsLong())
+                        : OptionalLong.empty());
     }
 
     private static StatusDocument.Standing readStanding(JsonObject json) {

@@ -1,0 +1,179 @@
+package heartbeat4j.control.status;
+
+import java.util.Locale;
+import java.util.function.UnaryOperator;
+
+/**
+ * One condition that needs an operator's attention.
+ *
+ * <p>Resource arguments can hold passwords. They can occur in the text, in the subject if that is a
+ * group or a health check, and through the subject in the next step. {@link #redacted} removes
+ * them.
+ *
+ * @param subject the name of the affected object, of the code's {@link SubjectType}
+ * @param text a sentence without a full stop; may quote resources and script output
+ */
+public record StatusProblem(Code code, Severity severity, String subject, String text) {
+    /**
+     * A warning means reduced redundancy; critical means that a service or its data is affected.
+     */
+    public enum Severity {
+        WARNING,
+        CRITICAL;
+
+        /** The value in JSON. */
+        public String id() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** What the subject of a problem names. */
+    public enum SubjectType {
+        /** A cluster member or ping node. */
+        NODE,
+        /** A group; its name is its first resource, with arguments. */
+        GROUP,
+        /** A health check; a monitor is named after its resource, with arguments. */
+        CHECK,
+        /** A virtual IP. */
+        ADDRESS,
+        /** A virtual service of the load balancer. */
+        SERVICE
+    }
+
+    /** The kinds of problem. Monitoring rules depend on the names: add, but never rename. */
+    public enum Code {
+        NODE_DEAD(
+                SubjectType.NODE,
+                "node %s is dead",
+                "check the power, network and heartbeat service of %s"),
+        NODE_STARTING(
+                SubjectType.NODE,
+                "node %s has not joined the cluster yet",
+                "wait for its startup to finish, or run ha explain %s"),
+        PING_NODE_DEAD(
+                SubjectType.NODE, "ping node %s does not reply", "check %s and the route to it"),
+        LINK_DEAD(
+                SubjectType.NODE,
+                "a heartbeat link to %s is dead",
+                "check the cable, switch and firewall between this node and %s"),
+        HEARTBEATS_LOST(
+                SubjectType.NODE,
+                "heartbeats to or from %s are lost",
+                "check the firewall, ha.cf and authkeys here and on %s"),
+        NO_QUORUM(
+                SubjectType.NODE,
+                "node %s has no quorum",
+                "start or reconnect nodes until more than half are in contact"),
+        FENCING_PENDING(
+                SubjectType.NODE,
+                "node %s is being fenced",
+                "wait for the fence device; ha explain %s shows the progress"),
+        FENCING_FAILED(
+                SubjectType.NODE,
+                "fencing of %s has failed",
+                "repair the fence device, or power the node off, then run ha fence-confirm %s"),
+        FENCE_DEVICE_FAILED(
+                SubjectType.NODE,
+                "a fence device of %s is not operational",
+                "check the device and its credentials; test it with ha fence --dry-run"),
+        WATCHDOG_FAILED(
+                SubjectType.NODE,
+                "the watchdog of %s needs attention",
+                "check the watchdog device and the log of %s"),
+        RESPAWN_FAILED(
+                SubjectType.NODE,
+                "a respawned program on %s keeps failing",
+                "find the cause in the log of %s, fix it and restart heartbeat"),
+        TAKEOVER_AT_RISK(
+                SubjectType.NODE,
+                "a takeover by %s could fail",
+                "run ha check on %s and fix what it reports"),
+        SETTINGS_IGNORED(
+                SubjectType.NODE,
+                "node %s ignores maintenance, standby and disabled groups",
+                "upgrade %s"),
+        GROUP_FAILED(
+                SubjectType.GROUP,
+                "group %s has failed on this node",
+                "fix the cause, then run ha clear %s"),
+        GROUP_BLOCKED(
+                SubjectType.GROUP,
+                "group %s could not be stopped on this node",
+                "stop the resource by hand; ha explain %s names it"),
+        GROUP_NOT_RUNNING(SubjectType.GROUP, "group %s runs nowhere", "run ha explain %s"),
+        GROUP_MULTIPLE_OWNERS(
+                SubjectType.GROUP,
+                "group %s runs on several nodes",
+                "stop heartbeat on all but one of them, then check the data"),
+        RESOURCE_UNKNOWN(
+                SubjectType.GROUP,
+                "the state of a resource of group %s is unknown",
+                "check the status operation of its resource script"),
+        NOTIFY_FAILED(
+                SubjectType.GROUP,
+                "a notify command failed for group %s",
+                "fix the command; it runs again at the group's next change"),
+        CHECK_FAILING(
+                SubjectType.CHECK,
+                "check %s is failing",
+                "repair what it tests; ha status --verbose shows its effect"),
+        ADDRESS_FAILED(
+                SubjectType.ADDRESS,
+                "address %s needs attention",
+                "check its interface, and whether another host uses %s"),
+        SERVICE_WITHOUT_SERVER(
+                SubjectType.SERVICE,
+                "service %s has no server",
+                "repair its real servers; ha director shows their health checks"),
+        LOAD_BALANCER_FAILED(
+                SubjectType.NODE, "the load balancer on %s needs attention", "run ha director"),
+        OBSERVER_DIFFERENCE(
+                SubjectType.NODE,
+                "the cluster differs from what heartbeat4j would do, as observed on %s",
+                "run ha explain --observe before you migrate");
+
+        private final SubjectType subjectType;
+        private final String summary;
+        private final String nextStep;
+
+        Code(SubjectType subjectType, String summary, String nextStep) {
+            this.subjectType = subjectType;
+            this.summary = summary;
+            this.nextStep = nextStep;
+        }
+
+        public SubjectType subjectType() {
+            return subjectType;
+        }
+
+        /** The value in JSON and in metric labels, such as node_dead. */
+        public String id() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** A sentence that depends only on the code and the subject. */
+    public String summary() {
+        return code.summary.replace("%s", subject);
+    }
+
+    /** What the operator should do; depends only on the code and the subject. */
+    public String nextStep() {
+        return code.nextStep.replace("%s", subject);
+    }
+
+    /**
+     * This problem without resource arguments and script output: its text is its summary.
+     *
+     * @param label maps the name of a group or health check to one without arguments
+     */
+    public StatusProblem redacted(UnaryOperator<String> label) {
+        String name =
+                switch (code.subjectType) {
+                    case GROUP, CHECK -> label.apply(subject);
+                    case NODE, ADDRESS, SERVICE -> subject;
+                };
+        return new StatusProblem(code, severity, name, code.summary.replace("%s", name));
+    }
+}

@@ -1,0 +1,214 @@
+package heartbeat4j.control.status;
+
+import static heartbeat4j.control.status.StatusProblem.Severity.CRITICAL;
+import static heartbeat4j.control.status.StatusProblem.Severity.WARNING;
+
+import heartbeat4j.control.status.StatusDocument.GroupView;
+import heartbeat4j.control.status.StatusDocument.Helper;
+import heartbeat4j.control.status.StatusDocument.Node;
+import heartbeat4j.control.status.StatusProblem.Code;
+import heartbeat4j.control.status.StatusProblem.Severity;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The problems of a status document, critical ones first. They are derived from the document's
+ * other values, so a daemon of an earlier release has them too.
+ */
+public record StatusProblems(List<StatusProblem> list) {
+    /** The overall state: that of the most severe problem. */
+    public enum Verdict {
+        OK,
+        WARNING,
+        CRITICAL
+    }
+
+    public StatusProblems {
+        list = List.copyOf(list);
+    }
+
+    public static StatusProblems of(StatusDocument document) {
+        Finder finder = new Finder(document);
+        document.observed().ifPresentOrElse(finder::differences, finder::all);
+        finder.critical.addAll(finder.warnings);
+        return new StatusProblems(finder.critical);
+    }
+
+    public Verdict verdict() {
+        if (list.isEmpty()) {
+            return Verdict.OK;
+        }
+        return count(CRITICAL) > 0 ? Verdict.CRITICAL : Verdict.WARNING;
+    }
+
+    public long count(Severity severity) {
+        return list.stream().filter(problem -> problem.severity() == severity).count();
+    }
+
+    /** Collects the problems of one document. */
+    private static final class Finder {
+        private final StatusDocument document;
+        private final List<StatusProblem> critical = new ArrayList<>();
+        private final List<StatusProblem> warnings = new ArrayList<>();
+
+        Finder(StatusDocument document) {
+            this.document = document;
+        }
+
+        void differences(StatusDocument.Observed observed) {
+            for (String difference : observed.differences()) {
+                add(Code.OBSERVER_DIFFERENCE, WARNING, document.self(), difference);
+            }
+        }
+
+        void all() {
+            document.nodes().forEach(this::node);
+            document.quorum().filter(it -> !it.present()).ifPresent(this::noQuorum);
+            document.fences().forEach(this::fence);
+            // During a planned move a group is briefly without an owner, which is no problem.
+            boolean ownerExpected =
+                    document.settled() || document.nodes().stream().anyMatch(Finder::lost);
+            document.groups().forEach(group -> group(group, ownerExpected));
+            document.helpers().stream().filter(Helper::attention).forEach(this::helper);
+            document.balancer().ifPresent(this::balancer);
+            document.addresses().stream().filter(it -> it.attention()).forEach(this::address);
+            document.checks().stream().filter(HealthCheckStatus::failing).forEach(this::check);
+            document.notified().stream().filter(NotifyStatus::failed).forEach(this::notified);
+            if (!document.admin().settings().isEmpty()) {
+                document.admin().ignoring().forEach(this::ignoring);
+            }
+        }
+
+        private static boolean lost(Node node) {
+            return !node.ping() && node.state().equals("dead");
+        }
+
+        private void node(Node node) {
+            String name = node.name();
+            String diagnosis = document.condition().diagnoses().get(name);
+            String cause = diagnosis == null ? "" : ": " + diagnosis;
+            if (!node.state().equals("active") && !node.state().equals("ping")) {
+                Code code =
+                        node.ping()
+                                ? Code.PING_NODE_DEAD
+                                : lost(node) ? Code.NODE_DEAD : Code.NODE_STARTING;
+                String type = node.ping() ? "ping node " : "node ";
+                add(code, WARNING, name, type + name + " is " + node.state() + cause);
+                return;
+            }
+            if (diagnosis != null) {
+                add(Code.HEARTBEATS_LOST, WARNING, name, "node " + name + cause);
+            }
+            for (StatusDocument.Link link : node.links()) {
+                if (!link.state().equals("up")) {
+                    String text = "link " + link.name() + " to " + name + " is " + link.state();
+                    add(Code.LINK_DEAD, WARNING, name, text);
+                }
+            }
+        }
+
+        private void noQuorum(StatusDocument.Quorum quorum) {
+            String text = "this node has no quorum: " + quorum.summary();
+            add(Code.NO_QUORUM, CRITICAL, document.self(), text);
+        }
+
+        private void fence(PendingFence fence) {
+            boolean failed = !fence.lastFailure().isEmpty();
+            add(
+                    failed ? Code.FENCING_FAILED : Code.FENCING_PENDING,
+                    failed ? CRITICAL : WARNING,
+                    fence.node(),
+                    "fencing of "
+                            + fence.node()
+                            + " by "
+                            + fence.device()
+                            + ": "
+                            + fence.describe());
+        }
+
+        private void group(GroupView group, boolean ownerExpected) {
+            List<String> owners = document.owners(group);
+            String name = group.name();
+            String subject = "group " + name;
+            boolean down = owners.isEmpty() && !document.disabled(group);
+            if (group.state().equals("blocked")) {
+                add(Code.GROUP_BLOCKED, CRITICAL, name, subject + " is blocked: " + group.reason());
+            } else if (group.state().equals("failed")) {
+                String text = subject + " is failed: " + group.reason();
+                add(Code.GROUP_FAILED, down ? CRITICAL : WARNING, name, text);
+            } else if (owners.size() > 1 && document.settled()) {
+                String text = subject + " runs on " + String.join(" and ", owners);
+                add(Code.GROUP_MULTIPLE_OWNERS, CRITICAL, name, text);
+            } else if (down && ownerExpected) {
+                String text = subject + " runs nowhere: " + group.reason();
+                add(Code.GROUP_NOT_RUNNING, CRITICAL, name, text);
+            }
+            for (StatusDocument.ResourceView resource : group.resources()) {
+                if (group.state().equals("running") && resource.unknown()) {
+                    String text = "resource " + resource.text() + ": " + resource.lastRun();
+                    add(Code.RESOURCE_UNKNOWN, WARNING, name, text);
+                }
+            }
+        }
+
+        private void helper(Helper helper) {
+            Code code =
+                    switch (helper.name().split(" ", 2)[0]) {
+                        case "watchdog" -> Code.WATCHDOG_FAILED;
+                        case "respawn" -> Code.RESPAWN_FAILED;
+                        case "takeover" -> Code.TAKEOVER_AT_RISK;
+                        default -> Code.FENCE_DEVICE_FAILED;
+                    };
+            String text = helper.name() + " is " + helper.state() + ": " + helper.reason();
+            add(code, WARNING, document.self(), text);
+        }
+
+        private void balancer(StatusDocument.Balancer balancer) {
+            for (String service : balancer.idle()) {
+                String text = "service " + service + " has no server";
+                add(Code.SERVICE_WITHOUT_SERVER, CRITICAL, service, text);
+            }
+            for (String problem : balancer.problems()) {
+                add(
+                        Code.LOAD_BALANCER_FAILED,
+                        WARNING,
+                        document.self(),
+                        "load balancer: " + problem);
+            }
+        }
+
+        private void address(StatusDocument.Address address) {
+            boolean unusable =
+                    address.state().equals("conflict") || address.state().equals("missing");
+            String text = "address " + address.address() + ": " + address.reason();
+            add(Code.ADDRESS_FAILED, unusable ? CRITICAL : WARNING, address.address(), text);
+        }
+
+        private void check(HealthCheckStatus check) {
+            String text = "check " + check.name() + " is failing: " + check.answer();
+            add(Code.CHECK_FAILING, WARNING, check.name(), text);
+        }
+
+        private void notified(NotifyStatus status) {
+            String text =
+                    "notify command %s failed for %s (%s): %s"
+                            .formatted(
+                                    status.command(),
+                                    status.group(),
+                                    status.role(),
+                                    status.outcome());
+            add(Code.NOTIFY_FAILED, WARNING, status.group(), text);
+        }
+
+        private void ignoring(String node) {
+            String text = "node " + node + " ignores maintenance, standby and disabled groups";
+            add(Code.SETTINGS_IGNORED, WARNING, node, text);
+        }
+
+        private void add(Code code, Severity severity, String subject, String text) {
+            (severity == CRITICAL ? critical : warnings)
+                    .add(new StatusProblem(code, severity, subject, text));
+        }
+    }
+}
