@@ -37,6 +37,7 @@
     <httpcore.version>5.4.4</httpcore.version>
     <jedis.version>7.5.3</jedis.version>
     <jqwik.version>1.9.3</jqwik.version>
+    <json-schema-validator.version>1.5.9</json-schema-validator.version>
     <junit.version>5.13.4</junit.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.17</slf4j.version>
@@ -143,6 +144,12 @@
       <groupId>net.jqwik</groupId>
       <artifactId>jqwik</artifactId>
       <version>${jqwik.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.networknt</groupId>
+      <artifactId>json-schema-validator</artifactId>
+      <version>${json-schema-validator.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
