@@ -47,6 +47,7 @@ import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.resource.BuiltInAddresses;
 import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.GroupPlacement;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.AdminState;
@@ -633,6 +634,11 @@ public final class Node implements ClusterView {
     @Override
     public List<Status.GroupView> groups() {
         return resources.views();
+    }
+
+    public List<GroupPlacement> placements(Moment now) {
+        return GroupPlacements.of(
+                ownership.ownersByGroup(), condition.admin().status(now), peers());
     }
 
     public Status status(Moment now) {

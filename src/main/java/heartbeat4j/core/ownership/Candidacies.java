@@ -1,6 +1,7 @@
 package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.message.OwnershipReport;
 import heartbeat4j.core.message.OwnershipReport.Stance;
@@ -111,6 +112,15 @@ final class Candidacies {
             }
         }
         return entries;
+    }
+
+    Map<GroupName, List<NodeName>> ownersByGroup(Moment now) {
+        Map<GroupName, List<NodeName>> owners = new LinkedHashMap<>();
+        for (Candidacy candidacy : byName.values()) {
+            List<NodeName> nodes = electorate.owners(now, candidacy);
+            candidacy.bundle().names().forEach(group -> owners.put(group, nodes));
+        }
+        return owners;
     }
 
     /** Adds each group's owner, its target node and the reason to the status. */

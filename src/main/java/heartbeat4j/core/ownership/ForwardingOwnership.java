@@ -2,6 +2,7 @@ package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.HealthReport;
@@ -12,6 +13,7 @@ import heartbeat4j.core.step.Wait;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -179,5 +181,10 @@ public abstract class ForwardingOwnership implements OwnershipProtocol {
     @Override
     public List<Status.GroupView> explained(List<Status.GroupView> views) {
         return rules().explained(views);
+    }
+
+    @Override
+    public Map<GroupName, List<NodeName>> ownersByGroup() {
+        return rules().ownersByGroup();
     }
 }

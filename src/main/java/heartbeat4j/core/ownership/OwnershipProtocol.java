@@ -2,6 +2,7 @@ package heartbeat4j.core.ownership;
 
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
 import heartbeat4j.core.membership.Membership;
 import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.StallDetector;
@@ -16,6 +17,7 @@ import heartbeat4j.core.step.Wait;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -163,6 +165,9 @@ public interface OwnershipProtocol {
 
     /** Adds each group's owner, its target node and the reason to the status. */
     List<Status.GroupView> explained(List<Status.GroupView> views);
+
+    /** The owners of each group, according to the nodes' reports. */
+    Map<GroupName, List<NodeName>> ownersByGroup();
 
     default boolean leaving() {
         return phase() instanceof Phase.Leaving || phase() instanceof Phase.Left;

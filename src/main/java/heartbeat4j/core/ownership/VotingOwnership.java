@@ -6,6 +6,7 @@ import static heartbeat4j.core.Notice.Level.INFO;
 import heartbeat4j.core.Durations;
 import heartbeat4j.core.Holdings;
 import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
 import heartbeat4j.core.groups.Checks;
 import heartbeat4j.core.groups.ResourceTable;
 import heartbeat4j.core.membership.Membership;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -641,6 +643,11 @@ public final class VotingOwnership implements OwnershipProtocol {
     @Override
     public List<Status.GroupView> explained(List<Status.GroupView> views) {
         return candidacies.explained(now, views);
+    }
+
+    @Override
+    public Map<GroupName, List<NodeName>> ownersByGroup() {
+        return candidacies.ownersByGroup(now);
     }
 
     @Override

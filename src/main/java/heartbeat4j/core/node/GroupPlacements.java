@@ -1,0 +1,51 @@
+package heartbeat4j.core.node;
+
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.AdminStatus;
+import heartbeat4j.core.status.GroupPlacement;
+import heartbeat4j.core.status.Status.GroupState;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Combines the owners of the groups with the states that the nodes report. */
+final class GroupPlacements {
+    private GroupPlacements() {}
+
+    static List<GroupPlacement> of(
+            Map<GroupName, List<NodeName>> owners, AdminStatus admin, List<Peer> peers) {
+        Map<GroupName, Map<NodeName, GroupState>> transitions = new HashMap<>();
+        for (AdminStatus.Transition it : admin.transitions()) {
+            transitions
+                    .computeIfAbsent(it.group(), _ -> new LinkedHashMap<>())
+                    .put(it.node(), it.state());
+        }
+        Set<GroupName> disabled = Set.copyOf(admin.disabled());
+        List<NodeName> dead = peers.stream().filter(Peer::dead).map(Peer::name).toList();
+        List<GroupPlacement> placements = new ArrayList<>(owners.size());
+        owners.forEach(
+                (group, nodes) -> {
+                    Map<NodeName, GroupState> reported = transitions.getOrDefault(group, Map.of());
+                    GroupState wanted =
+                            disabled.contains(group) ? GroupState.STOPPED : GroupState.RUNNING;
+                    List<GroupState> states = new ArrayList<>();
+                    for (NodeName node : nodes) {
+                        states.add(
+                                dead.contains(node)
+                                        ? GroupState.UNKNOWN
+                                        : reported.getOrDefault(node, wanted));
+                    }
+                    if (nodes.isEmpty()) {
+                        states.addAll(reported.values());
+                    }
+                    placements.add(new GroupPlacement(group, nodes, states));
+                });
+        return placements;
+    }
+}

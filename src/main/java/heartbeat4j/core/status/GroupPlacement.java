@@ -1,0 +1,19 @@
+package heartbeat4j.core.status;
+
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.resource.GroupName;
+
+import java.util.List;
+
+/**
+ * Where a group is and in which state, without the explanations that make a {@link Status} costly.
+ *
+ * @param states its state on each owner; without an owner, on each node where it is not stopped
+ */
+public record GroupPlacement(
+        GroupName group, List<NodeName> owners, List<Status.GroupState> states) {
+    public GroupPlacement {
+        owners = List.copyOf(owners);
+        states = List.copyOf(states);
+    }
+}
