@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.status.StatusOptions;
 import heartbeat4j.cli.status.StatusQuery;
 import heartbeat4j.control.ControlAnswer;
 import heartbeat4j.control.ControlClient;
@@ -28,6 +29,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** What the commands leave to a running daemon, and what to a Java of their own. */
 class AskDaemonTest extends LauncherLayout {
@@ -48,6 +50,8 @@ class AskDaemonTest extends LauncherLayout {
                 "cl_status hbstatus, 0, refuses my connection,",
                 "cl_status bogus, 11, invalid sub-command.,",
                 "ha status, 1, invalid status, status",
+                "ha status -v web, 1, invalid status, status",
+                "ha status --nagios, 3, HEARTBEAT UNKNOWN - invalid status, status",
                 "ha move web bob --until 8h, 0, ``, move web bob 28800",
                 "ha move --reason=disk web bob, 0, ``, move web bob 0 disk",
                 "ha move web bob --until soon, 2, invalid duration,",
@@ -83,7 +87,9 @@ class AskDaemonTest extends LauncherLayout {
                 "--help",
                 "status --watch",
                 "status --observe",
-                "status extra",
+                "status web extra",
+                "status --json web",
+                "status --nagios --json",
                 "check",
                 "move web",
                 "move web bob --until",
@@ -109,7 +115,11 @@ class AskDaemonTest extends LauncherLayout {
         try (FakeDaemon _ = FakeDaemon.showing(daemonsSocket(), StatusFixture.healthy())) {
             PrintWriter out = new PrintWriter(expected);
             ExitCode code =
-                    StatusQuery.show(ControlClient.at(daemonsSocket()), out, out, false, true);
+                    StatusQuery.show(
+                            ControlClient.at(daemonsSocket()),
+                            out,
+                            out,
+                            new StatusOptions(StatusOptions.Format.SHORT, Optional.empty(), true));
 
             String inTerminal = folder.resolve("home/bin/ha") + " status";
             Outcome coloured = run(Path.of("/usr/bin/script"), "-qec", inTerminal, "/dev/null");

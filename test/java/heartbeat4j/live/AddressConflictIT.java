@@ -77,7 +77,7 @@ class AddressConflictIT {
     }
 
     private static String status(LabHost host) {
-        return host.command("ha", "status").text();
+        return host.command("ha", "status", "--verbose").text();
     }
 
     @Test

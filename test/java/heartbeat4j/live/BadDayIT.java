@@ -166,7 +166,7 @@ class BadDayIT {
 
             sandbox.awaitLog("Giving up resources due to failure of Web");
             sandbox.awaitLog("run: chmod +x " + sandbox.folder("etc") + "/resource.d/Web");
-            Shell.Output status = sandbox.command("ha", "status");
+            Shell.Output status = sandbox.command("ha", "status", "--verbose");
             assertTrue(status.text().contains("chmod +x"), status::text);
         }
     }

@@ -71,7 +71,13 @@ class DualStackIT {
         stranger("del", taken);
 
         cluster.lab.await("it has both", () -> has(V4) && has(V6));
-        cluster.lab.await("nothing is missing", () -> !ask("status").contains("missing"));
+        cluster.lab.await(
+                "nothing is missing",
+                () ->
+                        !cluster.primary
+                                .command("ha", "status", "--verbose")
+                                .text()
+                                .contains("missing"));
         assertEquals(1, startsOfP(), cluster.lab::diagnostics);
         assertTrue(cluster.primary.serves("p"));
     }

@@ -31,7 +31,7 @@ class ExchangedFilesIT {
             cluster.awaitAll(survivor);
             cluster.awaitOwner("p", survivor);
             cluster.assertAddressOn(survivor);
-            Shell.Output status = survivor.command("ha", "status");
+            Shell.Output status = survivor.command("ha", "status", "--verbose");
             assertTrue(status.text().contains("holds all groups"), status::text);
             survivor.command("heartbeat", "-r").mustSucceed();
             survivor.command("heartbeat", "-k").mustSucceed();

@@ -26,7 +26,7 @@ class FenceCommandIT {
             cluster.lab.await(
                     "the script fails",
                     () -> cluster.secondary.log("ha-log").contains("the switch is broken"));
-            String status = cluster.secondary.command("ha", "status").text();
+            String status = cluster.secondary.command("ha", "status", "--verbose").text();
             assertTrue(status.contains("resetting primary"), status);
             assertTrue(status.contains("ha fence-confirm primary"), status);
             SvcLog.of(cluster.lab).assertNotStarted("secondary", "p");

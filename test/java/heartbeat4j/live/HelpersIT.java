@@ -68,7 +68,7 @@ class HelpersIT {
 
             sandbox.run("kill", "-9", firstPid).mustSucceed();
             await(sandbox, "first", 2);
-            String status = sandbox.command("ha", "status").text();
+            String status = sandbox.command("ha", "status", "--verbose").text();
             assertTrue(status.contains("restarted 1x"), status);
 
             sandbox.heartbeat("-k").mustSucceed();
@@ -146,7 +146,10 @@ class HelpersIT {
                     () -> sandbox.read("ha-log"),
                     () -> sandbox.read("watchdog").length() > before + 3);
             assertFalse(sandbox.read("watchdog").contains("V"));
-            assertTrue(sandbox.command("ha", "status").text().contains("watchdog " + device));
+            assertTrue(
+                    sandbox.command("ha", "status", "--verbose")
+                            .text()
+                            .contains("watchdog " + device));
 
             sandbox.heartbeat("-k").mustSucceed();
 

@@ -102,7 +102,7 @@ class LateCardIT {
     }
 
     private static String status(LabHost host) {
-        return host.command("ha", "status").text();
+        return host.command("ha", "status", "--verbose").text();
     }
 
     private static void rename(LabHost host, String from, String to) {

@@ -37,7 +37,11 @@ class LeaseIT {
         assertTrue(shown.matches("(?s).*" + PLACE + ".*valid_lft [1-3]sec.*"), shown);
         cluster.lab.await(
                 "status tells the lease",
-                () -> cluster.primary.command("ha", "status").text().contains("0.0 s at most"));
+                () ->
+                        cluster.primary
+                                .command("ha", "status", "--verbose")
+                                .text()
+                                .contains("0.0 s at most"));
     }
 
     /** Shorter than deadtime, longer, and much longer. */
@@ -81,7 +85,7 @@ class LeaseIT {
         assertTrue(log.contains("another program removed it from eth0"), cluster.lab::diagnostics);
         cluster.lab.await(
                 "status counts it",
-                () -> cluster.primary.command("ha", "status").text().contains("3x"));
+                () -> cluster.primary.command("ha", "status", "--verbose").text().contains("3x"));
         cluster.awaitOwner("p", cluster.primary);
     }
 

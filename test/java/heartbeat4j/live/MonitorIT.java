@@ -43,7 +43,7 @@ class MonitorIT {
             cluster.awaitOwner("p", cluster.secondary);
             cluster.assertAddressOn(cluster.secondary);
             cluster.awaitHoldings("none", "all");
-            String why = cluster.primary.command("ha", "status").text();
+            String why = cluster.primary.command("ha", "status", "--verbose").text();
             assertEquals(true, why.contains("Svc::p"), why);
 
             cluster.primary.command("ha", "clear", Cluster.FLOATING + "/24/eth0").mustSucceed();
@@ -79,7 +79,7 @@ class MonitorIT {
                     "many checks have failed",
                     () -> SvcLog.of(cluster.lab).count("primary", "p", "status") > 6);
             assertEquals(0, SvcLog.of(cluster.lab).count("primary", "p", "stop"));
-            String status = primary.command("ha", "status").text();
+            String status = primary.command("ha", "status", "--verbose").text();
             assertTrue(status.contains("in its start grace period"), status);
 
             primary.cancelOrder("p", "status", "exit");

@@ -321,7 +321,8 @@ class NftablesIT {
 
     private void awaitStatus(LabHost host, String text) {
         lab.await(
-                "the status has " + text, () -> host.command("ha", "status").text().contains(text));
+                "the status has " + text,
+                () -> host.command("ha", "status", "--verbose").text().contains(text));
     }
 
     // --- clients -------------------------------------------------------------------------------

@@ -8,7 +8,7 @@ class PrudenceIT {
     private static final String TIEBREAKER = "tiebreaker ping " + Lab.ROUTER;
 
     private static boolean shows(LabHost host, String words) {
-        return host.command("ha", "status").text().contains(words);
+        return host.command("ha", "status", "--verbose").text().contains(words);
     }
 
     private static boolean runsNothing(Cluster cluster) {

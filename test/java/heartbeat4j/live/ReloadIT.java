@@ -133,7 +133,7 @@ class ReloadIT {
             resources(cluster, Cluster.RESOURCES.replace("primary", "secondary"));
 
             cluster.secondary.command("heartbeat", "-r").mustSucceed();
-            String status = cluster.secondary.command("ha", "status").text();
+            String status = cluster.secondary.command("ha", "status", "--verbose").text();
             assertTrue(status.contains("haresources differs from that of primary"), status);
             assertTrue(cluster.primary.serves("p"));
             cluster.primary.command("heartbeat", "-r").mustSucceed();

@@ -36,7 +36,7 @@ class SelfFenceIT {
             LabHost beta = lab.host("beta");
             lab.hosts().forEach(LabHost::startDaemon);
             ThreeNodesIT.awaitOwner(lab, "a", "alpha");
-            String status = beta.command("ha", "status").text();
+            String status = beta.command("ha", "status", "--verbose").text();
             assertTrue(status.contains("not armed"), status);
             assertFalse(lab.host("gamma").log("ha-log").contains("watchdog"), lab::diagnostics);
 

@@ -59,7 +59,7 @@ class SilentHostIT {
                 host.name() + " says: " + words,
                 () ->
                         host.log("ha-log").contains(words)
-                                && host.command("ha", "status").text().contains(words)
+                                && host.command("ha", "status", "--verbose").text().contains(words)
                                 && host.command("ha", "status", "--json").text().contains(words));
     }
 }

@@ -20,7 +20,7 @@ class TakeoverCheckIT {
         String line = AT_RISK + finding;
         cluster.lab.await(
                 "the log has it", () -> standby.log("ha-log").contains("WARN: Takeover " + line));
-        Shell.Output status = standby.command("ha", "status");
+        Shell.Output status = standby.command("ha", "status", "--verbose");
         assertEquals(NEEDS_ATTENTION, status.exit(), status::text);
         assertTrue(status.text().contains(line), status::text);
         String check = standby.command("ha", "check").text();

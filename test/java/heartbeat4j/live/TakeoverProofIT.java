@@ -64,7 +64,7 @@ class TakeoverProofIT {
     }
 
     private static String status(LabHost host) {
-        return host.command("ha", "status").text();
+        return host.command("ha", "status", "--verbose").text();
     }
 
     /** The line of {@code ha status} about an address; empty without one. */

@@ -137,7 +137,7 @@ final class WebPair implements AutoCloseable {
     }
 
     boolean shows(LabHost host, String words) {
-        return host.command("ha", "status").text().contains(words);
+        return host.command("ha", "status", "--verbose").text().contains(words);
     }
 
     @Override

@@ -9,6 +9,7 @@ import heartbeat4j.control.ControlResult;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusFixture;
 import heartbeat4j.control.status.StatusJson;
+import heartbeat4j.control.status.StatusProblems;
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.resource.GroupName;
@@ -128,6 +129,6 @@ class ProgressReporterTest {
                         .orElseThrow();
         assertTrue(line.contains("is disabled: set by carol on secondary at 2027-01-1"), line);
         assertTrue(line.endsWith(", ends in 2 h 30 min"), line);
-        assertEquals(List.of(), view.problems());
+        assertEquals(List.of(), StatusProblems.of(view.document()).list());
     }
 }

@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.cli.FakeDaemon;
 import heartbeat4j.cli.common.ExitCode;
 import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusEditor;
 import heartbeat4j.control.status.StatusFixture;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -66,6 +69,43 @@ class ExplainCommandTest {
                   check         eth1 is unknown: none yet
                   no decisions yet
                 """,
+                out.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10.0.0.1, 'start 10.0.0.1.'",
+        "10.0.0.10, 'address 10.0.0.10: lost'",
+        "web, 'stop (web), then wait'",
+        "web::2, stop web::2",
+        "secondary, secondary's link is dead"
+    })
+    void namesAreMatchedExactly(String name, String expected) throws IOException {
+        List<String> decisions =
+                List.of(
+                        "start 10.0.0.1.",
+                        "address 10.0.0.10: lost",
+                        "stop (web), then wait",
+                        "stop web::2",
+                        "secondary's link is dead",
+                        "secondary2 is dead");
+        // Decisions that name no group would be shown for every group.
+        int end = name.equals("secondary") ? decisions.size() : 4;
+        StatusEditor status =
+                new StatusEditor()
+                        .set(
+                                "decisions",
+                                decisions.subList(0, end).stream()
+                                        .map("{agoMillis:0,what:\"%s\",because:''}"::formatted)
+                                        .toList()
+                                        .toString());
+        List.of("10.0.0.10/24/eth0", "10.0.0.1", "web::2", "web")
+                .forEach(it -> status.group("primary", it));
+
+        explain(status.document(), Optional.of(name));
+
+        assertTrue(
+                out.toString().endsWith("last decisions\n    0.0 s ago: " + expected + "\n"),
                 out.toString());
     }
 

@@ -17,6 +17,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 class ObserverViewTest {
     @TempDir private Path folder;
@@ -26,7 +27,11 @@ class ObserverViewTest {
         Path socket = folder.resolve("observe");
         try (FakeDaemon _ = FakeDaemon.showing(socket, document)) {
             PrintWriter writer = new PrintWriter(out);
-            return StatusQuery.show(ControlClient.at(socket), writer, writer, false, false);
+            return StatusQuery.show(
+                    ControlClient.at(socket),
+                    writer,
+                    writer,
+                    new StatusOptions(StatusOptions.Format.SHORT, Optional.empty(), false));
         }
     }
 

@@ -8,10 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import heartbeat4j.cli.FakeDaemon;
 import heartbeat4j.cli.Ha;
 import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.status.StatusOptions.Format;
 import heartbeat4j.control.ControlClient;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusFixture;
 import heartbeat4j.control.status.StatusJson;
+import heartbeat4j.control.status.StatusProblem;
+import heartbeat4j.control.status.StatusProblems;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,11 +26,13 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 class StatusCommandTest {
     @TempDir private Path folder;
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
+    private Optional<String> group = Optional.empty();
 
     private ExitCode show(StatusDocument document, boolean json) throws IOException {
         try (FakeDaemon _ = FakeDaemon.showing(folder.resolve("control"), document)) {
@@ -40,12 +45,11 @@ class StatusCommandTest {
                 ControlClient.at(folder.resolve("control")),
                 new PrintWriter(out),
                 new PrintWriter(err),
-                json,
-                false);
+                new StatusOptions(json ? Format.JSON : Format.VERBOSE, group, false));
     }
 
     @Test
-    void healthyClusterIsShownInOneScreen() throws IOException {
+    void verboseStatusShowsEveryDetail() throws IOException {
         assertEquals(ExitCode.OK, show(StatusFixture.healthy(), false));
 
         assertEquals(
@@ -101,7 +105,38 @@ class StatusCommandTest {
     void deadPeerNeedsAttention() throws IOException {
         assertEquals(ExitCode.DEGRADED, show(StatusFixture.peerDead(), false));
 
-        assertTrue(out.toString().endsWith("Needs attention\n  node secondary is dead\n"));
+        assertEquals(
+                """
+                Needs attention
+                  fencing of secondary by null: attempt 3 in 7.3 s; the last one failed: no answer
+                    next: repair the device, or power secondary off and run \
+                ha fence-confirm secondary
+                  node secondary is dead
+                    next: check the power, network and heartbeat service of secondary
+                """,
+                out.toString().substring(out.toString().indexOf("Needs attention")));
+    }
+
+    @Test
+    void oneGroupIsShownInDetailAndOnlyItsProblemsCount() throws IOException {
+        group = Optional.of("192.0.2.10");
+
+        assertEquals(ExitCode.OK, show(StatusFixture.peerDead(), false));
+
+        String text = out.toString();
+        assertTrue(text.startsWith("OK: group 192.0.2.10 is running on primary\n"), text);
+        assertTrue(text.contains("    192.0.2.10  status: OK\n"), text);
+        assertTrue(text.contains("confirmed by 192.0.2.254"), text);
+        assertFalse(text.contains("192.0.2.11"), text);
+    }
+
+    @Test
+    void partOfAnAddressNamesNoGroup() throws IOException {
+        group = Optional.of("192.0.2.1");
+
+        assertEquals(ExitCode.FAILURE, show(StatusFixture.healthy(), false));
+
+        assertTrue(err.toString().startsWith("ha: 192.0.2.1 matches no group"), err.toString());
     }
 
     @Test
@@ -118,13 +153,12 @@ class StatusCommandTest {
                 StatusJson.write(text)
                         .replaceFirst("\"state\":\"running\"", "\"state\":\"blocked\"")
                         .replaceFirst("\"state\":\"up\"", "\"state\":\"dead\"");
-        var read = (StatusJson.Read.Valid) StatusJson.read(json);
 
         assertEquals(
                 List.of(
-                        "link eth0 to primary is dead",
-                        "group 192.0.2.10 is blocked: this node owns it"),
-                new StatusView(read.document(), false).problems());
+                        "group 192.0.2.10 is blocked: this node owns it",
+                        "link eth0 to primary is dead"),
+                problemsOf(json));
     }
 
     @Test
@@ -140,7 +174,7 @@ class StatusCommandTest {
 
     private static List<String> problemsOf(String json) {
         var read = (StatusJson.Read.Valid) StatusJson.read(json);
-        return new StatusView(read.document(), false).problems();
+        return StatusProblems.of(read.document()).list().stream().map(StatusProblem::text).toList();
     }
 
     @Test
@@ -154,9 +188,8 @@ class StatusCommandTest {
         var read = assertInstanceOf(StatusJson.Read.Valid.class, StatusJson.read(json));
 
         // A document without "problems" and "notes" is read, and written with both empty.
-        assertEquals(
-                json.replace("tcp\"]}", "tcp\"],\"problems\":[],\"notes\":[]}"),
-                StatusJson.write(read.document()));
+        String written = StatusJson.write(read.document());
+        assertTrue(written.contains("tcp\"],\"problems\":[],\"notes\":[]}"), written);
         assertEquals(ExitCode.DEGRADED, show(read.document(), false));
         assertTrue(
                 out.toString().contains("LOAD BALANCER  3 services, 1 without a server"), "" + out);

@@ -3,9 +3,16 @@ package heartbeat4j.control.status;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Pins the keys of {@code ha status --json}, their order, and which of them may be absent. */
 class StatusSchemaTest {
@@ -35,7 +42,7 @@ class StatusSchemaTest {
                     "groups":[{"name":"web","preferred":"alice","claimed":true,"state":"running",
                     "reason":"r","standing":{"owners":["alice"],"words":"w"},
                     "wanted":{"node":"alice","because":"b"},
-                    "resources":[{"text":"web","lastRun":"ok"}]},
+                    "resources":[{"text":"web","lastRun":"ok"}],"ageMillis":19},
                     {"name":"db","preferred":"bob","claimed":false,"state":"stopped","reason":"",
                     "resources":[]}],
                     "pings":"p","quorum":{"present":true,"words":"2 of 3"},
@@ -134,9 +141,55 @@ class StatusSchemaTest {
         assertInstanceOf(StatusJson.Read.Invalid.class, StatusJson.read(text));
     }
 
+    @Test
+    void problemsFollowTheOtherKeys() {
+        assertEquals(
+                """
+                "verdict":"warning","problems":[{"code":"observer_difference","severity":"warning",
+                "subject":"alice","text":"d",
+                "nextStep":"run ha explain --observe before you migrate"}]}
+                """
+                        .replace("\n", ""),
+                rewritten(FULL).substring(FULL.replace("\n", "").length()));
+    }
+
+    @Test
+    void documentsMatchTheShippedSchema() {
+        StatusSchema.assertValid(rewritten(FULL));
+        StatusSchema.assertValid(rewritten(OLDEST));
+        StatusSchema.assertValid(StatusJson.write(StatusFixture.peerDead()));
+        StatusSchema.assertValid(StatusJson.write(StatusFixture.observed(List.of("d"))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"\"pid\":7, \"pid\":true", "ageMillis, age", "observer_difference, other"})
+    void schemaRejectsAWrongTypeKeyOrCode(String right, String wrong) {
+        assertEquals(1, StatusSchema.errors(rewritten(FULL).replace(right, wrong)).size());
+    }
+
+    @Test
+    void schemaListsEveryProblemCode() {
+        JsonObject code = StatusSchema.read();
+        for (String key : List.of("properties", "problems", "items", "properties", "code")) {
+            code = code.getAsJsonObject(key);
+        }
+
+        assertEquals(
+                Stream.of(StatusProblem.Code.values()).map(StatusProblem.Code::id).toList(),
+                code.getAsJsonArray("enum").asList().stream()
+                        .map(JsonElement::getAsString)
+                        .toList());
+    }
+
+    /** Compares all keys but the derived ones at the end. */
     private static void assertRewritten(String expected, String text) {
+        assertEquals(
+                expected.replace("\n", ""), rewritten(text).replaceFirst(",\"verdict\":.*", "}"));
+    }
+
+    private static String rewritten(String text) {
         var read = assertInstanceOf(StatusJson.Read.Valid.class, StatusJson.read(text));
 
-        assertEquals(expected.replace("\n", ""), StatusJson.write(read.document()));
+        return StatusJson.write(read.document());
     }
 }

@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 final class AddressTable {
     private AddressTable() {}
 
-    static List<List<String>> addresses(StatusDocument document) {
+    static List<List<String>> addresses(List<Address> addresses) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(
                 List.of(
@@ -26,7 +26,7 @@ final class AddressTable {
                         "INTERFACE",
                         "STATE",
                         "REASON"));
-        for (Address address : document.addresses()) {
+        for (Address address : addresses) {
             Optional<Lease> lease = address.lease();
             rows.add(
                     List.of(

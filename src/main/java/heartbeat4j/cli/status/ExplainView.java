@@ -38,21 +38,21 @@ record ExplainView(StatusDocument document) {
     /** Explains one group or node; empty if the name is unknown. */
     Optional<String> of(String name) {
         return document.groups().stream()
-                .filter(group -> named(group, name))
+                .filter(group -> group.name().equals(name))
                 .findFirst()
+                .or(() -> document.groups().stream().filter(it -> named(it, name)).findFirst())
                 .map(this::group)
                 .or(() -> document.node(name).map(this::node))
                 .or(() -> document.group(name).map(this::group));
     }
 
-    /** Matches the group's name, that name without netmask and interface, or a resource. */
+    /** Matches the group's name without netmask and interface, or a resource. */
     private static boolean named(GroupView group, String name) {
-        return group.name().equals(name)
-                || group.name().startsWith(name + "/")
+        return group.name().startsWith(name + "/")
                 || group.resources().stream().map(ResourceView::text).anyMatch(name::equals);
     }
 
-    private String group(GroupView group) {
+    String group(GroupView group) {
         StringJoiner lines = new StringJoiner("\n");
         lines.add("group " + group.name() + ", which prefers " + group.preferred());
         document.observed()
@@ -135,7 +135,7 @@ record ExplainView(StatusDocument document) {
         document.fences().stream()
                 .filter(fence -> fence.node().equals(node.name()))
                 .forEach(fence -> lines.add("  fencing       " + fencing(fence)));
-        decisions(lines, decision -> text(decision).contains(node.name()));
+        decisions(lines, decision -> Mentions.in(text(decision)).node(node.name()));
         return lines.toString();
     }
 
@@ -166,8 +166,9 @@ record ExplainView(StatusDocument document) {
      * whole local or foreign resource set.
      */
     private boolean concerns(String text, GroupView group) {
-        return text.contains(group.name())
-                || document.groups().stream().map(GroupView::name).noneMatch(text::contains);
+        Mentions mentions = Mentions.in(text);
+        return mentions.group(group.name())
+                || document.groups().stream().map(GroupView::name).noneMatch(mentions::group);
     }
 
     private static String text(Decision decision) {

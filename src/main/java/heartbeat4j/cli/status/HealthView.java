@@ -96,23 +96,4 @@ final class HealthView {
         }
         return lines;
     }
-
-    static List<String> problems(StatusDocument document) {
-        List<String> problems = new ArrayList<>();
-        document.checks().stream()
-                .filter(HealthCheckStatus::failing)
-                .forEach(c -> problems.add("check " + c.name() + " is failing: " + c.answer()));
-        document.notified().stream()
-                .filter(NotifyStatus::failed)
-                .forEach(
-                        status ->
-                                problems.add(
-                                        "notify command %s failed for %s (%s): %s"
-                                                .formatted(
-                                                        status.command(),
-                                                        status.group(),
-                                                        status.role(),
-                                                        status.outcome())));
-        return problems;
-    }
 }

@@ -29,10 +29,10 @@ record ObserverView(StatusDocument document, StatusDocument.Observed observed, b
         lines.add("");
         groups(parts, lines);
         parts.decisions(lines);
-        if (!problems().isEmpty()) {
+        if (!observed.differences().isEmpty()) {
             lines.add("");
             lines.add(parts.paint(StatusView.RED, "Different from heartbeat4j"));
-            problems().forEach(problem -> lines.add("  " + problem));
+            observed.differences().forEach(problem -> lines.add("  " + problem));
         }
         return lines.toString();
     }
@@ -64,9 +64,5 @@ record ObserverView(StatusDocument document, StatusDocument.Observed observed, b
                         .anyMatch(
                                 node -> node.holdings().isEmpty() && node.state().equals("active"));
         return unknown ? "unknown" : "nobody";
-    }
-
-    List<String> problems() {
-        return observed.differences();
     }
 }

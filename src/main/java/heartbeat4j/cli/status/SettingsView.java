@@ -60,14 +60,4 @@ final class SettingsView {
                 ? minutes + " min"
                 : "%d h %d min".formatted(minutes / 60, minutes % 60);
     }
-
-    /** A setting is not a problem in itself, but a node that ignores it is. */
-    static List<String> problems(StatusDocument document) {
-        return document.admin().ignoring().stream()
-                .filter(_ -> !document.admin().settings().isEmpty())
-                .map(
-                        "node %s ignores maintenance, standby and disabled groups; upgrade it"
-                                ::formatted)
-                .toList();
-    }
 }

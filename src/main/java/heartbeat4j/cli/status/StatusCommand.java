@@ -1,5 +1,6 @@
 package heartbeat4j.cli.status;
 
+import heartbeat4j.cli.common.CompletionPlaceholders;
 import heartbeat4j.cli.common.DaemonSocket;
 import heartbeat4j.cli.common.ExitCode;
 import heartbeat4j.cli.common.Terminal;
@@ -10,21 +11,26 @@ import heartbeat4j.control.RuntimePaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** {@code ha status}: shows the nodes, where each group runs, and why. */
 @Command(
         name = "status",
-        description = "Show the status of nodes, links and resource groups, and recent decisions.",
+        description =
+                "Show whether the cluster is healthy, its problems, nodes and resource groups.",
         mixinStandardHelpOptions = true,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             " 0:the cluster is healthy",
-            " 1:heartbeat is not running",
+            " 1:heartbeat is not running, or the group is unknown",
             " 2:invalid arguments",
             " 6:running, but a node, link or group needs attention",
             "12:the daemon did not respond within 5 s"
@@ -35,6 +41,18 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
 
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "GROUP",
+            completionCandidates = CompletionPlaceholders.Groups.class,
+            description = "Show only this group, in detail; its problems decide the exit code.")
+    private String group;
+
+    @Option(
+            names = {"-v", "--verbose"},
+            description = "Also show virtual IPs, health checks, helpers and recent decisions.")
+    private boolean verbose;
+
     @Option(names = "--json", description = "Print the full status as one line of JSON.")
     private boolean json;
 
@@ -44,18 +62,53 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = "--observe", description = "Query the observer even if a daemon is running.")
     private boolean observe;
 
+    private boolean nagios;
+
+    @Option(
+            names = "--nagios",
+            description =
+                    "Act as a monitoring plugin: print one line with performance data, and exit"
+                            + " with 0 (OK), 1 (warning), 2 (critical, also if the daemon is down or"
+                            + " does not respond) or 3 (unknown).")
+    void setNagios(boolean nagios) {
+        this.nagios = nagios;
+        if (nagios) {
+            // A monitoring system would read the usual 2 as critical.
+            spec.exitCodeOnInvalidInput(ExitCode.PLUGIN_UNKNOWN.number());
+        }
+    }
+
     @Override
     public Integer call() throws InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
-        DaemonEndpoint daemon =
-                ControlClient.at(DaemonSocket.of(RuntimePaths.of(System.getenv()), observe));
-        ExitCode code = StatusQuery.show(daemon, out, err, json, Terminal.coloured());
+        StatusOptions options = options();
+        RuntimePaths paths = RuntimePaths.of(System.getenv());
+        // An observer must not hide from a monitoring system that the daemon is down.
+        Path socket = nagios && !observe ? paths.controlSocket() : DaemonSocket.of(paths, observe);
+        DaemonEndpoint daemon = ControlClient.at(socket);
+        ExitCode code = StatusQuery.show(daemon, out, err, options);
         while (watch && !out.checkError()) {
             Thread.sleep(WATCH_STEP);
             out.print(Terminal.present() && !json ? HOME_AND_CLEAR : "");
-            code = StatusQuery.show(daemon, out, err, json, Terminal.coloured());
+            code = StatusQuery.show(daemon, out, err, options);
         }
         return code.number();
+    }
+
+    private StatusOptions options() {
+        if (nagios && (json || verbose || watch)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--nagios cannot be combined with --json, --verbose or --watch.");
+        }
+        if (json && group != null) {
+            throw new ParameterException(
+                    spec.commandLine(), "--json prints all groups; omit GROUP.");
+        }
+        return new StatusOptions(
+                StatusOptions.Format.of(json, nagios, verbose),
+                Optional.ofNullable(group),
+                Terminal.coloured());
     }
 }

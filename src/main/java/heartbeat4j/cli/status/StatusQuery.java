@@ -6,7 +6,9 @@ import heartbeat4j.control.ControlRequest;
 import heartbeat4j.control.ControlResult;
 import heartbeat4j.control.DaemonEndpoint;
 import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusDocument.GroupView;
 import heartbeat4j.control.status.StatusJson;
+import heartbeat4j.control.status.StatusProblems;
 
 import java.io.PrintWriter;
 import java.util.List;
@@ -22,27 +24,49 @@ public final class StatusQuery {
         ExitCode show(StatusDocument document, String json);
     }
 
-    /** Prints the full status as text or JSON. */
+    /** Prints the status in the requested format. */
     public static ExitCode show(
-            DaemonEndpoint daemon,
+            DaemonEndpoint daemon, PrintWriter out, PrintWriter err, StatusOptions options) {
+        if (options.format() == StatusOptions.Format.NAGIOS) {
+            NagiosResult result =
+                    NagiosResult.of(daemon.ask(new ControlRequest.Status()), options.group());
+            out.println(result.line());
+            out.flush();
+            return result.code();
+        }
+        return ask(daemon, out, err, (document, json) -> print(document, json, options, out, err));
+    }
+
+    private static ExitCode print(
+            StatusDocument document,
+            String json,
+            StatusOptions options,
             PrintWriter out,
-            PrintWriter err,
-            boolean json,
-            boolean coloured) {
-        return ask(
-                daemon,
-                out,
-                err,
-                (document, text) -> {
-                    StatusView view = new StatusView(document, coloured);
-                    Optional<ObserverView> observer =
-                            document.observed().map(o -> new ObserverView(document, o, coloured));
-                    String shown = observer.map(ObserverView::text).orElseGet(view::text);
-                    out.println(json ? text : shown);
-                    List<String> problems =
-                            observer.map(ObserverView::problems).orElseGet(view::problems);
-                    return problems.isEmpty() ? ExitCode.OK : ExitCode.DEGRADED;
-                });
+            PrintWriter err) {
+        StatusProblems problems = StatusProblems.of(document);
+        boolean coloured = options.coloured();
+        if (options.group().isPresent()) {
+            Optional<GroupView> group = document.group(options.group().get());
+            if (group.isEmpty()) {
+                err.println("ha: " + unknownGroup(options.group().get()));
+                return ExitCode.FAILURE;
+            }
+            problems = problems.about(document, group.get());
+            out.println(new ShortView(document, problems, coloured).text(group.get()));
+        } else if (options.format() == StatusOptions.Format.JSON) {
+            out.println(json);
+        } else if (document.observed().isPresent()) {
+            out.println(new ObserverView(document, document.observed().get(), coloured).text());
+        } else if (options.format() == StatusOptions.Format.VERBOSE) {
+            out.println(new StatusView(document, coloured).text());
+        } else {
+            out.println(new ShortView(document, problems, coloured).text());
+        }
+        return problems.list().isEmpty() ? ExitCode.OK : ExitCode.DEGRADED;
+    }
+
+    static String unknownGroup(String name) {
+        return name + " matches no group, or several; ha status --verbose lists the groups";
     }
 
     static ExitCode ask(DaemonEndpoint daemon, PrintWriter out, PrintWriter err, View view) {

@@ -2,22 +2,20 @@ package heartbeat4j.cli.status;
 
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.control.status.StatusDocument.GroupView;
-import heartbeat4j.control.status.StatusDocument.Helper;
 import heartbeat4j.control.status.StatusDocument.Node;
+import heartbeat4j.control.status.StatusProblem;
+import heartbeat4j.control.status.StatusProblems;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
 
-/** Formats a status for people, and finds the problems that need attention. */
+/** Formats the full detail of a status, for {@code ha status --verbose}. */
 public record StatusView(StatusDocument document, boolean coloured) {
-    /** How many virtual services without a real server are named; "ha director" lists all. */
-    private static final int IDLE_NAMED = 10;
-
     private static final int DECISIONS = 5;
-    private static final String GREEN = "32";
-    private static final String YELLOW = "33";
+    static final String GREEN = "32";
+    static final String YELLOW = "33";
     static final String RED = "31";
     static final String BOLD = "1";
 
@@ -46,7 +44,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
                             lines.add("");
                         });
         groups(lines);
-        optionalTable(AddressTable.addresses(document), lines);
+        optionalTable(AddressTable.addresses(document.addresses()), lines);
         optionalTable(AddressTable.overlaps(document), lines);
         helpers(lines);
         balancer(lines);
@@ -54,12 +52,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
         optionalTable(HealthView.notified(document), lines);
         decisions(lines);
         dropped(lines);
-        List<String> problems = problems();
-        if (!problems.isEmpty()) {
-            lines.add("");
-            lines.add(paint(RED, "Needs attention"));
-            problems.forEach(problem -> lines.add("  " + problem));
-        }
+        problems(lines);
         return lines.toString();
     }
 
@@ -128,14 +121,14 @@ public record StatusView(StatusDocument document, boolean coloured) {
         return node.self() ? document.holdings() : node.holdings().orElse("-");
     }
 
-    private static String lastSeen(Node node) {
+    static String lastSeen(Node node) {
         if (node.self()) {
             return "this node";
         }
         return node.silentMillis().isPresent() ? ago(node.silentMillis().getAsLong()) : "never";
     }
 
-    private static String linksOf(Node node) {
+    static String linksOf(Node node) {
         StringJoiner links = new StringJoiner(", ");
         links.setEmptyValue("-");
         node.links().forEach(link -> links.add(link.name() + " " + link.state()));
@@ -164,7 +157,7 @@ public record StatusView(StatusDocument document, boolean coloured) {
     }
 
     /** Adds a table unless it has only its heading. */
-    private void optionalTable(List<List<String>> rows, StringJoiner lines) {
+    void optionalTable(List<List<String>> rows, StringJoiner lines) {
         if (rows.size() > 1) {
             lines.add("");
             table(rows, lines);
@@ -220,7 +213,8 @@ public record StatusView(StatusDocument document, boolean coloured) {
     private String painted(String cell) {
         return switch (cell) {
             case "active", "ping", "running", "passing" -> paint(GREEN, cell);
-            case "init", "up", "starting", "stopping", "unknown" -> paint(YELLOW, cell);
+            case "init", "up", "starting", "stopping", "unknown", "standby", "maintenance" ->
+                    paint(YELLOW, cell);
             case "dead", "failed", "blocked", "nobody", "never", "failing" -> paint(RED, cell);
             default -> cell.endsWith(" dead") ? paint(RED, cell) : cell;
         };
@@ -248,71 +242,15 @@ public record StatusView(StatusDocument document, boolean coloured) {
         }
     }
 
-    /** The problems that need attention; empty if the cluster is healthy. */
-    public List<String> problems() {
-        List<String> problems = new ArrayList<>();
-        for (Node node : document.nodes()) {
-            if (!node.state().equals("active") && !node.state().equals("ping")) {
-                String what = node.ping() ? "ping node " : "node ";
-                problems.add(what + node.name() + " is " + node.state() + linkDiagnosis(node));
-            } else {
-                if (!linkDiagnosis(node).isEmpty()) {
-                    problems.add("node " + node.name() + linkDiagnosis(node));
-                }
-                node.links().stream()
-                        .filter(link -> !link.state().equals("up"))
-                        .forEach(
-                                link ->
-                                        problems.add(
-                                                "link "
-                                                        + link.name()
-                                                        + " to "
-                                                        + node.name()
-                                                        + " is "
-                                                        + link.state()));
-            }
+    private void problems(StringJoiner lines) {
+        List<StatusProblem> problems = StatusProblems.of(document).list();
+        if (!problems.isEmpty()) {
+            lines.add("");
+            lines.add(paint(RED, "Needs attention"));
         }
-        document.quorum()
-                .filter(quorum -> !quorum.present())
-                .ifPresent(quorum -> problems.add("this node has no quorum: " + quorum.summary()));
-        document.groups().forEach(group -> problemOf(group, problems));
-        document.helpers().stream()
-                .filter(Helper::attention)
-                .forEach(h -> problems.add(h.name() + " is " + h.state() + ": " + h.reason()));
-        document.balancer().stream()
-                .flatMap(it -> it.idle().stream())
-                .limit(IDLE_NAMED)
-                .forEach(it -> problems.add("service " + it + " has no server; see ha director"));
-        document.balancer().stream()
-                .flatMap(it -> it.problems().stream())
-                .forEach(it -> problems.add("load balancer: " + it));
-        document.addresses().stream()
-                .filter(StatusDocument.Address::attention)
-                .forEach(a -> problems.add("address " + a.address() + ": " + a.reason()));
-        problems.addAll(HealthView.problems(document));
-        problems.addAll(SettingsView.problems(document));
-        return problems;
-    }
-
-    /** The likely cause of lost heartbeats to or from the node, after a colon; usually empty. */
-    private String linkDiagnosis(Node node) {
-        String words = document.condition().diagnoses().get(node.name());
-        return words == null ? "" : ": " + words;
-    }
-
-    private void problemOf(GroupView group, List<String> problems) {
-        List<String> owners = document.owners(group);
-        if (group.state().equals("failed") || group.state().equals("blocked")) {
-            problems.add("group " + group.name() + " is " + group.state() + ": " + group.reason());
-        } else if (owners.size() > 1 && document.settled()) {
-            problems.add("group " + group.name() + " runs on " + String.join(" and ", owners));
-        } else if (owners.isEmpty() && document.settled() && !document.disabled(group)) {
-            problems.add("group " + group.name() + " runs nowhere: " + group.reason());
-        }
-        if (group.state().equals("running")) {
-            group.resources().stream()
-                    .filter(StatusDocument.ResourceView::unknown)
-                    .forEach(it -> problems.add("resource " + it.text() + ": " + it.lastRun()));
+        for (StatusProblem problem : problems) {
+            lines.add("  " + problem.text());
+            lines.add("    next: " + problem.nextStep());
         }
     }
 

@@ -156,6 +156,11 @@ public record StatusDocument(
 
     /** A resource and the result of the last run of its script. */
     public record ResourceView(String text, String lastRun) {
+        /** The name of its script, without the arguments. */
+        public String script() {
+            return Resource.parse(text).script();
+        }
+
         /** Its last status call could not determine its state. */
         public boolean unknown() {
             return lastRun.startsWith(ResourceStatus.UNKNOWN.text());
@@ -263,7 +268,12 @@ public record StatusDocument(
             SortedMap<String, Long> dropped,
             SortedMap<String, Long> ignored) {}
 
+    /** Without the ages of the groups. */
     public static StatusDocument of(Status status, Moment now, DaemonState daemon) {
+        return of(status, now, daemon, new GroupAges());
+    }
+
+    public static StatusDocument of(Status status, Moment now, DaemonState daemon, GroupAges ages) {
         return new StatusDocument(
                 daemon.version(),
                 daemon.pid(),
@@ -275,7 +285,7 @@ public record StatusDocument(
                 word(status.failback()),
                 status.generation().number(),
                 status.nodes().stream().map(StatusDocument::of).toList(),
-                status.groups().stream().map(StatusDocument::of).toList(),
+                status.groups().stream().map(it -> of(it, ages.millis(now, it.name()))).toList(),
                 status.pings(),
                 status.quorum().map(it -> new Quorum(it.present(), it.words())),
                 status.decisions().stream().map(d -> of(d, now)).toList(),
@@ -363,7 +373,7 @@ public record StatusDocument(
                 Optional.of(node.version()).filter(it -> !it.isEmpty()));
     }
 
-    private static GroupView of(Status.GroupView group) {
+    private static GroupView of(Status.GroupView group, OptionalLong ageMillis) {
         return new GroupView(
                 group.name().text(),
                 group.preferred().text(),
@@ -375,7 +385,7 @@ public record StatusDocument(
                 group.resources().stream()
                         .map(r -> new ResourceView(r.text(), r.lastRun()))
                         .toList(),
-                OptionalLong.empty());
+                ageMillis);
     }
 
     static Overlap of(Status.Overlap overlap) {
@@ -401,6 +411,11 @@ public record StatusDocument(
     /** Finds a node by name, ignoring case as Heartbeat does. */
     public Optional<Node> node(String name) {
         return nodes.stream().filter(node -> node.name().equalsIgnoreCase(name)).findFirst();
+    }
+
+    /** Whether that node has been declared dead. */
+    public boolean dead(String name) {
+        return node(name).filter(node -> node.state().equals("dead")).isPresent();
     }
 
     /** Finds a group by its name, or by a resource, address or script unique to it. */

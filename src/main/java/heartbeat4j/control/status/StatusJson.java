@@ -68,7 +68,21 @@ public final class StatusJson {
         json.add("dropped", numbers(document.dropped()));
         json.add("ignored", numbers(document.ignored()));
         document.observed().ifPresent(observed -> json.add("observed", observed(observed)));
+        // Derived from the other keys, and so not read back.
+        StatusProblems problems = StatusProblems.of(document);
+        json.addProperty("verdict", problems.verdict().id());
+        json.add("problems", array(problems.list(), StatusJson::problem));
         return json.toString();
+    }
+
+    private static JsonObject problem(StatusProblem problem) {
+        JsonObject json = new JsonObject();
+        json.addProperty("code", problem.code().id());
+        json.addProperty("severity", problem.severity().id());
+        json.addProperty("subject", problem.subject());
+        json.addProperty("text", problem.text());
+        json.addProperty("nextStep", problem.nextStep());
+        return json;
     }
 
     private static JsonObject node(StatusDocument.Node node) {

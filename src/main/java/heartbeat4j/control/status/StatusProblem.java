@@ -68,11 +68,15 @@ public record StatusProblem(Code code, Severity severity, String subject, String
         FENCING_PENDING(
                 SubjectType.NODE,
                 "node %s is being fenced",
-                "wait for the fence device; ha explain %s shows the progress"),
+                "wait, or if %s is definitely off, run ha fence-confirm %s"),
         FENCING_FAILED(
                 SubjectType.NODE,
                 "fencing of %s has failed",
-                "repair the fence device, or power the node off, then run ha fence-confirm %s"),
+                "repair the device, or power %s off and run ha fence-confirm %s"),
+        TAKEOVER_PENDING(
+                SubjectType.NODE,
+                "the groups of dead node %s have not been taken over",
+                "run ha explain to see what the takeover waits for"),
         FENCE_DEVICE_FAILED(
                 SubjectType.NODE,
                 "a fence device of %s is not operational",
@@ -99,13 +103,17 @@ public record StatusProblem(Code code, Severity severity, String subject, String
                 "fix the cause, then run ha clear %s"),
         GROUP_BLOCKED(
                 SubjectType.GROUP,
-                "group %s could not be stopped on this node",
-                "stop the resource by hand; ha explain %s names it"),
+                "group %s could not be stopped",
+                "on that node, stop the resource that ha explain %s names"),
         GROUP_NOT_RUNNING(SubjectType.GROUP, "group %s runs nowhere", "run ha explain %s"),
         GROUP_MULTIPLE_OWNERS(
                 SubjectType.GROUP,
                 "group %s runs on several nodes",
                 "stop heartbeat on all but one of them, then check the data"),
+        MONITOR_FAILED(
+                SubjectType.GROUP,
+                "a monitored resource of group %s has failed on this node",
+                "fix the cause, then run ha clear %s"),
         RESOURCE_UNKNOWN(
                 SubjectType.GROUP,
                 "the state of a resource of group %s is unknown",

@@ -10,7 +10,12 @@ import heartbeat4j.control.status.StatusProblem.Code;
 import heartbeat4j.control.status.StatusProblem.Severity;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The problems of a status document, critical ones first. They are derived from the document's
@@ -21,7 +26,12 @@ public record StatusProblems(List<StatusProblem> list) {
     public enum Verdict {
         OK,
         WARNING,
-        CRITICAL
+        CRITICAL;
+
+        /** The value in JSON. */
+        public String id() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
     public StatusProblems {
@@ -46,11 +56,40 @@ public record StatusProblems(List<StatusProblem> list) {
         return list.stream().filter(problem -> problem.severity() == severity).count();
     }
 
+    /** The problems that affect one group of the document. */
+    public StatusProblems about(StatusDocument document, GroupView group) {
+        return new StatusProblems(
+                list.stream().filter(it -> affects(it, document, group)).toList());
+    }
+
+    private static boolean affects(
+            StatusProblem problem, StatusDocument document, GroupView group) {
+        String subject = problem.subject();
+        return switch (problem.code().subjectType()) {
+            case GROUP -> subject.equals(group.name());
+            case CHECK ->
+                    document.checks().stream()
+                            .anyMatch(it -> it.name().equals(subject) && it.concerns(group.name()));
+            case ADDRESS ->
+                    document.addresses().stream()
+                            .anyMatch(
+                                    it ->
+                                            it.address().equals(subject)
+                                                    && it.group().equals(group.name()));
+            case NODE ->
+                    problem.code() == Code.NO_QUORUM
+                            || problem.code() == Code.OBSERVER_DIFFERENCE
+                            || (document.dead(subject) && document.owners(group).contains(subject));
+            case SERVICE -> false;
+        };
+    }
+
     /** Collects the problems of one document. */
     private static final class Finder {
         private final StatusDocument document;
         private final List<StatusProblem> critical = new ArrayList<>();
         private final List<StatusProblem> warnings = new ArrayList<>();
+        private final Set<String> blockedOnPeers = new HashSet<>();
 
         Finder(StatusDocument document) {
             this.document = document;
@@ -69,6 +108,8 @@ public record StatusProblems(List<StatusProblem> list) {
             // During a planned move a group is briefly without an owner, which is no problem.
             boolean ownerExpected =
                     document.settled() || document.nodes().stream().anyMatch(Finder::lost);
+            document.nodes().stream().filter(Finder::lost).forEach(this::pendingTakeover);
+            document.admin().transitions().forEach(this::blockedOnPeer);
             document.groups().forEach(group -> group(group, ownerExpected));
             document.helpers().stream().filter(Helper::attention).forEach(this::helper);
             document.balancer().ifPresent(this::balancer);
@@ -94,7 +135,9 @@ public record StatusProblems(List<StatusProblem> list) {
                                 ? Code.PING_NODE_DEAD
                                 : lost(node) ? Code.NODE_DEAD : Code.NODE_STARTING;
                 String type = node.ping() ? "ping node " : "node ";
-                add(code, WARNING, name, type + name + " is " + node.state() + cause);
+                String joined =
+                        code == Code.NODE_STARTING ? ", but has not joined the cluster" : "";
+                add(code, WARNING, name, type + name + " is " + node.state() + joined + cause);
                 return;
             }
             if (diagnosis != null) {
@@ -127,6 +170,33 @@ public record StatusProblems(List<StatusProblem> list) {
                             + fence.describe());
         }
 
+        /** A dead node owns its groups until it has been fenced or its votes have expired. */
+        private void pendingTakeover(Node node) {
+            long count =
+                    document.groups().stream()
+                            .filter(it -> document.owners(it).contains(node.name()))
+                            .count();
+            if (count > 0) {
+                String groups = count == 1 ? "1 group of %s has" : count + " groups of %s have";
+                add(
+                        Code.TAKEOVER_PENDING,
+                        CRITICAL,
+                        node.name(),
+                        groups.formatted(node.name()) + " not been taken over");
+            }
+        }
+
+        private void blockedOnPeer(AdminView.Transition it) {
+            if (it.state().equals("blocked") && !it.node().equals(document.self())) {
+                blockedOnPeers.add(it.group());
+                add(
+                        Code.GROUP_BLOCKED,
+                        CRITICAL,
+                        it.group(),
+                        "group " + it.group() + " is blocked on " + it.node() + ": a stop failed");
+            }
+        }
+
         private void group(GroupView group, boolean ownerExpected) {
             List<String> owners = document.owners(group);
             String name = group.name();
@@ -140,7 +210,7 @@ public record StatusProblems(List<StatusProblem> list) {
             } else if (owners.size() > 1 && document.settled()) {
                 String text = subject + " runs on " + String.join(" and ", owners);
                 add(Code.GROUP_MULTIPLE_OWNERS, CRITICAL, name, text);
-            } else if (down && ownerExpected) {
+            } else if (down && ownerExpected && !blockedOnPeers.contains(name)) {
                 String text = subject + " runs nowhere: " + group.reason();
                 add(Code.GROUP_NOT_RUNNING, CRITICAL, name, text);
             }
@@ -153,10 +223,14 @@ public record StatusProblems(List<StatusProblem> list) {
         }
 
         private void helper(Helper helper) {
+            if (helper.state().startsWith("resetting ") && !document.fences().isEmpty()) {
+                // The pending fencing operations are problems of their own.
+                return;
+            }
             Code code =
                     switch (helper.name().split(" ", 2)[0]) {
                         case "watchdog" -> Code.WATCHDOG_FAILED;
-                        case "respawn" -> Code.RESPAWN_FAILED;
+                        case "respawn", "failfast" -> Code.RESPAWN_FAILED;
                         case "takeover" -> Code.TAKEOVER_AT_RISK;
                         default -> Code.FENCE_DEVICE_FAILED;
                     };
@@ -179,15 +253,35 @@ public record StatusProblems(List<StatusProblem> list) {
         }
 
         private void address(StatusDocument.Address address) {
-            boolean unusable =
-                    address.state().equals("conflict") || address.state().equals("missing");
+            boolean unusable = Set.of("conflict", "missing", "not kept").contains(address.state());
             String text = "address " + address.address() + ": " + address.reason();
             add(Code.ADDRESS_FAILED, unusable ? CRITICAL : WARNING, address.address(), text);
         }
 
         private void check(HealthCheckStatus check) {
             String text = "check " + check.name() + " is failing: " + check.answer();
-            add(Code.CHECK_FAILING, WARNING, check.name(), text);
+            Optional<GroupView> monitored = monitoredGroup(check);
+            if (monitored.isEmpty()) {
+                add(Code.CHECK_FAILING, WARNING, check.name(), text);
+                return;
+            }
+            GroupView group = monitored.get();
+            add(
+                    Code.MONITOR_FAILED,
+                    group.state().equals("running") ? CRITICAL : WARNING,
+                    group.name(),
+                    text);
+        }
+
+        /** A monitor is a check of one group, named after a resource; long arguments are cut. */
+        private Optional<GroupView> monitoredGroup(HealthCheckStatus check) {
+            String name = check.name();
+            Predicate<String> named =
+                    text -> name.contains("::") ? text.startsWith(name) : text.equals(name);
+            return document.groups().stream()
+                    .filter(it -> check.groups().size() == 1 && check.concerns(it.name()))
+                    .filter(it -> it.resources().stream().anyMatch(r -> named.test(r.text())))
+                    .findFirst();
         }
 
         private void notified(NotifyStatus status) {

@@ -20,7 +20,8 @@ record CandidacyExplanation(Candidacy candidacy, Electorate electorate, Preempti
                 view.because(
                                 Formats.clauses(
                                         electorate.admin().explain(view.name(), candidacy),
-                                        view.reason(),
+                                        // Both can report the same failed monitor.
+                                        text.contains(view.reason()) ? "" : view.reason(),
                                         text))
                         .placed(
                                 standing,

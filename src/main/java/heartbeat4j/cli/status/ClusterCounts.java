@@ -1,0 +1,39 @@
+package heartbeat4j.cli.status;
+
+import heartbeat4j.control.status.GroupSummary;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusDocument.Node;
+
+import java.util.List;
+
+/**
+ * The numbers in the first line of a status. Ping nodes are not counted.
+ *
+ * @param here the groups that are started on this node
+ */
+record ClusterCounts(long online, long nodes, long started, long here, long groups) {
+    static ClusterCounts of(StatusDocument document, List<GroupSummary> groups) {
+        List<Node> members = document.nodes().stream().filter(node -> !node.ping()).toList();
+        return new ClusterCounts(
+                members.stream().filter(node -> node.state().equals("active")).count(),
+                members.size(),
+                groups.stream().filter(GroupSummary::started).count(),
+                startedOn(document.self(), groups),
+                groups.size());
+    }
+
+    static long startedOn(String node, List<GroupSummary> groups) {
+        return groups.stream().filter(it -> it.started() && it.nodes().contains(node)).count();
+    }
+
+    String describe() {
+        return "%d of %d %s online, %d of %d %s started"
+                .formatted(
+                        online,
+                        nodes,
+                        nodes == 1 ? "node" : "nodes",
+                        started,
+                        groups,
+                        groups == 1 ? "group" : "groups");
+    }
+}

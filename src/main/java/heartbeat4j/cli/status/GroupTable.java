@@ -1,0 +1,72 @@
+package heartbeat4j.cli.status;
+
+import heartbeat4j.control.status.GroupSummary;
+import heartbeat4j.control.status.StatusDocument.GroupView;
+import heartbeat4j.control.status.StatusDocument.ResourceView;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** Formats groups as the rows of a table that fits the terminal. */
+final class GroupTable {
+    private static final int RESOURCES = 4;
+
+    private GroupTable() {}
+
+    static List<List<String>> rows(List<GroupSummary> groups) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("GROUP", "STATE", "NODE", "AGE", "RESOURCES"));
+        for (GroupSummary it : groups) {
+            String nodes = it.nodes().isEmpty() ? "-" : String.join(",", it.nodes());
+            rows.add(
+                    new ArrayList<>(
+                            List.of(
+                                    it.group().name(),
+                                    it.state(),
+                                    nodes,
+                                    age(it.group().ageMillis()),
+                                    "")));
+        }
+        int width = TextLayout.widths(rows)[RESOURCES];
+        for (int i = 0; i < groups.size(); i++) {
+            rows.get(i + 1).set(RESOURCES, resources(groups.get(i).group(), width));
+        }
+        return TextLayout.fit(rows);
+    }
+
+    /** In the largest unit of which there are at least two. */
+    static String age(OptionalLong millis) {
+        if (millis.isEmpty()) {
+            return "-";
+        }
+        long seconds = millis.getAsLong() / 1000;
+        if (seconds < 7200) {
+            return seconds < 120 ? seconds + " s" : seconds / 60 + " min";
+        }
+        long hours = seconds / 3600;
+        return hours < 48 ? hours + " h" : hours / 24 + " d";
+    }
+
+    /**
+     * Drops the arguments, then the last resources, until the list fits. The arguments of the first
+     * resource are in the group's name.
+     */
+    private static String resources(GroupView group, int width) {
+        List<String> texts =
+                new ArrayList<>(group.resources().stream().map(ResourceView::text).toList());
+        if (texts.isEmpty()) {
+            return "-";
+        }
+        List<String> scripts = group.resources().stream().map(ResourceView::script).toList();
+        texts.set(0, scripts.getFirst());
+        String list = String.join(" ", texts);
+        for (int shown = scripts.size(); list.length() > width && shown > 0; shown--) {
+            int omitted = scripts.size() - shown;
+            list =
+                    String.join(" ", scripts.subList(0, shown))
+                            + (omitted == 0 ? "" : " +" + omitted);
+        }
+        return list;
+    }
+}

@@ -1,0 +1,49 @@
+package heartbeat4j.cli.status;
+
+import heartbeat4j.cli.common.SimpleArguments;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What {@code ha status} is to print.
+ *
+ * @param group the operator's name for the only group to show
+ */
+public record StatusOptions(Format format, Optional<String> group, boolean coloured) {
+    private static final String[] FORMATS = {"--json", "--nagios", "--verbose", "-v"};
+
+    /** The output formats. */
+    public enum Format {
+        SHORT,
+        VERBOSE,
+        JSON,
+        NAGIOS;
+
+        static Format of(boolean json, boolean nagios, boolean verbose) {
+            if (json || nagios) {
+                return json ? JSON : NAGIOS;
+            }
+            return verbose ? VERBOSE : SHORT;
+        }
+    }
+
+    /** Parses the common command lines; empty if the arguments need picocli. */
+    public static Optional<StatusOptions> parse(List<String> arguments, boolean coloured) {
+        return SimpleArguments.read(arguments, 0, FORMATS)
+                .or(
+                        () ->
+                                SimpleArguments.read(arguments, 1, FORMATS)
+                                        .filter(it -> !it.has("--json")))
+                .filter(it -> it.options().size() <= 1)
+                .map(
+                        it ->
+                                new StatusOptions(
+                                        format(it), it.operands().stream().findFirst(), coloured));
+    }
+
+    private static Format format(SimpleArguments given) {
+        boolean verbose = given.has("--verbose") || given.has("-v");
+        return Format.of(given.has("--json"), given.has("--nagios"), verbose);
+    }
+}

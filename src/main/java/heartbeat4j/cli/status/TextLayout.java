@@ -1,0 +1,95 @@
+package heartbeat4j.cli.status;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringTokenizer;
+
+/** Fits sentences and tables into a terminal of 80 columns. */
+final class TextLayout {
+    static final int WIDTH = 80;
+
+    private static final int GAP = 2;
+    private static final String ELLIPSIS = "...";
+
+    /** The space that the other columns leave to a table's last one. */
+    private static final int LAST_COLUMN_MIN = 14;
+
+    private TextLayout() {}
+
+    /** Breaks a text between words, so that names and commands stay intact even if too long. */
+    static List<String> wrap(String firstIndent, String indent, String text) {
+        List<String> lines = new ArrayList<>();
+        StringBuilder line = new StringBuilder(firstIndent);
+        boolean empty = true;
+        for (StringTokenizer words = new StringTokenizer(printable(text));
+                words.hasMoreTokens(); ) {
+            String word = words.nextToken();
+            if (!empty && line.length() + 1 + word.length() > WIDTH) {
+                lines.add(line.toString());
+                line = new StringBuilder(indent);
+                empty = true;
+            }
+            line.append(empty ? "" : " ").append(word);
+            empty = false;
+        }
+        lines.add(line.toString());
+        return lines;
+    }
+
+    /** Replaces control characters, which script output may contain, by spaces. */
+    static String printable(String text) {
+        char[] characters = text.toCharArray();
+        for (int i = 0; i < characters.length; i++) {
+            if (Character.isISOControl(characters[i])) {
+                characters[i] = ' ';
+            }
+        }
+        return new String(characters);
+    }
+
+    /** Omits the middle, because similar names usually differ at one of their ends. */
+    static String shorten(String text, int width) {
+        if (text.length() <= width) {
+            return text;
+        }
+        int head = (width - ELLIPSIS.length()) / 2;
+        int tail = width - ELLIPSIS.length() - head;
+        return text.substring(0, head) + ELLIPSIS + text.substring(text.length() - tail);
+    }
+
+    /** The column widths of a table: the widest columns shrink, and the last gets the rest. */
+    static int[] widths(List<List<String>> rows) {
+        int last = rows.getFirst().size() - 1;
+        int[] widths = new int[last + 1];
+        int free = WIDTH - GAP * last;
+        for (int i = 0; i < last; i++) {
+            for (List<String> row : rows) {
+                widths[i] = Math.max(widths[i], row.get(i).length());
+            }
+            free -= widths[i];
+        }
+        for (; free < LAST_COLUMN_MIN; free++) {
+            int widest = 0;
+            for (int i = 1; i < last; i++) {
+                widest = widths[i] > widths[widest] ? i : widest;
+            }
+            widths[widest]--;
+        }
+        widths[last] = free;
+        return widths;
+    }
+
+    /** Shortens the cells to the {@link #widths} of their columns. */
+    static List<List<String>> fit(List<List<String>> rows) {
+        int[] widths = widths(rows);
+        List<List<String>> fitted = new ArrayList<>();
+        for (List<String> row : rows) {
+            List<String> cells = new ArrayList<>();
+            for (int i = 0; i < widths.length; i++) {
+                cells.add(shorten(row.get(i), widths[i]));
+            }
+            fitted.add(cells);
+        }
+        return fitted;
+    }
+}

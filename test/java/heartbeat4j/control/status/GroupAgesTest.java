@@ -1,0 +1,62 @@
+package heartbeat4j.control.status;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.GroupPlacement;
+import heartbeat4j.core.status.Status.GroupState;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+
+class GroupAgesTest {
+    private static final GroupName WEB = new GroupName("web");
+
+    private final GroupAges ages = new GroupAges();
+
+    private static Moment at(int seconds) {
+        return new Moment(Duration.ofSeconds(seconds).toNanos());
+    }
+
+    private void sample(int seconds, String owner, GroupState state) {
+        ages.sample(
+                at(seconds),
+                _ -> List.of(new GroupPlacement(WEB, List.of(NodeName.of(owner)), List.of(state))));
+    }
+
+    @Test
+    void ageRestartsWhenTheOwnerOrTheStateChanges() {
+        sample(1, "alice", GroupState.RUNNING);
+        sample(5, "alice", GroupState.RUNNING);
+        assertEquals(OptionalLong.of(9000), ages.millis(at(10), WEB));
+
+        sample(20, "bob", GroupState.RUNNING);
+        assertEquals(OptionalLong.of(1000), ages.millis(at(21), WEB));
+
+        sample(30, "bob", GroupState.STOPPING);
+        assertEquals(OptionalLong.of(2000), ages.millis(at(32), WEB));
+    }
+
+    @Test
+    void removedGroupIsForgotten() {
+        sample(1, "alice", GroupState.RUNNING);
+
+        ages.update(at(2), List.of());
+
+        assertEquals(OptionalLong.empty(), ages.millis(at(3), WEB));
+    }
+
+    @Test
+    void busyEventLoopDoesNotSampleInEveryIteration() {
+        sample(1, "alice", GroupState.RUNNING);
+
+        ages.sample(at(1), _ -> List.of());
+
+        assertEquals(OptionalLong.of(0), ages.millis(at(1), WEB));
+    }
+}

@@ -1,0 +1,143 @@
+package heartbeat4j.control.status;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import heartbeat4j.control.status.StatusProblems.Verdict;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+
+class StatusProblemsTest {
+    private static final String FAILING = "good:false,row:0,fall:1,rise:1,words:'exit code 1'";
+
+    private final StatusEditor status =
+            new StatusEditor().group("primary", "web nginx").group("secondary", "db::secret");
+
+    private static List<String> codes(StatusProblems problems) {
+        return problems.list().stream()
+                .map(it -> it.severity().id() + " " + it.code().id() + " " + it.subject())
+                .toList();
+    }
+
+    private List<String> codes() {
+        return codes(StatusProblems.of(status.document()));
+    }
+
+    @Test
+    void healthyClusterHasNoProblems() {
+        assertEquals(Verdict.OK, StatusProblems.of(status.document()).verdict());
+        assertEquals(List.of(), codes());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    warning node_starting secondary | nodes.1.state | up
+                    warning link_dead secondary | nodes.1.links.0.state | dead
+                    warning heartbeats_lost secondary | condition.unheard | {secondary:firewall}
+                    critical no_quorum primary | quorum | {present:false,words:w}
+                    warning fencing_pending secondary | fences | \
+                    [{node:secondary,device:d,attempt:1,lastFailure:'',waitsFor:''}]
+                    critical fencing_failed secondary | fences | \
+                    [{node:secondary,device:d,attempt:2,lastFailure:f,waitsFor:''}]
+                    critical group_blocked web | groups.0.state | blocked
+                    critical group_blocked db::secret | admin.transitions | \
+                    [{group:'db::secret',node:secondary,state:blocked}]
+                    critical group_failed web | groups.0.state | failed
+                    warning group_failed db::secret | groups.1.state | failed
+                    critical group_not_running db::secret | groups.1.standing.owners | []
+                    critical group_multiple_owners web | groups.0.standing.owners | \
+                    [primary,secondary]
+                    warning resource_unknown web | groups.0.resources.1.lastRun | 'status: unknown'
+                    warning watchdog_failed primary | helpers | \
+                    [{name:'watchdog /dev/w',state:s,reason:r,attention:true}]
+                    warning respawn_failed primary | helpers | \
+                    [{name:'failfast root x',state:s,reason:r,attention:true}]
+                    warning takeover_at_risk primary | helpers | \
+                    [{name:'takeover of group web',state:s,reason:r,attention:true}]
+                    warning fence_device_failed primary | helpers | \
+                    [{name:'stonith null',state:s,reason:r,attention:true}]
+                    critical service_without_server s | balancer | {services:1,withoutServer:[s]}
+                    warning load_balancer_failed primary | balancer | {services:1,problems:[p]}
+                    warning address_failed 192.0.2.10 | addresses.0.attention | true
+                    critical address_failed a | addresses | \
+                    [{address:a,on:'',state:conflict,reason:r,attention:true}]
+                    warning notify_failed 192.0.2.10 | notified.0.failed | true
+                    warning observer_difference primary | observed | {differences:[d],wanted:{}}
+                    """)
+    void eachConditionHasItsCode(String expected, String path, String value) {
+        status.set(path, value);
+
+        assertEquals(List.of(expected), codes());
+    }
+
+    @Test
+    void deadPeerIsCriticalUntilItsGroupsRunHere() {
+        status.peerDead().set("settled", "false");
+        String dead = "warning node_dead secondary";
+        assertEquals(List.of("critical takeover_pending secondary", dead), codes());
+
+        status.set("groups.1.standing.owners", "[primary]").set("groups.1.state", "starting");
+        assertEquals(List.of("critical group_not_running db::secret", dead), codes());
+
+        status.set("groups.1.state", "running");
+        assertEquals(List.of(dead), codes());
+        assertEquals(Verdict.WARNING, StatusProblems.of(status.document()).verdict());
+    }
+
+    @Test
+    void plannedMoveIsNoProblem() {
+        status.set("settled", "false").set("groups.1.standing.owners", "[]");
+
+        assertEquals(List.of(), codes());
+    }
+
+    @Test
+    void failedMonitorIsCriticalWhileItsGroupStaysHere() {
+        status.set(
+                "checks",
+                "[{name:nginx,groups:[web],%1$s},{name:'db::secret',groups:['db::secret'],%1$s},"
+                                .formatted(FAILING)
+                        + "{name:disk,groups:[web],%s}]".formatted(FAILING));
+
+        assertEquals(
+                List.of(
+                        "critical monitor_failed web",
+                        "warning monitor_failed db::secret",
+                        "warning check_failing disk"),
+                codes());
+    }
+
+    @Test
+    void groupIsAffectedByItsOwnProblemsAndThoseOfItsDeadOwner() {
+        status.peerDead().set("checks", "[{name:disk,groups:[web],%s}]".formatted(FAILING));
+        StatusDocument document = status.document();
+        StatusProblems all = StatusProblems.of(document);
+
+        assertEquals(
+                List.of("warning check_failing disk"),
+                codes(all.about(document, document.groups().get(0))));
+        assertEquals(
+                List.of("critical takeover_pending secondary", "warning node_dead secondary"),
+                codes(all.about(document, document.groups().get(1))));
+    }
+
+    @Test
+    void redactedProblemHasNoArgumentsAndNoScriptOutput() {
+        status.set("groups.1.state", "failed").set("groups.1.reason", "'wrong password secret'");
+
+        StatusProblem problem =
+                StatusProblems.of(status.document()).list().getFirst().redacted(_ -> "db");
+
+        assertFalse(problem.toString().contains("secret"), problem.toString());
+        assertEquals("group db has failed on this node", problem.text());
+        assertEquals("fix the cause, then run ha clear db", problem.nextStep());
+    }
+}
