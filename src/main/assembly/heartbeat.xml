@@ -97,6 +97,10 @@
       </includes>
     </fileSet>
     <fileSet>
+      <directory>src/main/schema</directory>
+      <outputDirectory>share</outputDirectory>
+    </fileSet>
+    <fileSet>
       <directory>${project.build.directory}/pages</directory>
       <outputDirectory>share</outputDirectory>
     </fileSet>

@@ -28,6 +28,10 @@ my $call = join "\t", 'call', $name, $called, $date, $coloured, $dated, @argumen
 return if length $call > 1000 || $call =~ /[^ -~\t]/ || grep /\t/, @ARGV;
 
 local $SIG{ALRM} = sub {
+    if ($name eq 'ha' && $first eq 'status' && grep { $_ eq '--nagios' } @arguments) {
+        print "HEARTBEAT CRITICAL - the daemon did not respond within 5 s\n";
+        exit 2;
+    }
     print STDERR "$who: the daemon did not respond within 5 s\n" if $name ne 'cl_status';
     exit 12;
 };

@@ -5,6 +5,7 @@ import heartbeat4j.cli.common.HaLog;
 import heartbeat4j.cli.common.OperatorRequest;
 import heartbeat4j.cli.common.RequestSender;
 import heartbeat4j.cli.common.SimpleArguments;
+import heartbeat4j.cli.status.StatusOptions;
 import heartbeat4j.cli.status.StatusQuery;
 import heartbeat4j.control.CommandInvocation;
 import heartbeat4j.control.ControlRequest;
@@ -84,12 +85,11 @@ final class DaemonCommands implements InProcessCommands {
             return request(name, words)
                     .map(request -> RequestSender.send(request, daemon, out, err));
         }
-        Optional<SimpleArguments> given = SimpleArguments.read(words, 0, "--json");
-        Optional<ControlResult> status = given.flatMap(_ -> status(daemon));
-        return status.map(
-                it ->
-                        StatusQuery.show(
-                                _ -> it, out, err, given.get().has("--json"), call.coloured()));
+        return StatusOptions.parse(words, call.coloured())
+                .flatMap(
+                        options ->
+                                status(daemon)
+                                        .map(it -> StatusQuery.show(_ -> it, out, err, options)));
     }
 
     /** Empty if the status exceeds {@link #STATUS_CHARS_MAX}. */

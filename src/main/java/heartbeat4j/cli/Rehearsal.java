@@ -18,6 +18,8 @@ final class Rehearsal {
         for (String command : List.of("status", "explain", "check", "version")) {
             Ha.commandLine().execute(command);
         }
+        Ha.commandLine().execute("status", "--verbose");
+        Ha.commandLine().execute("status", "--nagios");
         ClStatus status = new ClStatus(paths.clientSocket(), System.out, System.err);
         for (String question : List.of("hbstatus", "rscstatus", "listnodes")) {
             status.run(List.of(question));

@@ -168,7 +168,10 @@ public final class Daemon {
                     .run(
                             engine,
                             components.services().watchdog()::feed,
-                            () -> notifyWatchdog(context));
+                            () -> {
+                                notifyWatchdog(context);
+                                components.sampleGroups(engine);
+                            });
         } catch (RuntimeException e) {
             LogSetup.crashed(e);
             return EXIT_INTERNAL_ERROR;

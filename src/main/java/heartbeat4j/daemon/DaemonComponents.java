@@ -2,6 +2,7 @@ package heartbeat4j.daemon;
 
 import heartbeat4j.config.model.Configuration;
 import heartbeat4j.control.Version;
+import heartbeat4j.control.status.GroupAges;
 import heartbeat4j.control.status.StatusDocument;
 import heartbeat4j.core.LinkName;
 import heartbeat4j.core.Moment;
@@ -66,6 +67,7 @@ final class DaemonComponents implements LinkListener {
     private final KnownInterfaces interfaces = new KnownInterfaces();
     private final SilentPeerDiagnosis silentPeers;
     private final VipManager vips;
+    private final GroupAges groupAges = new GroupAges();
 
     private final AtomicLong loopedBack = new AtomicLong();
     private volatile Optional<byte[]> lastSent = Optional.empty();
@@ -271,6 +273,11 @@ final class DaemonComponents implements LinkListener {
 
     // ---- status ----
 
+    /** On the loop's thread, in each iteration. */
+    void sampleGroups(Engine engine) {
+        groupAges.sample(context.now(), engine::placements);
+    }
+
     StatusDocument status(Engine engine) {
         Moment now = context.now();
         Status status = engine.status(now);
@@ -291,7 +298,8 @@ final class DaemonComponents implements LinkListener {
                         health.notified(),
                         counters.counted(),
                         ignored(engine));
-        return StatusDocument.of(status, now, surroundings);
+        groupAges.update(now, engine.placements(now));
+        return StatusDocument.of(status, now, surroundings, groupAges);
     }
 
     private SortedMap<String, Long> ignored(Engine engine) {

@@ -23,6 +23,7 @@ import heartbeat4j.core.resource.Group;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.JobId;
 import heartbeat4j.core.resource.ScriptResult;
+import heartbeat4j.core.status.GroupPlacement;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Event;
@@ -286,6 +287,10 @@ public final class Engine implements EventLoop.Driven {
 
     public Status status(Moment now) {
         return node.status(now);
+    }
+
+    public List<GroupPlacement> placements(Moment now) {
+        return node.placements(now);
     }
 
     public List<Vip> managedAddresses() {

@@ -16,6 +16,12 @@ public enum ExitCode {
     NOT_CONFIGURED(6),
     /** ha status: running, but a node, link or group needs attention. */
     DEGRADED(6),
+    /** ha status --nagios: warning. */
+    PLUGIN_WARNING(1),
+    /** ha status --nagios: critical, or the daemon is down or does not respond. */
+    PLUGIN_CRITICAL(2),
+    /** ha status --nagios: invalid arguments, or the status cannot be read. */
+    PLUGIN_UNKNOWN(3),
     /** cl_status: unknown subcommand, option or node, or missing parameter. */
     BAD_ARGUMENT(11),
     /** The daemon did not respond within 5 s. */
