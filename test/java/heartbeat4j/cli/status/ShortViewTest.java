@@ -130,7 +130,8 @@ class ShortViewTest {
 
         assertTrue(
                 text.endsWith(
-                        "\nFilesystem...tients::xfs  running  database-2...example.org  3 h  Filesystem pg\n"),
+                        "\nFilesystem...tients::xfs  running  database-2...example.org"
+                                + "  3 h  Filesystem pg\n"),
                 text);
     }
 

@@ -68,8 +68,8 @@ public final class StatusCommand implements Callable<Integer> {
             names = "--nagios",
             description =
                     "Act as a monitoring plugin: print one line with performance data, and exit"
-                            + " with 0 (OK), 1 (warning), 2 (critical, also if the daemon is down or"
-                            + " does not respond) or 3 (unknown).")
+                            + " with 0 (OK), 1 (warning), 2 (critical, also if the daemon is down"
+                            + " or does not respond) or 3 (unknown).")
     void setNagios(boolean nagios) {
         this.nagios = nagios;
         if (nagios) {

@@ -8,11 +8,12 @@ import heartbeat4j.core.status.GroupPlacement;
 import heartbeat4j.core.status.Status.GroupState;
 
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Combines the owners of the groups with the states that the nodes report. */
 final class GroupPlacements {
@@ -20,18 +21,19 @@ final class GroupPlacements {
 
     static List<GroupPlacement> of(
             Map<GroupName, List<NodeName>> owners, AdminStatus admin, List<Peer> peers) {
-        Map<GroupName, Map<NodeName, GroupState>> transitions = new HashMap<>();
+        Map<GroupName, Map<NodeName, GroupState>> transitions = new LinkedHashMap<>();
         for (AdminStatus.Transition it : admin.transitions()) {
             transitions
                     .computeIfAbsent(it.group(), _ -> new LinkedHashMap<>())
                     .put(it.node(), it.state());
         }
-        Set<GroupName> disabled = Set.copyOf(admin.disabled());
+        Set<GroupName> disabled = new TreeSet<>(admin.disabled());
         List<NodeName> dead = peers.stream().filter(Peer::dead).map(Peer::name).toList();
         List<GroupPlacement> placements = new ArrayList<>(owners.size());
         owners.forEach(
                 (group, nodes) -> {
-                    Map<NodeName, GroupState> reported = transitions.getOrDefault(group, Map.of());
+                    Map<NodeName, GroupState> reported =
+                            transitions.getOrDefault(group, Collections.emptyMap());
                     GroupState wanted =
                             disabled.contains(group) ? GroupState.STOPPED : GroupState.RUNNING;
                     List<GroupState> states = new ArrayList<>();
