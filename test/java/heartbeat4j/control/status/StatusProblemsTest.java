@@ -86,6 +86,9 @@ class StatusProblemsTest {
 
         status.set("groups.1.standing.owners", "[primary]").set("groups.1.state", "starting");
         assertEquals(List.of("critical group_not_running db::secret", dead), codes());
+        assertEquals(
+                "group db::secret is still starting: the reason",
+                StatusProblems.of(status.document()).list().getFirst().text());
 
         status.set("groups.1.state", "running");
         assertEquals(List.of(dead), codes());

@@ -211,7 +211,11 @@ public record StatusProblems(List<StatusProblem> list) {
                 String text = subject + " runs on " + String.join(" and ", owners);
                 add(Code.GROUP_MULTIPLE_OWNERS, CRITICAL, name, text);
             } else if (down && ownerExpected && !blockedOnPeers.contains(name)) {
-                String text = subject + " runs nowhere: " + group.reason();
+                String state =
+                        group.state().equals("starting")
+                                ? " is still starting: "
+                                : " runs nowhere: ";
+                String text = subject + state + group.reason();
                 add(Code.GROUP_NOT_RUNNING, CRITICAL, name, text);
             }
             for (StatusDocument.ResourceView resource : group.resources()) {
