@@ -4,6 +4,7 @@ import heartbeat4j.config.hacf.ConfigDraft;
 import heartbeat4j.config.hacf.CrossChecks;
 import heartbeat4j.config.hacf.HaCfParser;
 import heartbeat4j.config.hacf.HealthTargets;
+import heartbeat4j.config.hacf.MetricsDirectiveParser;
 import heartbeat4j.config.haresources.HaResourcesParser;
 import heartbeat4j.config.host.SafeFiles;
 import heartbeat4j.config.model.AuthKeys;
@@ -69,6 +70,7 @@ public record ConfigFiles(
             HealthTargets targets = new HealthTargets(draft, groups);
             health = targets.healthConfig();
             timeouts = draft.timeouts.resolve(targets);
+            MetricsDirectiveParser.validate(draft, groups);
         }
         if (problems.failed() || keys.isEmpty()) {
             return new ConfigResult.Rejected(problems.sorted());

@@ -180,7 +180,8 @@ final class ConfigurationFactory {
                 Source.valueOf(upper("hbgenmethod")),
                 draft.booleans.get("realtime"),
                 priority == null ? OptionalInt.empty() : OptionalInt.of(priority),
-                parameter("watchdog"));
+                parameter("watchdog"),
+                draft.metrics);
     }
 
     /** An apiauth line for a built-in client replaces that client's default permission. */

@@ -42,6 +42,10 @@ public final class ConfigSummary {
         }
         table.rows("Groups", configuration.groups().stream().map(ConfigSummary::group).toList());
         table.rows("Health checks", checks(configuration.health()));
+        configuration
+                .daemon()
+                .metrics()
+                .ifPresent(at -> table.row("Metrics", "http://" + at + "/metrics"));
         return List.copyOf(table.lines);
     }
 

@@ -2,7 +2,9 @@ package heartbeat4j.config.explain;
 
 import heartbeat4j.config.model.ConfigText;
 import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.ListenAddress;
 import heartbeat4j.config.model.MediumConfig;
+import heartbeat4j.config.model.PublicNames;
 import heartbeat4j.config.syntax.ValueParser;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.ResourceTimeout;
@@ -62,6 +64,19 @@ public final class Explanation {
         lines.addAll(groups());
         lines.addAll(timeouts());
         lines.addAll(HealthExplanation.of(configuration));
+        configuration.daemon().metrics().ifPresent(at -> lines.addAll(metrics(at)));
+        return lines;
+    }
+
+    private List<String> metrics(ListenAddress at) {
+        List<String> lines = new ArrayList<>();
+        lines.add("metrics: http://%s serves /metrics and /health".formatted(at));
+        PublicNames.ofGroups(configuration.groups())
+                .forEach(
+                        (group, name) ->
+                                lines.add(
+                                        "metrics: /owner/%s is group %s"
+                                                .formatted(name, ConfigText.visible(group))));
         return lines;
     }
 

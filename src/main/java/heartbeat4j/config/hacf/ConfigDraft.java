@@ -5,6 +5,7 @@ import heartbeat4j.config.model.Configuration.Client;
 import heartbeat4j.config.model.FenceMethod;
 import heartbeat4j.config.model.Guarantee;
 import heartbeat4j.config.model.HostFacts;
+import heartbeat4j.config.model.ListenAddress;
 import heartbeat4j.config.model.MediumConfig;
 import heartbeat4j.core.NodeName;
 import heartbeat4j.core.policy.AddressLease;
@@ -69,6 +70,7 @@ public final class ConfigDraft {
     final FenceAgentParser fenceAgents = new FenceAgentParser(this);
     public AddressLease lease = new AddressLease.Auto();
     public FlapLimit flaps = FlapLimit.DEFAULT;
+    public Optional<ListenAddress> metrics = Optional.empty();
     final HealthDraft health = new HealthDraft();
     public final ResourceTimeoutParser timeouts = new ResourceTimeoutParser();
 

@@ -93,6 +93,7 @@ final class ValueDirectives {
             case "autojoin" -> autojoin(place, value);
             case "udpport" -> udpport(place, value);
             case "address_lease" -> addressLease(place, value);
+            case "metrics" -> MetricsDirectiveParser.parse(draft, place, value);
             case "baud" -> baud(place, value);
             case "watchdog" -> watchdog(place);
             case "auto_failback" -> autoFailback(place, value);

@@ -119,13 +119,14 @@ public record Configuration(
         BZ2
     }
 
-    /** The daemon's identity sources, scheduling priority and watchdog. */
+    /** The daemon's identity sources, scheduling priority, watchdog and HTTP listener. */
     public record Daemon(
             Source uuidFrom,
             Source generationFrom,
             boolean realtime,
             OptionalInt realtimePriority,
-            Optional<String> watchdog) {}
+            Optional<String> watchdog,
+            Optional<ListenAddress> metrics) {}
 
     /** Where the node's UUID or its generation number comes from. */
     public enum Source {

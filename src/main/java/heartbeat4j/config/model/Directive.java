@@ -106,6 +106,7 @@ public record Directive(
             notify_fault            line  own - | same as notify | runs on entering FAULT
             notify_stop             line  own - | same as notify | runs on entering STOP
             preempt_delay           line  own - | TIME | delay before failback
+            metrics                 list* own - | ADDRESS:PORT, off | HTTP listener for monitoring
             quorum                  list* own - | on, off | require a majority of 3 or more nodes
             witness                 list  own - | NAME ... | members that only vote
             node                    list  works - | NAME ... | cluster members

@@ -1,0 +1,89 @@
+package heartbeat4j.config.hacf;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.config.ConfigResult;
+import heartbeat4j.config.Judged;
+import heartbeat4j.config.explain.ConfigSummary;
+import heartbeat4j.config.explain.Explanation;
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.ListenAddress;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
+
+class MetricsDirectiveTest {
+    private static Optional<ListenAddress> listener(String lines) {
+        return Judged.accepted(Judged.haCfWith(lines)).daemon().metrics();
+    }
+
+    @Test
+    void listenerIsOffByDefaultAndTheLastLineWins() {
+        assertEquals(Optional.empty(), listener(""));
+        assertEquals(Optional.empty(), listener("metrics 127.0.0.1:9694\nmetrics off\n"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "127.0.0.1:9694, 127.0.0.1, 9694, false",
+        "[::1]:1, ::1, 1, false",
+        "0.0.0.0:65535, 0.0.0.0, 65535, true",
+        "[::]:9694, ::, 9694, true"
+    })
+    void addressBeyondLoopbackIsNoted(String value, String address, int port, boolean noted) {
+        ConfigResult checked = Judged.haCfWith("metrics " + value + "\n");
+
+        assertEquals(
+                Optional.of(new ListenAddress(value, InetAddress.ofLiteral(address), port)),
+                Judged.accepted(checked).daemon().metrics());
+        assertEquals(List.of(), Judged.warnings(checked));
+        assertEquals(noted, Judged.notes(checked).toString().contains("not a loopback address"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "9694, is not ADDRESS:PORT",
+        ":9694, is not ADDRESS:PORT",
+        "127.0.0.1, is not ADDRESS:PORT",
+        "::1:9694, is not ADDRESS:PORT",
+        "localhost:9694, needs an IP address",
+        "127.0.0.256:9694, needs an IP address",
+        "224.0.0.1:9694, needs an IP address",
+        "[fe80::1%eth0]:9694, needs an IP address",
+        "[fe80::1]:9694, link-local",
+        "127.0.0.1:0, no valid port",
+        "127.0.0.1:65536, no valid port",
+        "127.0.0.1:http, no valid port"
+    })
+    void errorNamesTheLineAndTheCause(String value, String cause) {
+        List<String> errors = Judged.errors(Judged.haCfWith("metrics " + value + "\n"));
+
+        assertEquals(1, errors.size(), errors::toString);
+        assertTrue(errors.getFirst().startsWith("ha.cf:7: metrics "), errors::toString);
+        assertTrue(errors.getFirst().contains(cause), errors::toString);
+    }
+
+    @Test
+    void checkShowsTheListenerAndThePublicNames() {
+        ConfigResult checked =
+                Judged.all(
+                        Judged.HA_CF + "metrics [::1]:9694\n",
+                        Judged.AUTHKEYS,
+                        "primary httpd::a\nprimary httpd::b\n");
+        Configuration configuration = Judged.accepted(checked);
+
+        assertEquals(
+                "Metrics        http://[::1]:9694/metrics",
+                ConfigSummary.of(configuration).getLast());
+        assertEquals(
+                "metrics: /owner/httpd-2 is group httpd::b",
+                Explanation.of(configuration).getLast());
+        assertTrue(Judged.notes(checked).toString().contains("numbered in haresources order"));
+    }
+}
