@@ -40,6 +40,7 @@
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
     <junit.version>5.13.4</junit.version>
     <picocli.version>4.7.7</picocli.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.17</slf4j.version>
     <subethasmtp.version>7.2.2</subethasmtp.version>
     <deb.arch>${os.arch}</deb.arch>
@@ -92,6 +93,17 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
       <version>${slf4j.version}</version>
+    </dependency>
+    <!-- The data model and text format of the Prometheus client; loaded only with "metrics" in ha.cf. -->
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+      <version>${prometheus.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-model</artifactId>
+      <version>${prometheus.version}</version>
     </dependency>
     <!-- Clients for the health checks of real servers; each is loaded when a service needs it. -->
     <dependency>

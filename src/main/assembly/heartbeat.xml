@@ -96,6 +96,11 @@
         <include>heartbeat.init</include>
       </includes>
     </fileSet>
+    <!-- Alert rules for Prometheus and a dashboard for Grafana. -->
+    <fileSet>
+      <directory>src/main/monitoring</directory>
+      <outputDirectory>share/monitoring</outputDirectory>
+    </fileSet>
     <fileSet>
       <directory>src/main/schema</directory>
       <outputDirectory>share</outputDirectory>

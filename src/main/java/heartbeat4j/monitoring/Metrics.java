@@ -1,0 +1,238 @@
+package heartbeat4j.monitoring;
+
+import heartbeat4j.control.Version;
+import heartbeat4j.control.status.StatusProblem;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.log.Counter;
+import heartbeat4j.monitoring.MetricWriter.Sample;
+import heartbeat4j.monitoring.PublicStatus.Node;
+import heartbeat4j.monitoring.PublicStatus.RealServer;
+import heartbeat4j.monitoring.PublicStatus.ResourceGroup;
+import heartbeat4j.monitoring.PublicStatus.VirtualService;
+
+import io.prometheus.metrics.model.snapshots.Labels;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+
+/** Defines the metrics. Alert rules and dashboards depend on them: add, but never rename. */
+final class Metrics {
+    private static final List<String> MEMBER_STATES = List.of("init", "up", "active", "dead");
+    private static final List<String> PING_STATES = List.of("ping", "dead");
+    private static final List<String> GROUP_STATES =
+            Stream.of(Status.GroupState.values())
+                    .map(state -> state.name().toLowerCase(Locale.ROOT))
+                    .toList();
+
+    private final MetricWriter out;
+
+    Metrics(OutputStream out) {
+        this.out = new MetricWriter(out);
+    }
+
+    /** The metrics that are known even while the event loop is stalled. */
+    void daemon(boolean up, DurationHistogram loopDelay) throws IOException {
+        out.gauge("up", "1 if the event loop answers.", Stream.of(Sample.of(up)));
+        out.gauge(
+                "build_info",
+                "The version of the daemon.",
+                Stream.of(Sample.of(1, "version", Version.text())));
+        out.histogram(
+                "loop_delay_seconds",
+                "How late the timers of the event loop ran.",
+                List.of(loopDelay.snapshot(Labels.EMPTY)));
+    }
+
+    void cluster(PublicStatus status) throws IOException {
+        out.gauge(
+                "problems",
+                "The number of problems that ha status reports.",
+                Stream.of(StatusProblem.Code.values()).flatMap(code -> problems(status, code)));
+        out.gauge(
+                "quorate",
+                "1 if this node has quorum; absent with two nodes.",
+                status.quorate().stream().map(it -> Sample.of(it)));
+        out.gauge(
+                "check_up",
+                "1 if the health check passes on this node.",
+                status.checks().stream()
+                        .map(
+                                it ->
+                                        Sample.of(
+                                                it.passing(),
+                                                "check",
+                                                it.name(),
+                                                "group",
+                                                it.group())));
+        nodes(status.nodes());
+        groups(status);
+        packets(status);
+    }
+
+    private static Stream<Sample> problems(PublicStatus status, StatusProblem.Code code) {
+        List<StatusProblem> found =
+                status.problems().list().stream().filter(it -> it.code() == code).toList();
+        return Stream.of(StatusProblem.Severity.values())
+                .map(
+                        severity -> {
+                            long count =
+                                    found.stream().filter(it -> it.severity() == severity).count();
+                            return Sample.of(
+                                    (double) count, "code", code.id(), "severity", severity.id());
+                        });
+    }
+
+    private void nodes(List<Node> nodes) throws IOException {
+        out.gauge(
+                "node_state",
+                "1 for the state in which this node sees the node.",
+                nodes.stream().flatMap(Metrics::states));
+        out.gauge(
+                "node_standby",
+                "1 if the node is in standby.",
+                nodes.stream()
+                        .filter(node -> !node.ping())
+                        .map(node -> Sample.of(node.standby(), "node", node.name())));
+        out.gauge(
+                "node_last_seen_seconds",
+                "The time since the last heartbeat or ping reply of the node.",
+                nodes.stream().flatMap(Metrics::lastSeen));
+        out.gauge(
+                "link_up",
+                "1 if heartbeats of the node arrive on the link.",
+                nodes.stream().flatMap(Metrics::links));
+    }
+
+    private static Stream<Sample> states(Node node) {
+        return states("node", node.name(), node.ping() ? PING_STATES : MEMBER_STATES, node.state());
+    }
+
+    private static Stream<Sample> states(String label, String name, List<String> all, String now) {
+        return all.stream().map(state -> Sample.of(state.equals(now), label, name, "state", state));
+    }
+
+    private static Stream<Sample> lastSeen(Node node) {
+        return node.silentMillis().stream()
+                .mapToObj(millis -> Sample.of(millis / 1000.0, "node", node.name()));
+    }
+
+    private static Stream<Sample> links(Node node) {
+        return node.links().stream()
+                .map(
+                        it ->
+                                Sample.of(
+                                        it.state().equals("up"),
+                                        "link",
+                                        it.name(),
+                                        "node",
+                                        node.name()));
+    }
+
+    private void groups(PublicStatus status) throws IOException {
+        List<ResourceGroup> groups = List.copyOf(status.groups().values());
+        List<String> members =
+                status.nodes().stream().filter(node -> !node.ping()).map(Node::name).toList();
+        out.gauge(
+                "group_state",
+                "1 for the state of the group on this node.",
+                groups.stream()
+                        .flatMap(it -> states("group", it.name(), GROUP_STATES, it.state())));
+        out.gauge(
+                "group_owner",
+                "1 for the node that owns the group, as this node sees it.",
+                groups.stream().flatMap(group -> owners(group, members)));
+        out.gauge(
+                "group_disabled",
+                "1 if the group is disabled.",
+                groups.stream().map(it -> Sample.of(it.disabled(), "group", it.name())));
+        out.gauge(
+                "group_maintenance",
+                "1 if the group is in maintenance.",
+                groups.stream().map(it -> Sample.of(it.unmanaged(), "group", it.name())));
+    }
+
+    private static Stream<Sample> owners(ResourceGroup group, List<String> members) {
+        return members.stream()
+                .map(
+                        it ->
+                                Sample.of(
+                                        group.owners().contains(it),
+                                        "group",
+                                        group.name(),
+                                        "node",
+                                        it));
+    }
+
+    private void packets(PublicStatus status) throws IOException {
+        out.counter("packets_sent", "Packets sent.", perLink(status, "sent"));
+        out.counter("packets_received", "Packets received.", perLink(status, "received"));
+        out.counter(
+                "packets_dropped",
+                "Packets not sent because the link was closed or too slow.",
+                perLink(status, "dropped"));
+        out.counter(
+                "link_errors",
+                "Packets that the kernel refused to send.",
+                perLink(status, "send_errors"));
+        out.counter(
+                "packets_refused",
+                "Received packets that were discarded.",
+                Stream.of(Counter.values()).map(reason -> refused(status, reason.label())));
+    }
+
+    private static Stream<Sample> perLink(PublicStatus status, String counter) {
+        return status.links().stream()
+                .map(
+                        it ->
+                                Sample.of(
+                                        it.values().getOrDefault(counter, 0L).doubleValue(),
+                                        "link",
+                                        it.link()));
+    }
+
+    private static Sample refused(PublicStatus status, String reason) {
+        return Sample.of(status.refused().getOrDefault(reason, 0L).doubleValue(), "reason", reason);
+    }
+
+    /** The answer is absent while the load balancer's thread is stalled. */
+    void director(Optional<List<VirtualService>> answer) throws IOException {
+        List<VirtualService> services = answer.orElse(List.of());
+        if (answer.isPresent() && services.isEmpty()) {
+            return;
+        }
+        out.gauge(
+                "director_up",
+                "1 if the load balancer answers.",
+                Stream.of(Sample.of(answer.isPresent())));
+        out.gauge(
+                "director_service_up",
+                "1 if a real server is available for the virtual service.",
+                services.stream().map(it -> Sample.of(it.up(), "virtual", it.address())));
+        out.gauge(
+                "director_server_up",
+                "1 if the health check of the real server passes.",
+                services.stream().flatMap(it -> perServer(it, server -> server.up() ? 1 : 0)));
+        out.gauge(
+                "director_server_weight",
+                "The effective weight of the real server.",
+                services.stream().flatMap(it -> perServer(it, RealServer::weight)));
+    }
+
+    private static Stream<Sample> perServer(
+            VirtualService service, ToDoubleFunction<RealServer> value) {
+        return service.servers().stream()
+                .map(
+                        it ->
+                                Sample.of(
+                                        value.applyAsDouble(it),
+                                        "server",
+                                        it.address(),
+                                        "virtual",
+                                        service.address()));
+    }
+}

@@ -1,0 +1,186 @@
+package heartbeat4j.monitoring;
+
+import heartbeat4j.config.model.ConfigText;
+import heartbeat4j.config.model.PublicNames;
+import heartbeat4j.control.status.HealthCheckStatus;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusDocument.GroupView;
+import heartbeat4j.control.status.StatusProblem;
+import heartbeat4j.control.status.StatusProblems;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.director.DirectorView;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The part of the status that may be served without authentication: public names, states and
+ * numbers. It has no free text, because reasons, commands and script output can quote passwords.
+ * Responses are built only from these records.
+ *
+ * @param operational this node has joined the cluster and sends heartbeats
+ * @param groups by public name, in haresources order
+ * @param quorate absent in a cluster of two nodes
+ * @param refused the number of refused packets, by reason
+ */
+record PublicStatus(
+        String self,
+        boolean operational,
+        List<Node> nodes,
+        Map<String, ResourceGroup> groups,
+        Optional<Boolean> quorate,
+        List<Check> checks,
+        List<StatusDocument.Counters> links,
+        Map<String, Long> refused,
+        StatusProblems problems) {
+
+    /** A cluster member or ping node; this node has no links. */
+    record Node(
+            String name,
+            boolean ping,
+            String state,
+            boolean standby,
+            OptionalLong silentMillis,
+            List<StatusDocument.Link> links) {}
+
+    /** A resource group, with its state on this node and the nodes known to run it. */
+    record ResourceGroup(
+            String name, String state, List<String> owners, boolean disabled, boolean unmanaged) {}
+
+    /**
+     * A health check that has a result.
+     *
+     * @param group empty unless it concerns exactly one group
+     */
+    record Check(String name, String group, boolean passing) {}
+
+    /** A virtual service of the load balancer. */
+    record VirtualService(String address, boolean up, List<RealServer> servers) {
+        static VirtualService of(DirectorView.Service service) {
+            // A file may list a server twice.
+            Map<String, RealServer> servers = new LinkedHashMap<>();
+            for (DirectorView.Server it : service.servers()) {
+                servers.putIfAbsent(
+                        it.address(), new RealServer(it.address(), it.state(), it.weight()));
+            }
+            return new VirtualService(
+                    service.address(), service.up(), List.copyOf(servers.values()));
+        }
+    }
+
+    /** A real server; see {@link DirectorView.Server}. */
+    record RealServer(String address, String state, int weight) {
+        /** Whether its health check passes; it may still be drained. */
+        boolean up() {
+            return !state.equals("out") && !state.equals("unknown");
+        }
+    }
+
+    static PublicStatus of(StatusSource.NodeState state) {
+        StatusDocument document = state.document();
+        Map<String, String> names = groupNames(state);
+        Map<String, ResourceGroup> groups = new LinkedHashMap<>();
+        for (GroupView group : document.groups()) {
+            String name = names.get(group.name());
+            groups.put(name, group(document, group, name));
+        }
+        return new PublicStatus(
+                ConfigText.visible(document.self()),
+                document.state().equals("active") && !state.silent(),
+                document.nodes().stream().map(node -> node(document, node)).toList(),
+                groups,
+                document.quorum().map(StatusDocument.Quorum::present),
+                checks(document.checks(), names),
+                document.links(),
+                document.dropped(),
+                new StatusProblems(
+                        StatusProblems.of(document).list().stream()
+                                .map(problem -> redacted(problem, names))
+                                .toList()));
+    }
+
+    /** A group that a reload has removed is in the status until it has stopped. */
+    private static Map<String, String> groupNames(StatusSource.NodeState state) {
+        Map<String, Group> all = new LinkedHashMap<>();
+        state.groups().forEach(group -> all.put(group.name().text(), group));
+        for (GroupView group : state.document().groups()) {
+            all.computeIfAbsent(group.name(), _ -> line(group));
+        }
+        return PublicNames.ofGroups(List.copyOf(all.values()));
+    }
+
+    private static Group line(GroupView group) {
+        List<Resource> resources =
+                group.resources().stream().map(it -> Resource.parse(it.text())).toList();
+        return new Group(
+                new GroupName(group.name()),
+                NodeName.of(group.preferred()),
+                resources.isEmpty() ? List.of(Resource.parse(group.name())) : resources);
+    }
+
+    private static ResourceGroup group(StatusDocument document, GroupView group, String name) {
+        return new ResourceGroup(
+                name,
+                group.state(),
+                document.owners(group).stream().map(ConfigText::visible).toList(),
+                document.disabled(group),
+                document.admin().unmanaged().contains(group.name()));
+    }
+
+    private static Node node(StatusDocument document, StatusDocument.Node node) {
+        boolean standby =
+                document.admin().settings().stream()
+                        .filter(setting -> setting.kind().equals("standby"))
+                        .anyMatch(setting -> setting.target().equals(Optional.of(node.name())));
+        return new Node(
+                ConfigText.visible(node.name()),
+                node.ping(),
+                node.state(),
+                standby,
+                node.silentMillis(),
+                node.self() ? List.of() : node.links());
+    }
+
+    private static List<Check> checks(List<HealthCheckStatus> all, Map<String, String> groups) {
+        Map<String, PublicNames> namesByGroup = new HashMap<>();
+        List<Check> checks = new ArrayList<>();
+        for (HealthCheckStatus check : all) {
+            String group =
+                    check.groups().size() == 1 ? name(check.groups().getFirst(), groups) : "";
+            String name =
+                    namesByGroup
+                            .computeIfAbsent(group, _ -> new PublicNames())
+                            .unique(PublicNames.withoutArguments(check.name()));
+            check.good().ifPresent(good -> checks.add(new Check(name, group, good)));
+        }
+        return List.copyOf(checks);
+    }
+
+    private static StatusProblem redacted(StatusProblem problem, Map<String, String> groups) {
+        boolean group = problem.code().subjectType() == StatusProblem.SubjectType.GROUP;
+        return problem.redacted(it -> group ? name(it, groups) : PublicNames.withoutArguments(it));
+    }
+
+    private static String name(String group, Map<String, String> names) {
+        return names.containsKey(group) ? names.get(group) : PublicNames.withoutArguments(group);
+    }
+
+    /**
+     * Whether clients should be sent to this node: all resources of the group have started here, no
+     * other node is known to own it, and this node has quorum. Maintenance changes nothing.
+     */
+    boolean serves(ResourceGroup group) {
+        return operational
+                && quorate.orElse(true)
+                && group.state().equals("running")
+                && group.owners().equals(List.of(self));
+    }
+}

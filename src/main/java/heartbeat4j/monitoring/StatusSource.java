@@ -1,0 +1,29 @@
+package heartbeat4j.monitoring;
+
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.director.DirectorView;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** What the listener reads from the daemon. Every method is thread-safe and does not block. */
+public interface StatusSource {
+    /**
+     * The state of the node at one moment; it contains resource arguments.
+     *
+     * @param groups the lines of haresources
+     * @param silent the node sends no heartbeats, because peers may have taken its groups over
+     */
+    record NodeState(StatusDocument document, List<Group> groups, boolean silent) {}
+
+    /** A clock that also advances while the host is suspended. */
+    Moment now();
+
+    /** Queues one request on the event loop; never completes while the loop is stalled. */
+    CompletableFuture<NodeState> node();
+
+    /** Queues one request on the load balancer's thread; empty without a load balancer. */
+    CompletableFuture<List<DirectorView.Service>> virtualServices();
+}

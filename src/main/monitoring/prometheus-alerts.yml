@@ -1,0 +1,109 @@
+# Alert rules for heartbeat4j. Add this file to rule_files in prometheus.yml.
+# Scrape every node, and give each cluster its own job.
+groups:
+  - name: heartbeat4j
+    rules:
+      - alert: HeartbeatUnreachable
+        expr: up == 0 and on (job) max_over_time(heartbeat_up[1d])
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} of cluster {{ $labels.job }} cannot be scraped"
+          description: Check that the host is up, and run ha status there.
+
+      - alert: HeartbeatClusterUnreachable
+        expr: max by (job) (up) == 0 and on (job) max_over_time(heartbeat_up[1d])
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No node of cluster {{ $labels.job }} can be scraped"
+          description: The services may be down. Check the hosts and the network.
+
+      - alert: HeartbeatStalled
+        expr: heartbeat_up == 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "The event loop of {{ $labels.instance }} does not answer"
+          description: Its peers will take over its groups. Check the load and the log of that host.
+
+      - alert: HeartbeatFailover
+        # The present owner of a group that has had several owners recently.
+        expr: >-
+          max by (job, group, node) (heartbeat_group_owner) == 1
+          and on (job, group)
+          count by (job, group) (
+            max by (job, group, node) (max_over_time(heartbeat_group_owner[10m])) == 1
+          ) > 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "Group {{ $labels.group }} has moved to {{ $labels.node }}"
+          description: Planned moves also cause this alert. ha explain gives the reason.
+
+      - alert: HeartbeatNodeDead
+        expr: max by (job, node) (heartbeat_node_state{state="dead"}) == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.node }} of cluster {{ $labels.job }} is declared dead"
+          description: Check its power, network and heartbeat service.
+
+      - alert: HeartbeatSplitBrain
+        # Each node's own state counts, so this works when the nodes have lost contact.
+        expr: sum by (job, group) (heartbeat_group_state{state="running"}) > 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Group {{ $labels.group }} runs on several nodes"
+          description: Stop heartbeat on all but one of them, then check the data.
+
+      - alert: HeartbeatGroupDown
+        expr: >-
+          max by (job, group) (heartbeat_group_owner) == 0
+          unless on (job, group) (heartbeat_group_disabled == 1 or heartbeat_group_maintenance == 1)
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Group {{ $labels.group }} of cluster {{ $labels.job }} runs nowhere"
+          description: ha explain gives the reason.
+
+      - alert: HeartbeatProblem
+        # Everything else that ha status reports; the alert inherits the label severity.
+        expr: heartbeat_problems{code!~"node_dead|ping_node_dead|group_not_running|group_multiple_owners"} > 0
+        for: 1m
+        annotations:
+          summary: "{{ $labels.instance }} reports the problem {{ $labels.code }}"
+          description: ha status on that node names the object and the next step.
+
+      - alert: HeartbeatRealServerDown
+        expr: min by (job, virtual, server) (heartbeat_director_server_up) == 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Real server {{ $labels.server }} of {{ $labels.virtual }} fails its health check"
+          description: ha director shows the last result.
+
+      - alert: HeartbeatLoopDelayed
+        expr: >-
+          increase(heartbeat_loop_delay_seconds_count[10m])
+          - ignoring (le) increase(heartbeat_loop_delay_seconds_bucket{le="0.25"}[10m]) > 2
+        labels:
+          severity: warning
+        annotations:
+          summary: "Timers of {{ $labels.instance }} repeatedly ran more than 250 ms late"
+          description: A delay near deadtime causes a false failover. Check for CPU steal and swapping.
+
+      - alert: HeartbeatPacketsRefused
+        expr: rate(heartbeat_packets_refused_total[5m]) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} discards packets: {{ $labels.reason }}"
+          description: Compare authkeys on all nodes, and look for another cluster on the same port.

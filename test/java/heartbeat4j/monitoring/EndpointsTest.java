@@ -1,0 +1,259 @@
+package heartbeat4j.monitoring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.control.status.StatusFixture;
+import heartbeat4j.control.status.StatusJson;
+import heartbeat4j.core.Moment;
+import heartbeat4j.director.DirectorView;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+class EndpointsTest {
+    private static final String OWNER = "/owner/192.0.2.10";
+
+    private final FakeDaemon daemon = new FakeDaemon();
+    private final DurationHistogram delays = new DurationHistogram(0.001, 1);
+    private final Endpoints endpoints = new Endpoints(daemon, delays);
+
+    private static final class FakeDaemon implements StatusSource {
+        final List<CompletableFuture<NodeState>> requests = new ArrayList<>();
+        Moment now = new Moment(0);
+        StatusDocument document = StatusFixture.healthy();
+        List<DirectorView.Service> services = List.of();
+        boolean silent;
+        boolean stalled;
+
+        @Override
+        public Moment now() {
+            return now;
+        }
+
+        @Override
+        public CompletableFuture<NodeState> node() {
+            requests.add(new CompletableFuture<>());
+            if (stalled) {
+                now = now.plus(SharedSnapshot.ANSWER_MAX);
+            } else {
+                answer();
+            }
+            return requests.getLast();
+        }
+
+        void answer() {
+            requests.getLast().complete(new NodeState(document, List.of(), silent));
+        }
+
+        @Override
+        public CompletableFuture<List<DirectorView.Service>> virtualServices() {
+            return CompletableFuture.completedFuture(services);
+        }
+    }
+
+    private int status(String path) throws InterruptedException {
+        return endpoints.get(path).status();
+    }
+
+    private String metrics() throws IOException, InterruptedException {
+        Response response = endpoints.get("/metrics");
+        try (InputStream body = response.body(false)) {
+            byte[] bytes = body.readAllBytes();
+            assertEquals(bytes.length, response.length(false));
+            return new String(bytes, StandardCharsets.UTF_8);
+        }
+    }
+
+    private static JsonObject json(StatusDocument document) {
+        return JsonParser.parseString(StatusJson.write(document)).getAsJsonObject();
+    }
+
+    private static StatusDocument document(String json) {
+        return ((StatusJson.Read.Valid) StatusJson.read(json)).document();
+    }
+
+    private static void assertHasLine(String metrics, String line) {
+        assertTrue(metrics.lines().anyMatch(line::equals), () -> line + " is not in\n" + metrics);
+    }
+
+    @Test
+    void onlyTheOwnerAnswersWithOk() throws InterruptedException {
+        assertEquals(200, status(OWNER));
+        assertEquals(503, status("/owner/192.0.2.11"));
+        assertEquals(404, status("/owner/192.0.2.1"));
+        assertEquals(404, status("/owner/"));
+        assertEquals(404, status("/other"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "running, primary, 200",
+        "running, primary secondary, 503",
+        "running, secondary, 503",
+        "unknown, primary, 503",
+        "starting, primary, 503",
+        "stopping, primary, 503",
+        "failed, primary, 503",
+        "blocked, primary, 503"
+    })
+    void groupMustRunHereAndHaveNoOtherOwner(String state, String owners, int expected)
+            throws InterruptedException {
+        JsonObject json = json(daemon.document);
+        JsonObject group = json.getAsJsonArray("groups").get(0).getAsJsonObject();
+        JsonArray names = new JsonArray();
+        List.of(owners.split(" ")).forEach(names::add);
+        group.addProperty("state", state);
+        JsonObject standing = new JsonObject();
+        standing.add("owners", names);
+        standing.addProperty("words", "");
+        group.add("standing", standing);
+        daemon.document = document(json.toString());
+
+        assertEquals(expected, status(OWNER));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 200, 1.0", "false, 503, 0.0"})
+    void ownerNeedsQuorum(boolean present, int expected, String metric)
+            throws IOException, InterruptedException {
+        JsonObject json = json(daemon.document);
+        JsonObject quorum = new JsonObject();
+        quorum.addProperty("present", present);
+        quorum.addProperty("words", "");
+        json.add("quorum", quorum);
+        daemon.document = document(json.toString());
+
+        assertEquals(expected, status(OWNER));
+        assertEquals(200, status("/health"));
+        assertHasLine(metrics(), "heartbeat_quorate " + metric);
+    }
+
+    @Test
+    void deadPeerDoesNotMakeThisNodeUnhealthy() throws IOException, InterruptedException {
+        daemon.document = StatusFixture.peerDead();
+
+        assertEquals(200, status("/health"));
+        assertHasLine(metrics(), "heartbeat_problems{code=\"node_dead\",severity=\"warning\"} 1.0");
+        assertHasLine(metrics(), "heartbeat_node_state{node=\"secondary\",state=\"dead\"} 1.0");
+    }
+
+    @Test
+    void nodeThatSendsNoHeartbeatsServesNothing() throws InterruptedException {
+        daemon.silent = true;
+
+        assertEquals(503, status("/health"));
+        assertEquals(503, status(OWNER));
+    }
+
+    @Test
+    void requestsShareOneSnapshotUntilItIsOutdated() throws InterruptedException {
+        for (String path : List.of("/health", OWNER, "/metrics", OWNER)) {
+            assertEquals(200, status(path));
+        }
+        assertEquals(1, daemon.requests.size());
+
+        daemon.now = daemon.now.plus(Endpoints.STATUS_AGE_MAX);
+        assertEquals(200, status(OWNER));
+
+        assertEquals(2, daemon.requests.size());
+    }
+
+    @Test
+    void stalledLoopYieldsUnavailableAndGetsOneRequest() throws IOException, InterruptedException {
+        assertHasLine(metrics(), "heartbeat_up 1.0");
+        daemon.now = daemon.now.plus(Endpoints.STATUS_AGE_MAX);
+        daemon.stalled = true;
+
+        for (int i = 0; i < 100; i++) {
+            assertEquals(503, status(OWNER));
+            assertEquals(503, status("/health"));
+        }
+
+        assertHasLine(metrics(), "heartbeat_up 0.0");
+        assertFalse(metrics().contains("heartbeat_group_owner"));
+        assertEquals(2, daemon.requests.size());
+    }
+
+    @Test
+    void lateAnswerIsNotServed() throws InterruptedException {
+        daemon.stalled = true;
+        assertEquals(503, status("/health"));
+        daemon.answer();
+        daemon.stalled = false;
+        daemon.silent = true;
+
+        assertEquals(503, status(OWNER));
+        assertEquals(2, daemon.requests.size());
+    }
+
+    @Test
+    void argumentsAreNotServedAndNamesAreEscaped() throws IOException, InterruptedException {
+        daemon.document =
+                document(
+                        json(StatusFixture.peerDead())
+                                .toString()
+                                .replaceAll("192\\.0\\.2\\.1([01])", "a\\\\\"b\\\\\\\\::hunter$1")
+                                .replace("\"web\"", "\"Db::hunter\"")
+                                .replace("\"running\"", "\"failed\""));
+
+        String metrics = metrics();
+
+        assertFalse(metrics.contains("hunter"), metrics);
+        String view =
+                PublicStatus.of(new StatusSource.NodeState(daemon.document, List.of(), false))
+                        .toString();
+        assertTrue(view.contains("GROUP_FAILED"), view);
+        assertFalse(view.contains("hunter"), view);
+        assertHasLine(metrics, "heartbeat_check_up{check=\"Db\",group=\"\"} 1.0");
+        assertHasLine(metrics, "heartbeat_group_disabled{group=\"a\\\"b\\\\-2\"} 0.0");
+    }
+
+    @Test
+    void loopDelayIsAHistogram() throws IOException, InterruptedException {
+        List.of(1, 500, 2500).forEach(millis -> delays.record(Duration.ofMillis(millis)));
+
+        assertHasLine(metrics(), "heartbeat_loop_delay_seconds_bucket{le=\"0.001\"} 1");
+        assertHasLine(metrics(), "heartbeat_loop_delay_seconds_bucket{le=\"1.0\"} 2");
+        assertHasLine(metrics(), "heartbeat_loop_delay_seconds_count 3");
+        assertHasLine(metrics(), "heartbeat_loop_delay_seconds_sum 3.001");
+    }
+
+    @Test
+    void tenThousandRealServersNeedLittleHeapPerClient() throws IOException, InterruptedException {
+        // The last server repeats the first.
+        List<DirectorView.Server> servers =
+                IntStream.rangeClosed(0, 10_000)
+                        .mapToObj(i -> "10.0.%d.%d:80".formatted(i % 10_000 / 250, i % 250))
+                        .map(it -> new DirectorView.Server(it, "masq", 3, "in", "hunter", 5))
+                        .toList();
+        daemon.services =
+                List.of(new DirectorView.Service("192.0.2.10:80 tcp", "rr", true, "", servers));
+
+        String metrics = metrics();
+
+        assertEquals(
+                10_000,
+                metrics.lines()
+                        .filter(it -> it.startsWith("heartbeat_director_server_up"))
+                        .count());
+        assertFalse(metrics.contains("hunter"));
+        assertTrue(endpoints.get("/metrics").length(true) < 150_000);
+    }
+}
