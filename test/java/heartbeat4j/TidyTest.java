@@ -106,6 +106,7 @@ class TidyTest {
             migrate.keepalived  core.* diagnostics config.* migrate.*
             migrate             core.* diagnostics config.* director.model director.config \
                                 migrate.*
+            monitoring          core.* config.model control control.status director log
             runtime             core.* config.model control.* engine host.* log
             vip                 core.* config.model control.* engine host.* runtime
             fencing             core.* config.model control.* host.* log runtime
@@ -115,7 +116,7 @@ class TidyTest {
             daemon.resource     core.* config.* control.* director.* engine host.* log runtime vip \
                                 diagnostics daemon.config
             daemon              core.* config.* control.* engine fencing health host.* link log \
-                                runtime vip wire diagnostics daemon.*
+                                runtime vip wire diagnostics director monitoring daemon.*
             daemon.observer     core.* config.* control.* engine host.* link log runtime \
                                 diagnostics daemon.*
             cli.common          config.* control.* daemon.config
@@ -152,6 +153,9 @@ class TidyTest {
                                     + "|org\\.apache\\.(commons\\.net|hc\\.core5)\\..*"
                                     + "|org\\.aaa4j\\.radius\\..*"
                                     + "|redis\\.clients\\.jedis\\..*"),
+                    Map.entry(
+                            "monitoring",
+                            "java\\.(io|nio|net)\\..*|io\\.prometheus\\..*|org\\.apache\\.hc\\..*"),
                     Map.entry("engine", "java\\.net\\..*"),
                     Map.entry("runtime", "java\\.(nio|net)\\..*"),
                     Map.entry("vip", "java\\.(io|nio|net)\\..*"),

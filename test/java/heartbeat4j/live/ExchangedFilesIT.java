@@ -20,7 +20,8 @@ class ExchangedFilesIT {
 
     @Test
     void daemonWhoseJavaAndJarsAreGoneTakesOverAnswersAndStops() throws IOException {
-        try (Cluster cluster = Cluster.build("off", 1, "compression bz2")) {
+        try (Cluster cluster =
+                Cluster.build("off", 1, "compression bz2", "metrics 127.0.0.1:9694")) {
             LabHost survivor = cluster.secondary;
             survivor.setDaemon(ownCopies());
             cluster.started();
@@ -33,6 +34,8 @@ class ExchangedFilesIT {
             cluster.assertAddressOn(survivor);
             Shell.Output status = survivor.command("ha", "status", "--verbose");
             assertTrue(status.text().contains("holds all groups"), status::text);
+            String metrics = survivor.run("curl", "-s", "http://127.0.0.1:9694/metrics").text();
+            assertTrue(metrics.contains("\nheartbeat_group_owner"), cluster.lab::diagnostics);
             survivor.command("heartbeat", "-r").mustSucceed();
             survivor.command("heartbeat", "-k").mustSucceed();
             assertFalse(survivor.serves("p"), cluster.lab::diagnostics);

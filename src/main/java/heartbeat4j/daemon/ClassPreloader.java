@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Predicate;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 
 /**
  * Loads at startup every class that the daemon may need later: an upgrade replaces the jars under a
@@ -33,6 +35,16 @@ final class ClassPreloader {
     /** Packages of commands that always run in their own JVM, never inside the daemon. */
     static final List<String> UNWANTED = List.of("heartbeat4j/cli/demo/", "heartbeat4j/migrate/");
 
+    /** The classes that only the metrics listener needs. */
+    private static final Pattern MONITORING =
+            Pattern.compile(
+                    "heartbeat4j/(monitoring/|daemon/DaemonStatusSource)"
+                            + "|io/prometheus/metrics/(expositionformats/|model/snapshots/"
+                            + "|config/EscapingScheme)"
+                            + "|org/apache/hc/core5/(net/|util/|http/([A-Z]|config/|io/[A-Z]"
+                            + "|message/|impl/(Basic|English|io/(Abstract|Session"
+                            + "|Default(Http|Classic)))))");
+
     private static final String SUFFIX = ".class";
 
     private final CountDownLatch loaded = new CountDownLatch(1);
@@ -53,21 +65,30 @@ final class ClassPreloader {
 
     private void load() {
         try {
-            for (String entry : System.getProperty("java.class.path").split(":")) {
-                if (entry.endsWith(".jar")) {
-                    load(Path.of(entry));
-                }
-            }
+            load(ClassPreloader::wanted);
         } finally {
             loaded.countDown();
         }
     }
 
-    private static void load(Path file) {
+    /** Loads the classes of the metrics listener on the calling thread. */
+    static void loadMonitoring() {
+        load(entry -> isClass(entry) && MONITORING.matcher(entry).lookingAt());
+    }
+
+    private static void load(Predicate<String> wanted) {
+        for (String entry : System.getProperty("java.class.path").split(":")) {
+            if (entry.endsWith(".jar")) {
+                load(Path.of(entry), wanted);
+            }
+        }
+    }
+
+    private static void load(Path file, Predicate<String> wanted) {
         try (JarFile jar = new JarFile(file.toFile())) {
             jar.stream()
                     .map(entry -> entry.getName())
-                    .filter(ClassPreloader::wanted)
+                    .filter(wanted)
                     .forEach(ClassPreloader::loadClass);
         } catch (IOException e) {
             // The class path may name files that do not exist.
@@ -76,10 +97,14 @@ final class ClassPreloader {
     }
 
     static boolean wanted(String entry) {
-        return entry.endsWith(SUFFIX)
-                && !entry.endsWith("-info" + SUFFIX)
+        return isClass(entry)
                 && WANTED.stream().anyMatch(entry::startsWith)
-                && UNWANTED.stream().noneMatch(entry::startsWith);
+                && UNWANTED.stream().noneMatch(entry::startsWith)
+                && !MONITORING.matcher(entry).lookingAt();
+    }
+
+    private static boolean isClass(String entry) {
+        return entry.endsWith(SUFFIX) && !entry.endsWith("-info" + SUFFIX);
     }
 
     private static void loadClass(String entry) {

@@ -137,6 +137,7 @@ final class ConfigReloader {
         components.addresses().changed();
         components.health().changed();
         components.director().changed();
+        components.metrics().changed();
         engine.reload(
                 context.now(),
                 ConfigMapper.setup(changed, uuid, context.options().manageResources()));

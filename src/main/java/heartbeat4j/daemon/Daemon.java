@@ -110,6 +110,8 @@ public final class Daemon {
         ConfigReloader reload = new ConfigReloader(context, components, uuid);
         serve(context, components, effects, reload);
         listenToSignals(context, components, reload);
+        process.closeAtEnd(components.metrics());
+        components.metrics().start();
         // All slow steps come before the engine first reads the clock.
         enableRealtime(context);
         components.services().watchdog().open();

@@ -44,6 +44,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * Creates the daemon's components and wires them together. Only code that coordinates all of them
@@ -68,6 +69,7 @@ final class DaemonComponents implements LinkListener {
     private final SilentPeerDiagnosis silentPeers;
     private final VipManager vips;
     private final GroupAges groupAges = new GroupAges();
+    private final MetricsService metrics;
 
     private final AtomicLong loopedBack = new AtomicLong();
     private volatile Optional<byte[]> lastSent = Optional.empty();
@@ -101,6 +103,7 @@ final class DaemonComponents implements LinkListener {
         pings = pingsOf(context.configuration());
         vips = new VipManager(context);
         leases = new KernelLeases(context, vips);
+        metrics = new MetricsService(context, this);
     }
 
     @Override
@@ -156,6 +159,10 @@ final class DaemonComponents implements LinkListener {
 
     DirectorManager director() {
         return director;
+    }
+
+    MetricsService metrics() {
+        return metrics;
     }
 
     KernelLeases leases() {
@@ -291,7 +298,10 @@ final class DaemonComponents implements LinkListener {
                         ProcessHandle.current().pid(),
                         parameters(),
                         carried,
-                        services().view(status, engine.unarmed()),
+                        Stream.concat(
+                                        services().view(status, engine.unarmed()).stream(),
+                                        metrics.view().stream())
+                                .toList(),
                         director().summary(),
                         vips.view(engine),
                         health.watches()::nextMillis,

@@ -543,24 +543,27 @@ public final class Director implements AutoCloseable {
         List<DirectorView.Service> services = new ArrayList<>();
         for (TrafficDistribution share : tracker.shares()) {
             VirtualService service = share.service();
+            Map<Endpoint, Integer> weights = new HashMap<>();
+            share.members().forEach(it -> weights.putIfAbsent(it.endpoint(), it.weight()));
             services.add(
                     new DirectorView.Service(
                             service.virtual().toString(),
                             service.scheduler(),
                             share.served(),
                             share.fallback().map(VirtualService.Fallback::toString).orElse(""),
-                            service.servers().stream().map(s -> server(share, s)).toList()));
+                            service.servers().stream()
+                                    .map(
+                                            s ->
+                                                    server(
+                                                            share,
+                                                            s,
+                                                            weights.getOrDefault(s.endpoint(), 0)))
+                                    .toList()));
         }
         return services;
     }
 
-    private DirectorView.Server server(TrafficDistribution share, RealServer server) {
-        int weight =
-                share.members().stream()
-                        .filter(member -> member.endpoint().equals(server.endpoint()))
-                        .mapToInt(TrafficDistribution.Member::weight)
-                        .findFirst()
-                        .orElse(0);
+    private DirectorView.Server server(TrafficDistribution share, RealServer server, int weight) {
         Optional<Streak> streak = tracker.streak(server);
         return new DirectorView.Server(
                 server.endpoint().toString(),

@@ -37,6 +37,7 @@ public final class EventLoop<E extends EventLoop.Driven> {
     private final BlockingQueue<Consumer<E>> queue = new ArrayBlockingQueue<>(QUEUE_MAX);
     private final Supplier<Moment> clock;
     private final PacketQueueQuota packets = new PacketQueueQuota();
+    private volatile Consumer<Duration> timerDelays = _ -> {};
 
     public EventLoop(Supplier<Moment> clock) {
         this.clock = clock;
@@ -84,6 +85,11 @@ public final class EventLoop<E extends EventLoop.Driven> {
                 .execute(() -> later(event));
     }
 
+    /** Sets the observer of each timer's delay; it is called on the loop's thread. */
+    public void observeTimerDelay(Consumer<Duration> observer) {
+        timerDelays = observer;
+    }
+
     /**
      * Runs until the engine has ended.
      *
@@ -92,13 +98,16 @@ public final class EventLoop<E extends EventLoop.Driven> {
      */
     public void run(E engine, Runnable whileSilent, Runnable eachIteration)
             throws InterruptedException {
-        engine.timePassed(clock.get());
+        Moment checkedAt = clock.get();
+        engine.timePassed(checkedAt);
         while (!engine.ended()) {
             eachIteration.run();
             if (engine.silent()) {
                 whileSilent.run();
             }
-            Consumer<E> first = queue.poll(sleepNanos(engine), TimeUnit.NANOSECONDS);
+            // A deadline that the last iteration set in the past has been due only since then.
+            Moment due = Moment.later(engine.wakeAt(), checkedAt);
+            Consumer<E> first = queue.poll(sleepNanos(due), TimeUnit.NANOSECONDS);
             // Handle the events queued so far before checking timeouts, but no later ones, so that
             // a flood cannot postpone the check indefinitely.
             int waiting = queue.size();
@@ -108,14 +117,17 @@ public final class EventLoop<E extends EventLoop.Driven> {
             for (int i = 0; i < waiting && !engine.ended(); i++) {
                 queue.take().accept(engine);
             }
-            if (!engine.ended() && clock.get().reached(engine.wakeAt())) {
+            checkedAt = clock.get();
+            if (checkedAt.reached(due)) {
+                timerDelays.accept(checkedAt.since(due));
+            }
+            if (!engine.ended() && checkedAt.reached(engine.wakeAt())) {
                 engine.timePassed(clock.get());
             }
         }
     }
 
-    private long sleepNanos(E engine) {
-        Moment wakeAt = engine.wakeAt();
+    private long sleepNanos(Moment wakeAt) {
         if (wakeAt.equals(Moment.NEVER)) {
             return SLEEP_NANOS_MAX;
         }

@@ -93,6 +93,10 @@ public record StatusProblem(Code code, Severity severity, String subject, String
                 SubjectType.NODE,
                 "a takeover by %s could fail",
                 "run ha check on %s and fix what it reports"),
+        METRICS_NOT_LISTENING(
+                SubjectType.NODE,
+                "the metrics listener of %s cannot use its address",
+                "free the port, or change metrics in ha.cf and reload"),
         SETTINGS_IGNORED(
                 SubjectType.NODE,
                 "node %s ignores maintenance, standby and disabled groups",

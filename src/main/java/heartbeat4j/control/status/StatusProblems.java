@@ -235,6 +235,7 @@ public record StatusProblems(List<StatusProblem> list) {
                     switch (helper.name().split(" ", 2)[0]) {
                         case "watchdog" -> Code.WATCHDOG_FAILED;
                         case "respawn", "failfast" -> Code.RESPAWN_FAILED;
+                        case "metrics" -> Code.METRICS_NOT_LISTENING;
                         case "takeover" -> Code.TAKEOVER_AT_RISK;
                         default -> Code.FENCE_DEVICE_FAILED;
                     };

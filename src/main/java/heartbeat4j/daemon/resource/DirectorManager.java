@@ -21,6 +21,7 @@ import heartbeat4j.daemon.config.DirectorFiles;
 import heartbeat4j.diagnostics.Problem;
 import heartbeat4j.diagnostics.Severity;
 import heartbeat4j.director.Director;
+import heartbeat4j.director.DirectorView;
 import heartbeat4j.director.config.ServiceCache;
 import heartbeat4j.director.health.WeightOverride;
 import heartbeat4j.director.model.DirectorFile;
@@ -463,6 +464,14 @@ public final class DirectorManager implements AutoCloseable {
                                 .thenApplyAsync(
                                         view -> ControlAnswer.Ok.of(new Gson().toJson(view)),
                                         work -> Thread.ofPlatform().daemon().start(work)));
+    }
+
+    /** The virtual services and their real servers; empty where no load balancer runs. */
+    public CompletableFuture<List<DirectorView.Service>> services() {
+        return running.map(it -> it.view().thenApply(DirectorView::services))
+                .orElseGet(() -> completedFuture(List.of()))
+                // A load balancer that a reload is removing never answers.
+                .completeOnTimeout(List.of(), OPERATION_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     public void weigh(ControlRequest.Weigh order, Consumer<ControlAnswer> reply) {

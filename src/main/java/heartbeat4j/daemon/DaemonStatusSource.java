@@ -1,0 +1,67 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.core.Moment;
+import heartbeat4j.director.DirectorView;
+import heartbeat4j.engine.Engine;
+import heartbeat4j.monitoring.StatusSource;
+import heartbeat4j.runtime.DaemonContext;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Reads the daemon's state for the metrics listener. */
+final class DaemonStatusSource implements StatusSource {
+    private final DaemonContext context;
+    private final DaemonComponents components;
+
+    private DaemonStatusSource(DaemonContext context, DaemonComponents components) {
+        this.context = context;
+        this.components = components;
+    }
+
+    /** Returns the interface, so that verifying a caller loads no class of the listener. */
+    static StatusSource of(DaemonContext context, DaemonComponents components) {
+        return new DaemonStatusSource(context, components);
+    }
+
+    @Override
+    public Moment now() {
+        return context.now();
+    }
+
+    @Override
+    public CompletableFuture<NodeState> node() {
+        CompletableFuture<NodeState> answer = new CompletableFuture<>();
+        context.loop().later(engine -> read(engine, answer));
+        return answer;
+    }
+
+    /**
+     * After a stall the core still owns groups that a peer has taken over, until its timers have
+     * run. The loop runs them before it handles an event that is queued now.
+     */
+    private void read(Engine engine, CompletableFuture<NodeState> answer) {
+        // A takeover needs a stall of at least half of deadtime.
+        Duration overdueMax = context.configuration().timing().deadtime().dividedBy(4);
+        if (now().reached(engine.wakeAt().plus(overdueMax))) {
+            context.loop().later(later -> read(later, answer));
+            return;
+        }
+        try {
+            answer.complete(
+                    new NodeState(
+                            components.status(engine),
+                            context.configuration().groups(),
+                            engine.silent()));
+        } catch (RuntimeException e) {
+            // A request from the network must not end the daemon.
+            answer.completeExceptionally(e);
+        }
+    }
+
+    @Override
+    public CompletableFuture<List<DirectorView.Service>> virtualServices() {
+        return components.director().services();
+    }
+}

@@ -1,0 +1,132 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.config.model.ListenAddress;
+import heartbeat4j.control.status.StatusDocument;
+import heartbeat4j.core.Notice;
+import heartbeat4j.monitoring.MonitoringServer;
+import heartbeat4j.runtime.DaemonContext;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Starts, moves and stops the listener of the {@code metrics} directive. Until the directive is
+ * set, it has no thread and loads no class of the listener.
+ */
+final class MetricsService implements AutoCloseable {
+    /** How often an address that cannot be bound is tried again. */
+    private static final Duration RETRY = Duration.ofSeconds(2);
+
+    private final DaemonContext context;
+    private final DaemonComponents components;
+
+    /** Loads classes and binds, which the event loop must not wait for. */
+    private Optional<ScheduledExecutorService> worker = Optional.empty();
+
+    private Optional<ListenAddress> address = Optional.empty();
+    private Optional<MonitoringServer> server = Optional.empty();
+    private boolean loaded;
+    private boolean closed;
+    private volatile Optional<StatusDocument.Helper> view = Optional.empty();
+
+    MetricsService(DaemonContext context, DaemonComponents components) {
+        this.context = context;
+        this.components = components;
+    }
+
+    /** Applies the configuration before the event loop runs, and before jars may be replaced. */
+    void start() {
+        if (wanted().isPresent()) {
+            update();
+            changed();
+        }
+    }
+
+    /** Applies a reloaded configuration; on the event loop's thread. */
+    void changed() {
+        if (worker.isEmpty() && wanted().isPresent()) {
+            ScheduledExecutorService created =
+                    Executors.newSingleThreadScheduledExecutor(
+                            Thread.ofPlatform().daemon().name("metrics").factory());
+            long millis = RETRY.toMillis();
+            var _ =
+                    created.scheduleWithFixedDelay(
+                            this::update, millis, millis, TimeUnit.MILLISECONDS);
+            worker = Optional.of(created);
+        }
+        worker.ifPresent(it -> it.execute(this::update));
+    }
+
+    private Optional<ListenAddress> wanted() {
+        return context.configuration().daemon().metrics();
+    }
+
+    private synchronized void update() {
+        Optional<ListenAddress> wanted = wanted();
+        if (!wanted.equals(address)) {
+            stop();
+            address = wanted;
+            view = Optional.empty();
+        }
+        if (address.isPresent() && server.isEmpty() && !closed) {
+            open(address.get());
+        }
+    }
+
+    private void open(ListenAddress at) {
+        try {
+            if (!loaded) {
+                ClassPreloader.loadMonitoring();
+                loaded = true;
+            }
+            MonitoringServer opened =
+                    new MonitoringServer(
+                            new InetSocketAddress(at.address(), at.port()),
+                            DaemonStatusSource.of(context, components));
+            server = Optional.of(opened);
+            context.loop().observeTimerDelay(opened::timerRan);
+            context.raiseOtherThreads();
+            view = Optional.of(new StatusDocument.Helper("metrics " + at, "listening", "", false));
+            context.log(Notice.Level.INFO, "metrics: listening on " + at);
+        } catch (IOException e) {
+            failed(at, e.getMessage() + "; free the port, or change metrics in ha.cf and reload");
+        } catch (LinkageError e) {
+            failed(at, "the installed files have changed (" + e + "); run ha restart");
+        }
+    }
+
+    private void failed(ListenAddress at, String reason) {
+        var failure = new StatusDocument.Helper("metrics " + at, "not listening", reason, true);
+        if (!view.equals(Optional.of(failure))) {
+            view = Optional.of(failure);
+            context.log(Notice.Level.ERROR, "metrics: cannot listen on " + at + ": " + reason);
+        }
+    }
+
+    private void stop() {
+        if (server.isPresent()) {
+            context.loop().observeTimerDelay(_ -> {});
+            server.get().close();
+            server = Optional.empty();
+            context.log(
+                    Notice.Level.INFO, "metrics: stopped listening on " + address.orElseThrow());
+        }
+    }
+
+    /** The listener's row in the status; does not block. */
+    Optional<StatusDocument.Helper> view() {
+        return view;
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        worker.ifPresent(ScheduledExecutorService::shutdown);
+        stop();
+    }
+}
