@@ -82,6 +82,7 @@ class TidyTest {
             host.netlink        core.* host
             host.packet         core.* host host.netlink
             host.address        core.* host host.netlink host.packet
+            history             core.* host
             diagnostics         core
             config.model        core.* diagnostics
             config.syntax       core.* diagnostics config.*
@@ -116,12 +117,13 @@ class TidyTest {
             daemon.resource     core.* config.* control.* director.* engine host.* log runtime vip \
                                 diagnostics daemon.config
             daemon              core.* config.* control.* engine fencing health host.* link log \
-                                runtime vip wire diagnostics director monitoring daemon.*
+                                runtime vip wire diagnostics director history monitoring daemon.*
             daemon.observer     core.* config.* control.* engine host.* link log runtime \
                                 diagnostics daemon.*
             cli.common          config.* control.* daemon.config
             cli.admin           control.* cli.common
             cli.status          control.* cli.common
+            cli.history         control.* history cli.common
             cli.config          diagnostics config.* control.* daemon.config migrate.* cli.common
             cli.decode          core.message auth wire
             cli.demo
@@ -156,6 +158,7 @@ class TidyTest {
                     Map.entry(
                             "monitoring",
                             "java\\.(io|nio|net)\\..*|io\\.prometheus\\..*|org\\.apache\\.hc\\..*"),
+                    Map.entry("history", "java\\.(io|nio)\\..*"),
                     Map.entry("engine", "java\\.net\\..*"),
                     Map.entry("runtime", "java\\.(nio|net)\\..*"),
                     Map.entry("vip", "java\\.(io|nio|net)\\..*"),
@@ -165,7 +168,7 @@ class TidyTest {
                     Map.entry(
                             "daemon",
                             "java\\.(io|nio|net)\\..*|com\\.google\\.gson\\..*"
-                                    + "|javax\\.xml\\.stream\\..*"),
+                                    + "|javax\\.xml\\.stream\\..*|jdk\\.net\\..*"),
                     Map.entry(
                             "cli",
                             "picocli\\..*|java\\.(io|nio|net)\\..*|com\\.google\\.gson\\..*"));

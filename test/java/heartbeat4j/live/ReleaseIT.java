@@ -134,6 +134,13 @@ class ReleaseIT {
             alpha.heal("eth0");
             ThreeNodesIT.awaitHome(lab);
             upgradeWithoutAMove(lab, alpha);
+            // The old node receives the others' history messages too.
+            HistoryIT.awaitHistory(
+                    alpha,
+                    "gamma",
+                    "gamma .*acquiring group \\S+ from alpha \\(node failure\\)",
+                    "Missing: beta: it runs version 4.0.0-SNAPSHOT");
+            assertEquals(-1, lab.host("beta").log("ha-log").indexOf("h4j_history"));
             upgradeWithoutAMove(lab, lab.host("beta"));
 
             SvcLog.of(lab).assertNeverOnTwoHosts();

@@ -12,6 +12,7 @@ import heartbeat4j.cli.config.CheckCommand;
 import heartbeat4j.cli.config.ImportCommand;
 import heartbeat4j.cli.decode.DecodeCommand;
 import heartbeat4j.cli.demo.DemoCommand;
+import heartbeat4j.cli.history.HistoryCommand;
 import heartbeat4j.cli.status.ExplainCommand;
 import heartbeat4j.cli.status.StatusCommand;
 import heartbeat4j.control.Version;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             StatusCommand.class,
             ExplainCommand.class,
+            HistoryCommand.class,
             CheckCommand.class,
             DecodeCommand.class,
             DemoCommand.class,

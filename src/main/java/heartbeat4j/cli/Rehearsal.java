@@ -15,7 +15,7 @@ final class Rehearsal {
 
     public static void main(String[] arguments) {
         RuntimePaths paths = RuntimePaths.of(System.getenv());
-        for (String command : List.of("status", "explain", "check", "version")) {
+        for (String command : List.of("status", "explain", "history", "check", "version")) {
             Ha.commandLine().execute(command);
         }
         Ha.commandLine().execute("status", "--verbose");

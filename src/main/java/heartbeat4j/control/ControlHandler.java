@@ -16,6 +16,12 @@ public interface ControlHandler {
      */
     void handle(ControlRequest request, Consumer<ControlAnswer> reply);
 
+    /** As above, for a handler that needs to know who sent the request. */
+    default void handle(
+            ControlRequest request, SocketChannel client, Consumer<ControlAnswer> reply) {
+        handle(request, reply);
+    }
+
     /**
      * Runs a command on behalf of a client, on the client's thread. Empty if the client must run it
      * itself.

@@ -150,6 +150,21 @@ public sealed interface ControlRequest {
         }
     }
 
+    /**
+     * One page of a node's history.
+     *
+     * @param node empty for the {@link HistoryIndex}
+     * @param seconds how far back events are wanted
+     * @param before the record number at which the page ends
+     */
+    record History(String node, long seconds, long before) implements ControlRequest {
+        public static final History INDEX = new History("", 0, 0);
+
+        public History {
+            check(node.isEmpty() || isToken(node), "node name \"%s\"", node);
+        }
+    }
+
     /** The daemon's version. */
     record Version() implements ControlRequest {}
 
@@ -194,13 +209,14 @@ public sealed interface ControlRequest {
             case "set" -> set(words);
             case "balancer" -> bare(bare, command, new Balancer());
             case "weigh" -> weigh(words);
+            case "history" -> history(words);
             default ->
                     new Parsed.Invalid(
                             "unknown command \""
                                     + printable(command)
                                     + "\"; known: status standby takeover stop restart reload fence"
                                     + " fence-confirm move clear balancer weigh parameter debug"
-                                    + " set version ping");
+                                    + " set history version ping");
         };
     }
 
@@ -244,6 +260,23 @@ public sealed interface ControlRequest {
         return whole
                 ? new Parsed.Valid(new Fence(words.get(1), words.get(2).equals("dry-run")))
                 : new Parsed.Invalid("usage: fence NODE yes|dry-run");
+    }
+
+    private static Parsed history(List<String> words) {
+        try {
+            if (words.size() == 4 && isToken(words.get(1))) {
+                return new Parsed.Valid(
+                        new History(
+                                words.get(1),
+                                Long.parseLong(words.get(2)),
+                                Long.parseLong(words.get(3))));
+            }
+        } catch (NumberFormatException _) {
+            // Reported below.
+        }
+        return words.size() == 1
+                ? new Parsed.Valid(History.INDEX)
+                : new Parsed.Invalid("usage: history [NODE SECONDS BEFORE]");
     }
 
     private static Parsed debug(List<String> words) {
@@ -331,6 +364,8 @@ public sealed interface ControlRequest {
             case Weigh(String server, int weight, long seconds) ->
                     "weigh %s %d %d".formatted(server, weight, seconds);
             case Debug(int step) -> step > 0 ? "debug +1" : "debug -1";
+            case History(String node, long seconds, long before) ->
+                    node.isEmpty() ? "history" : "history " + node + " " + seconds + " " + before;
             case Version _ -> "version";
             case Ping _ -> "ping";
         };
@@ -339,7 +374,7 @@ public sealed interface ControlRequest {
     /** True for queries, which any local user may send. All other requests change state. */
     default boolean readsOnly() {
         return switch (this) {
-            case Status _, Balancer _, Parameter _, Version _, Ping _ -> true;
+            case Status _, Balancer _, Parameter _, History _, Version _, Ping _ -> true;
             case Standby _,
                     Takeover _,
                     Stop _,

@@ -113,6 +113,7 @@ final class ControlSession implements ConnectionSlot {
         CompletableFuture<ControlAnswer> answer = new CompletableFuture<>();
         handler.handle(
                 request,
+                client,
                 given -> {
                     responsePending = true;
                     answer.complete(given);

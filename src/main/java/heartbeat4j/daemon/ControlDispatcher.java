@@ -40,6 +40,16 @@ final class ControlDispatcher implements ControlHandler {
     }
 
     @Override
+    public void handle(
+            ControlRequest request, SocketChannel client, Consumer<ControlAnswer> reply) {
+        if (request instanceof ControlRequest.History query) {
+            reply.accept(components.history().answer(query, SocketUser.privileged(client)));
+        } else {
+            handle(request, components.history().record(request, client, reply));
+        }
+    }
+
+    @Override
     public void handle(ControlRequest request, Consumer<ControlAnswer> reply) {
         switch (request) {
             case ControlRequest.Status _ ->
@@ -80,6 +90,8 @@ final class ControlDispatcher implements ControlHandler {
                     components.director().weigh(operatorCommand, reply);
             case ControlRequest.Parameter(String name) ->
                     context.loop().post(_ -> reply.accept(parameter(name)));
+            case ControlRequest.History query ->
+                    reply.accept(components.history().answer(query, false));
             case ControlRequest.Debug(int step) -> reply.accept(debug(step));
             case ControlRequest.Version _ -> reply.accept(ControlAnswer.Ok.of(Version.text()));
             case ControlRequest.Ping _ ->

@@ -104,6 +104,7 @@ public final class Daemon {
         Generation generation =
                 effects.nextGeneration(Generation.UNKNOWN).orElseThrow(StartRefusal::alreadyLogged);
         process.log(INFO, "Heartbeat generation: " + generation);
+        components.history().recorder().started(generation.number(), Version.text());
         closeAtEnd(components, effects);
         components.addresses().changed();
         startLinks(components);
@@ -145,7 +146,8 @@ public final class Daemon {
     }
 
     private void closeAtEnd(DaemonComponents components, RealEffects effects) {
-        // Closed last, when every message that peers wait for has been sent.
+        process.closeAtEnd(components.history().history());
+        // Closed when every message that peers wait for has been sent.
         process.closeAtEnd(components.health());
         process.closeAtEnd(components.director());
         process.closeAtEnd(() -> components.links().close());
@@ -268,6 +270,8 @@ public final class Daemon {
                         options.paths().fifo(),
                         texts -> context.loop().post(e -> e.scriptMessage(context.now(), texts)),
                         complaint -> process.log(WARN, complaint)));
+        // Only now, so that a daemon that refuses to start leaves no event.
+        components.history().history().start();
     }
 
     private void listenToSignals(

@@ -70,6 +70,7 @@ final class DaemonComponents implements LinkListener {
     private final VipManager vips;
     private final GroupAges groupAges = new GroupAges();
     private final MetricsService metrics;
+    private final HistoryService history;
 
     private final AtomicLong loopedBack = new AtomicLong();
     private volatile Optional<byte[]> lastSent = Optional.empty();
@@ -101,7 +102,8 @@ final class DaemonComponents implements LinkListener {
         silentPeers = new SilentPeerDiagnosis(context);
         links = linksOf(context.configuration());
         pings = pingsOf(context.configuration());
-        vips = new VipManager(context);
+        history = new HistoryService(context);
+        vips = new VipManager(context, history::announced);
         leases = new KernelLeases(context, vips);
         metrics = new MetricsService(context, this);
     }
@@ -171,6 +173,10 @@ final class DaemonComponents implements LinkListener {
 
     VipManager addresses() {
         return vips;
+    }
+
+    HistoryService history() {
+        return history;
     }
 
     KnownInterfaces interfaces() {

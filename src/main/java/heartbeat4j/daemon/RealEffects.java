@@ -21,6 +21,7 @@ import heartbeat4j.core.step.AdminState;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.RequestId;
+import heartbeat4j.core.step.StateChange;
 import heartbeat4j.daemon.resource.ResourceExecutor;
 import heartbeat4j.engine.AddressEffects;
 import heartbeat4j.engine.DropReason;
@@ -284,6 +285,16 @@ final class RealEffects implements Effects {
     @Override
     public void notifyRole(Action.NotifyRole role) {
         components.health().notifyRole(role);
+    }
+
+    @Override
+    public void stepped(Moment now, Event input, List<StateChange> changes, List<Action> actions) {
+        components.history().recorder().stepped(now, input, changes, actions);
+    }
+
+    @Override
+    public void receivedOutOfBand(Message message) {
+        components.history().received(message);
     }
 
     /** Registers the callback for a request that the engine answers later. */

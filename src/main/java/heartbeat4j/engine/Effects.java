@@ -15,6 +15,7 @@ import heartbeat4j.core.step.AdminState;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.RequestId;
+import heartbeat4j.core.step.StateChange;
 import heartbeat4j.wire.Field;
 
 import java.time.Duration;
@@ -138,6 +139,13 @@ public interface Effects {
 
     /** Runs the notify commands for this node's new role in a group. */
     default void notifyRole(Action.NotifyRole role) {}
+
+    /** Observes a step of the core, before its actions are performed. */
+    default void stepped(
+            Moment now, Event input, List<StateChange> changes, List<Action> actions) {}
+
+    /** Handles a peer's message from {@link Engine#sendOutOfBand}; it may be a replay. */
+    default void receivedOutOfBand(Message message) {}
 
     void reply(RequestId request, boolean accepted, String text);
 

@@ -12,6 +12,7 @@ import heartbeat4j.core.address.AddressEvent;
 import heartbeat4j.core.address.AddressMachine;
 import heartbeat4j.core.address.AddressStatus;
 import heartbeat4j.core.address.Vip;
+import heartbeat4j.core.membership.Peer;
 import heartbeat4j.core.membership.PreviousGeneration;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.ClientEvent;
@@ -48,6 +49,9 @@ import java.util.stream.Stream;
 public final class Engine implements EventLoop.Driven {
     /** Replaces a message that cannot be sent; receivers ignore it. */
     private static final Body UNSENT = new Body.Custom("h4j_unsent");
+
+    /** The destination of out-of-band messages, which every other program therefore ignores. */
+    private static final Optional<NodeName> NO_NODE = Optional.of(new NodeName("*"));
 
     private final Effects effects;
     private final SignedMessageCodec codec;
@@ -126,6 +130,8 @@ public final class Engine implements EventLoop.Driven {
 
                 if (isRelevant(message)) {
                     step(now, new Event.MessageArrived(message, link, Optional.of(sender)));
+                } else if (isOutOfBand(message.header())) {
+                    effects.receivedOutOfBand(message);
                 }
             }
             case SignedMessageCodec.Result.Dropped(DropReason reason, String text) ->
@@ -141,6 +147,39 @@ public final class Engine implements EventLoop.Driven {
         Message.Header header = message.header();
         return header.sequence() != 0
                 || header.destination().map(setup.policy().self()::equals).orElse(true);
+    }
+
+    private boolean isOutOfBand(Message.Header header) {
+        return header.destination().equals(NO_NODE)
+                && setup.policy().peers().contains(header.source());
+    }
+
+    /**
+     * Sends a signed message that bypasses the core on every node: it has no sequence number, is
+     * never retransmitted and does not count as a sign of life.
+     *
+     * @param type must begin with {@code NS_}
+     */
+    public void sendOutOfBand(Moment now, Body.Custom type, List<Message.Text> fields) {
+        if (!ended && !node.silent()) {
+            Message.Header header =
+                    new Message.Header(
+                            setup.policy().self(),
+                            node.uuid(),
+                            0,
+                            node.generation(),
+                            0,
+                            "",
+                            setup.policy().ttl(),
+                            NO_NODE,
+                            NodeUuid.UNKNOWN);
+            send(now, new Message(header, type, fields));
+        }
+    }
+
+    /** The membership table; not to be kept or read on other threads. */
+    public List<Peer> peers() {
+        return node.peers();
     }
 
     /** Handles a ping node's echo reply, which carries the status sent in that node's name. */
@@ -331,7 +370,9 @@ public final class Engine implements EventLoop.Driven {
         if (ended) {
             return;
         }
-        for (Action action : node.step(now, event)) {
+        List<Action> actions = node.step(now, event);
+        effects.stepped(now, event, node.changes(), actions);
+        for (Action action : actions) {
             perform(now, action);
         }
         if (watchdogChanged) {

@@ -36,6 +36,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -79,6 +80,7 @@ final class AnnouncementScheduler implements AutoCloseable {
      * @param refresh the interval between announcements after the initial rounds
      * @param known hosts to check if they are on the address's subnet
      * @param floats identifies virtual IPs
+     * @param announced receives each address after its first announcement
      */
     record Inputs(
             Supplier<Moment> clock,
@@ -86,6 +88,7 @@ final class AnnouncementScheduler implements AutoCloseable {
             Supplier<Optional<Duration>> refresh,
             Supplier<Collection<InetAddress>> known,
             Predicate<InetAddress> floats,
+            Consumer<AddressResource> announced,
             Logs log) {}
 
     /** The log. */
@@ -349,6 +352,7 @@ final class AnnouncementScheduler implements AutoCloseable {
             boolean probeConflict = address.probesForConflict();
             if (address.announced(inputs.clock().get(), on.get().name())) {
                 logAnnouncement(place.address(), on.get());
+                inputs.announced().accept(address.resource());
             }
             Optional<Moment> asked = address.beginCheck();
             if (asked.isPresent()) {

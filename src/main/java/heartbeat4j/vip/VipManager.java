@@ -71,7 +71,12 @@ public final class VipManager implements AutoCloseable {
     private volatile List<AddressResource> configured = List.of();
     private volatile Configuration configuration;
 
-    public VipManager(DaemonContext context) {
+    /**
+     * Creates the manager.
+     *
+     * @param announced receives each address after its first announcement, on another thread
+     */
+    public VipManager(DaemonContext context, Consumer<Resource> announced) {
         this.context = context;
         this.configuration = context.configuration();
         this.prober = new AddressProber(context);
@@ -83,6 +88,7 @@ public final class VipManager implements AutoCloseable {
                                 () -> configuration.addressRules().announceRefresh(),
                                 this::known,
                                 context::isVirtualIp,
+                                address -> announced.accept(address.resource()),
                                 context::log));
         this.announces = Announcer.allowed() instanceof Outcome.Done;
     }

@@ -13,6 +13,7 @@ import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.StateChange;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,6 +138,7 @@ public final class Checks {
         if (first && answer.good()) {
             return;
         }
+        outbox.record(new StateChange.CheckChanged(answer.name(), answer.good(), answer.words()));
         String times =
                 first
                         ? "on its first run"

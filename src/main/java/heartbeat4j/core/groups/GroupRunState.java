@@ -2,9 +2,12 @@ package heartbeat4j.core.groups;
 
 import heartbeat4j.core.Moment;
 import heartbeat4j.core.Notice;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
 import heartbeat4j.core.status.Status.GroupState;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.StateChange;
 
 /** The state of one group on this node, the reason for it, and the time of the next retry. */
 final class GroupRunState {
@@ -58,6 +61,14 @@ final class GroupRunState {
     void announce(String prefix, String because) {
         boolean plain = because.equals(OWNED) || because.equals(RELEASED);
         outbox.decide(Notice.Level.INFO, prefix + line.current().line(), plain ? "" : because);
+    }
+
+    /** Logs the restart of a resource whose monitor has failed. */
+    void announceRestart(Resource died, String because) {
+        GroupName group = line.current().name();
+        outbox.decide(
+                Notice.Level.WARN, "Restarting %s in group %s".formatted(died, group), because);
+        outbox.record(new StateChange.MonitorFailed(group, died, because));
     }
 
     void enter(GroupState next, String because) {

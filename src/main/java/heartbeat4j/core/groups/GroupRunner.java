@@ -441,7 +441,7 @@ public final class GroupRunner {
     /** Restarts from that index on; resources to its left, such as the address, keep running. */
     private void restartFrom(int at, String because) {
         Resource died = group().resources().get(at);
-        outbox.decide(WARN, "Restarting %s in group %s".formatted(died, group().name()), because);
+        runState.announceRestart(died, because);
         GroupState after = at == 0 ? GroupState.STOPPED : GroupState.RUNNING;
         beginStops(GroupStops.Kind.RESTART, after, line.downTo(at), died + " had to be restarted");
     }

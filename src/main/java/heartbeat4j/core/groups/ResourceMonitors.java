@@ -13,6 +13,7 @@ import heartbeat4j.core.resource.ResourceStatus;
 import heartbeat4j.core.resource.ScriptResult;
 import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.StateChange;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -148,6 +149,7 @@ final class ResourceMonitors {
                     "This node is %s for group %s"
                             .formatted(unhealthy ? "unhealthy" : "healthy again", group),
                     why.orElse(whyHealthy));
+            outbox.record(new StateChange.GroupHealth(group, !unhealthy, why.orElse(whyHealthy)));
         }
     }
 

@@ -16,6 +16,7 @@ import heartbeat4j.core.message.Message;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.StateChange;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -230,6 +231,7 @@ public final class Membership {
     private Arrival accept(Peer peer, Message message, boolean toUs, PeerChange change) {
         acknowledge(peer, message.header().sequence());
         if (toUs && message.body() instanceof Body.ShutdownDone && peer.leave()) {
+            outbox.record(new StateChange.PeerLeft(peer.name()));
             reportGone(peer);
         }
         return new Arrival.Accepted(peer, toUs, change);
@@ -291,6 +293,7 @@ public final class Membership {
                     INFO,
                     "Status update for node %s: status %s".formatted(peer.name(), peer.state()),
                     "");
+            outbox.record(new StateChange.PeerStatus(peer.name(), peer.state()));
             outbox.add(new Action.RunHandler("status", heartbeat));
         }
     }
@@ -328,6 +331,9 @@ public final class Membership {
                                 Formats.seconds(now.since(peer.lastStatus())),
                                 Formats.seconds(limitFor(peer))));
         if (!told) {
+            Optional<Duration> silence =
+                    peer.heard() ? Optional.of(now.since(peer.lastStatus())) : Optional.empty();
+            outbox.record(new StateChange.PeerDead(peer.name(), silence));
             reportGone(peer);
         }
     }

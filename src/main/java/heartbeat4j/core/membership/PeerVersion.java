@@ -11,7 +11,14 @@ public final class PeerVersion {
     /** The version of both releases that advertise none. */
     private static final String UNADVERTISED = "4.0.0-SNAPSHOT (heartbeat4j)";
 
+    private static final String HEARTBEAT_3 = "3 or older (Heartbeat)";
+
     private PeerVersion() {}
+
+    /** Whether a peer's version is Heartbeat 3 or a release that advertises none. */
+    public static boolean predatesAdvertising(String version) {
+        return version.equals(UNADVERTISED) || version.equals(HEARTBEAT_3);
+    }
 
     public static Message.Text advertise(String version) {
         return new Message.Text(FIELD, version);
@@ -29,7 +36,7 @@ public final class PeerVersion {
         }
         return status.claim().isPresent() || status.ownership().isPresent()
                 ? UNADVERTISED
-                : "3 or older (Heartbeat)";
+                : HEARTBEAT_3;
     }
 
     private static boolean printable(String text) {

@@ -57,6 +57,7 @@ import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.core.step.HostEvidence;
 import heartbeat4j.core.step.Outbox;
 import heartbeat4j.core.step.RequestId;
+import heartbeat4j.core.step.StateChange;
 import heartbeat4j.core.step.Wait;
 
 import java.time.Duration;
@@ -519,6 +520,11 @@ public final class Node implements ClusterView {
     /** The lease to grant after a heartbeat, which may advertise a longer one. */
     public OptionalInt lease() {
         return heartbeats.lease();
+    }
+
+    /** What the last step has changed, for the history. */
+    public List<StateChange> changes() {
+        return outbox.changes();
     }
 
     /** The deadline for the next step. */

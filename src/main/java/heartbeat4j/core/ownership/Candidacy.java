@@ -15,8 +15,8 @@ import heartbeat4j.core.message.OwnershipReport.Handover;
 import heartbeat4j.core.message.OwnershipReport.Stance;
 import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.resource.Resource;
-import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.OwnershipReason;
 
 import java.time.Duration;
 import java.util.List;
@@ -56,6 +56,7 @@ final class Candidacy {
     private Moment handoverUntil = Moment.NEVER;
     private Optional<Preemption.Move> offer = Optional.empty();
     private final Preemption preemption;
+    private final OwnershipLog log;
     private boolean everOwned;
     private boolean taken;
     private boolean regrouped;
@@ -76,6 +77,7 @@ final class Candidacy {
         this.outbox = outbox;
         this.since = now;
         this.preemption = new Preemption(this, electorate);
+        this.log = new OwnershipLog(this, electorate, outbox);
     }
 
     Bundle bundle() {
@@ -151,7 +153,8 @@ final class Candidacy {
         if (!released()
                 && electorate.any(it -> it.believed() && it.stance(now, name()) == Stance.OWNING)) {
             if (bundle.all(resources::wanted)) {
-                logDecision("Giving up " + bundle, "another node has taken over");
+                log.released(
+                        Optional.empty(), OwnershipReason.CONFLICT, "another node has taken over");
             }
             bundle.names().forEach(resources::release);
         }
@@ -219,6 +222,7 @@ final class Candidacy {
         offer = Optional.empty();
         boolean occupied = electorate.occupiedByOther(now, name());
         everOwned |= occupied;
+        log.observeOwner(now, occupied);
         // The wait for better nodes starts only once this node is willing to take over.
         boolean takes =
                 electorate.willing()
@@ -301,21 +305,20 @@ final class Candidacy {
     /** A line that was removed here is handed over to no node, though peers may still have it. */
     private void end(Moment now) {
         if (electorate.admin().evicts(this)) {
-            release(now, nextOwner(now, false), "this node is in standby");
+            release(now, nextOwner(now, false), OwnershipReason.STANDBY, "this node is in standby");
         } else if (electorate.willing()) {
-            release(now, Optional.empty(), "haresources has changed");
+            giveUp(now, OwnershipReason.CONFIGURATION, "haresources has changed");
         } else {
-            release(
-                    now,
-                    nextOwner(now, false),
-                    electorate.selfFence().unarmed().orElse("this node is stopping"));
+            Optional<String> unarmed = electorate.selfFence().unarmed();
+            var reason = unarmed.isPresent() ? OwnershipReason.WATCHDOG : OwnershipReason.SHUTDOWN;
+            release(now, nextOwner(now, false), reason, unarmed.orElse("this node is stopping"));
         }
     }
 
     private void lose(Moment now) {
-        release(
+        giveUp(
                 now,
-                Optional.empty(),
+                OwnershipReason.QUORUM,
                 electorate.quorate(now)
                         ? "no majority for this node"
                         : electorate.majority().describe(now));
@@ -372,7 +375,7 @@ final class Candidacy {
         if (ends || !electorate.eligible(now, electorate.self(), this)) {
             enter(now, Stance.IDLE);
         } else if (majority && !occupied && objection(now).isEmpty()) {
-            own(now, whyHere(now) + voters());
+            own(now, log.whyHere(now) + log.voters());
         } else if (occupied || electorate.betterNodeRequests(now, this)) {
             enter(now, Stance.IDLE);
         } else if (now.reached(since.plus(electorate.voteTimeout()))) {
@@ -388,23 +391,9 @@ final class Candidacy {
         return electorate.selfFence().objection(now, electorate, this);
     }
 
-    private String whyHere(Moment now) {
-        return explanation()
-                .wanted(now)
-                .filter(it -> it.node().equals(electorate.self()))
-                .map(Status.Wanted::because)
-                .orElse("no higher-priority node has taken over");
-    }
-
-    private String voters() {
-        return electorate.majority().decides() ? "; a majority voted for this node" : "";
-    }
-
     private void own(Moment now, String because) {
         Optional<Handover> given = electorate.handedToUs(name());
-        logDecision(
-                "Taking " + bundle,
-                given.isPresent() ? "handed over to this node" + voters() : because);
+        log.acquired(now, given, because);
         // The target of any earlier handover from this node did not take the bundle.
         endHandover();
         boolean ordered = stance == Stance.FOUND && foundAfterManualMove;
@@ -424,9 +413,9 @@ final class Candidacy {
             lose(now);
         } else if (loss.isPresent()) {
             outbox.announce(ERROR, explanation().dualOwnershipMessage(loss.get().to()));
-            release(now, Optional.empty(), loss.get().because());
+            giveUp(now, OwnershipReason.CONFLICT, loss.get().because());
         } else if (electorate.admin().probed(this) && released()) {
-            release(now, Optional.empty(), "not running here after maintenance");
+            giveUp(now, OwnershipReason.MAINTENANCE, "not running here after maintenance");
         } else if (failedHere()) {
             if (!preemption.held(now) && electorate.otherEligible(now, this)) {
                 leaveToOthers(now);
@@ -441,7 +430,7 @@ final class Candidacy {
             offer = Optional.of(move);
         } else {
             Handover to = new Handover(move.to(), false, Duration.ZERO);
-            release(now, Optional.of(to), move.because());
+            release(now, Optional.of(to), move.motive().released(), move.because());
         }
     }
 
@@ -453,7 +442,8 @@ final class Candidacy {
     /** Releases the bundle to a peer that has agreed to take it, or takes it on its own. */
     void cede(Moment now, Optional<Handover> to, String because) {
         leftToOthers = failedHere();
-        release(now, to, because);
+        var reason = leftToOthers ? OwnershipReason.FAILED_START : OwnershipReason.LEGACY_PEER;
+        release(now, to, reason, because);
     }
 
     /** Logs a decision, unless the bundle has no groups. */
@@ -480,11 +470,7 @@ final class Candidacy {
                             "group %s failed to start on this node".formatted(failed)));
             return;
         }
-        String because = bundle.groups().size() == 1 ? "it" : failed;
-        outbox.decide(
-                WARN,
-                bundle.asSubject() + " left to another node",
-                because + " failed to start here");
+        log.leftToOthers(failed);
         leftToOthers = !released();
         enter(now, leftToOthers ? Stance.RELEASING : Stance.UNFIT);
     }
@@ -495,14 +481,14 @@ final class Candidacy {
         if (ends) {
             end(now);
         } else if (!ranUnderAnotherName() && !electorate.mayOwn(electorate.self(), this)) {
-            release(now, Optional.empty(), "this node is not an allowed owner");
+            giveUp(now, OwnershipReason.CONFIGURATION, "this node is not an allowed owner");
         } else if (regrouped ? !electorate.quorate(now) : electorate.majority().expired(now)) {
             // Neither a new name nor a new daemon extends the votes that the group had.
             lose(now);
         } else if (loss.isPresent()) {
-            release(now, Optional.empty(), loss.get().because());
+            giveUp(now, OwnershipReason.CONFLICT, loss.get().because());
         } else if (majority && !occupied && objection(now).isEmpty()) {
-            own(now, "already running on this node" + voters());
+            own(now, "already running on this node" + log.voters());
         } else if (!majority && takenByOther(now)) {
             settleFoundTwice(now, ownVote);
         } else if (now.reached(since.plus(electorate.voteTimeout()))
@@ -510,7 +496,7 @@ final class Candidacy {
             if (electorate.majority().decides()) {
                 lose(now);
             } else if (!occupied && electorate.votesForUnreachable(name())) {
-                release(now, Optional.empty(), "a peer votes for an unreachable node");
+                giveUp(now, OwnershipReason.QUORUM, "a peer votes for an unreachable node");
             } else if (!occupied && !electorate.any(electorate::reachableOnlyElsewhere)) {
                 own(now, "already running on this node, and no other node claims ownership");
             }
@@ -533,7 +519,7 @@ final class Candidacy {
         if (atHome && regrouped) {
             own(now, "already partly running on this node, which is the preferred node");
         } else if (!peerYields) {
-            release(now, Optional.empty(), "another node has taken over");
+            giveUp(now, OwnershipReason.CONFLICT, "another node has taken over");
         }
     }
 
@@ -556,14 +542,16 @@ final class Candidacy {
         }
     }
 
+    private void giveUp(Moment now, OwnershipReason reason, String because) {
+        release(now, Optional.empty(), reason, because);
+    }
+
     /** Releases the bundle, optionally naming the node that should take it. */
-    void release(Moment now, Optional<Handover> to, String because) {
+    void release(Moment now, Optional<Handover> to, OwnershipReason reason, String because) {
         if (stance == Stance.RELEASING) {
             return;
         }
-        logDecision(
-                "Giving up %s%s".formatted(bundle, to.map(it -> " to " + it.to()).orElse("")),
-                because);
+        log.released(to, reason, because);
         handover = to;
         handoverUntil = Moment.NEVER;
         enter(now, Stance.RELEASING);

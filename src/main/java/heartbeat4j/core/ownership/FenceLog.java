@@ -14,6 +14,7 @@ import heartbeat4j.core.policy.FenceDevice;
 import heartbeat4j.core.policy.Policy;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.StateChange;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -112,6 +113,7 @@ public final class FenceLog {
                 WARN,
                 "Fencing of node %s confirmed by an operator".formatted(node),
                 "manual confirmation that the node is off");
+        outbox.record(new StateChange.FenceConfirmed(node, true));
     }
 
     public static void announce(Outbox outbox, NodeName node) {

@@ -18,6 +18,7 @@ import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.FenceId;
 import heartbeat4j.core.step.FenceResult;
 import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.StateChange;
 import heartbeat4j.core.step.Wait;
 
 import java.time.Duration;
@@ -241,6 +242,9 @@ public final class Fences {
             member.confirmOff(known.get());
             outbox.decide(
                     INFO, "Node %s is off".formatted(member.name()), "another node has fenced it");
+            if (!member.peer().departed()) {
+                outbox.record(new StateChange.FenceConfirmed(member.name(), false));
+            }
         }
     }
 

@@ -1,5 +1,7 @@
 package heartbeat4j.core.ownership;
 
+import heartbeat4j.core.step.OwnershipReason;
+
 /** Why groups are to move from one live node to another. */
 public enum MoveReason {
     /** An operator requested the move, which overrides health and preference. */
@@ -11,5 +13,15 @@ public enum MoveReason {
     /** The group failed to start here: any node that may start it is better. */
     FAILED_START,
     /** The other node has a lower health penalty. */
-    HEALTH
+    HEALTH;
+
+    OwnershipReason released() {
+        return switch (this) {
+            case OPERATOR -> OwnershipReason.OPERATOR;
+            case FAILBACK -> OwnershipReason.FAILBACK;
+            case PING_NODES -> OwnershipReason.PING_NODES;
+            case FAILED_START -> OwnershipReason.FAILED_START;
+            case HEALTH -> OwnershipReason.HEALTH;
+        };
+    }
 }

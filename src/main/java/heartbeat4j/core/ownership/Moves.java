@@ -15,6 +15,7 @@ import heartbeat4j.core.resource.GroupName;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.OwnershipReason;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,10 +50,11 @@ public final class Moves {
     /**
      * Hands groups over to the best other node; returns the refusal, if any.
      *
-     * @param manual an operator requested the move, so the groups do not fail back
+     * @param motive groups that an operator moves do not fail back
      */
     Optional<String> giveAway(
-            Moment now, Phase phase, List<Candidacy> groups, boolean manual, String because) {
+            Moment now, Phase phase, List<Candidacy> groups, MoveReason motive, String because) {
+        boolean manual = motive == MoveReason.OPERATOR;
         List<Candidacy> owned =
                 groups.stream().filter(each -> each.stance() == Stance.OWNING).toList();
         if (!phase.stable()) {
@@ -89,7 +91,8 @@ public final class Moves {
         if (movable.isEmpty()) {
             return Optional.of("no other node can take over now");
         }
-        movable.forEach(each -> each.release(now, each.nextOwner(now, manual), because));
+        movable.forEach(
+                each -> each.release(now, each.nextOwner(now, manual), motive.released(), because));
         return Optional.empty();
     }
 
@@ -126,7 +129,12 @@ public final class Moves {
         PeerOwnershipState requester = electorate.onlyPeer().orElseThrow();
         groups.forEach(each -> requester.wants(each.name()));
         NodeName other = requester.name();
-        giveAway(now, phase, groups, true, other + " requested the handover with hb_takeover")
+        giveAway(
+                        now,
+                        phase,
+                        groups,
+                        MoveReason.OPERATOR,
+                        other + " requested the handover with hb_takeover")
                 .ifPresent(
                         refusal ->
                                 outbox.announce(
@@ -244,7 +252,8 @@ public final class Moves {
     private static void handOver(
             Moment now, Candidacy candidacy, NodeName to, Duration left, String reason) {
         String because = "moved by an operator" + (reason.isEmpty() ? "" : ": " + reason);
-        candidacy.release(now, Optional.of(new Handover(to, true, left)), because);
+        candidacy.release(
+                now, Optional.of(new Handover(to, true, left)), OwnershipReason.OPERATOR, because);
     }
 
     /** Sends hb_takeover to the peer and to the local handlers. */

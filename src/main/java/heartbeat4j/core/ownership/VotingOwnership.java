@@ -24,6 +24,7 @@ import heartbeat4j.core.status.Status;
 import heartbeat4j.core.step.Action;
 import heartbeat4j.core.step.Event;
 import heartbeat4j.core.step.Outbox;
+import heartbeat4j.core.step.StateChange;
 import heartbeat4j.core.step.Wait;
 
 import java.time.Duration;
@@ -287,8 +288,7 @@ public final class VotingOwnership implements OwnershipProtocol {
         dirty.all();
         return scope == Holdings.NONE
                 ? Optional.of(Moves.NOTHING)
-                : moves.giveAway(
-                        now, phase(), sides.within(scope), motive == MoveReason.OPERATOR, because);
+                : moves.giveAway(now, phase(), sides.within(scope), motive, because);
     }
 
     @Override
@@ -534,10 +534,12 @@ public final class VotingOwnership implements OwnershipProtocol {
     private void logQuorum() {
         boolean quorate = electorate.quorate(now);
         if (phase().joined() && quorate != wasQuorate && policy.nodes().size() > 2) {
+            String votes = electorate.majority().describe(now);
             outbox.decide(
                     quorate ? INFO : ERROR,
                     quorate ? "This node has quorum." : "This node has lost quorum.",
-                    electorate.majority().describe(now));
+                    votes);
+            outbox.record(new StateChange.QuorumChanged(quorate, votes));
             wasQuorate = quorate;
         }
     }

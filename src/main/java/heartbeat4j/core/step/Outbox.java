@@ -16,10 +16,12 @@ public final class Outbox {
 
     private final List<Action> actions = new ArrayList<>();
     private final Deque<Status.Decision> decisions = new ArrayDeque<>();
+    private final List<StateChange> changes = new ArrayList<>();
     private Moment now = new Moment(0);
 
     public void beginStep(Moment moment) {
         now = moment;
+        changes.clear();
     }
 
     public void add(Action action) {
@@ -53,6 +55,16 @@ public final class Outbox {
             decisions.removeFirst();
         }
         decisions.addLast(new Status.Decision(now, line, because));
+    }
+
+    /** Notes a change for the history. */
+    public void record(StateChange change) {
+        changes.add(change);
+    }
+
+    /** The changes of the last step. */
+    public List<StateChange> changes() {
+        return changes.isEmpty() ? List.of() : List.copyOf(changes);
     }
 
     /** Whether the last action ends the process, so that no other may follow. */

@@ -60,6 +60,7 @@ final class ObserverControlHandler implements ControlHandler {
                     ControlRequest.Restart _,
                     ControlRequest.Reload _,
                     ControlRequest.Parameter _,
+                    ControlRequest.History _,
                     ControlRequest.Debug _ ->
                     reply.accept(
                             new ControlAnswer.Refused("an observer accepts no cluster commands"));

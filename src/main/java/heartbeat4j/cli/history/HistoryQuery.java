@@ -1,0 +1,71 @@
+package heartbeat4j.cli.history;
+
+import heartbeat4j.cli.common.RequestFailure;
+import heartbeat4j.control.ControlRequest;
+import heartbeat4j.control.ControlResult;
+import heartbeat4j.control.DaemonEndpoint;
+import heartbeat4j.control.HistoryIndex;
+import heartbeat4j.history.ClockReading;
+import heartbeat4j.history.HistoryCollector;
+import heartbeat4j.history.HistoryReport;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Obtains the history for a command, from the daemon or from the local files. */
+public final class HistoryQuery {
+    /** Requests everything that the nodes have kept. */
+    public static final long ALL_SECONDS = ControlRequest.Move.SECONDS_MAX;
+
+    private HistoryQuery() {}
+
+    /**
+     * At least the events of the last seconds, from every node that responds.
+     *
+     * @throws IOException with the reason, if the local daemon does not serve a history
+     */
+    public static HistoryReport cluster(DaemonEndpoint daemon, long seconds) throws IOException {
+        return query(daemon, seconds, Integer.MAX_VALUE);
+    }
+
+    /** As {@link #cluster}, for this node only; it never waits for a peer. */
+    public static HistoryReport local(DaemonEndpoint daemon, long seconds) throws IOException {
+        return query(daemon, seconds, 1);
+    }
+
+    private static HistoryReport query(DaemonEndpoint daemon, long seconds, int nodesMax)
+            throws IOException {
+        HistoryIndex index = HistoryIndex.parse(ask(daemon, ControlRequest.History.INDEX));
+        HistoryCollector collector = new HistoryCollector(ClockReading.system(), index.groups());
+        for (String node : index.nodes().stream().limit(nodesMax).toList()) {
+            collector.fetch(
+                    node,
+                    Math.min(seconds, ALL_SECONDS),
+                    (age, before) ->
+                            String.join(
+                                    "",
+                                    ask(daemon, new ControlRequest.History(node, age, before))));
+        }
+        return collector.report();
+    }
+
+    private static List<String> ask(DaemonEndpoint daemon, ControlRequest request)
+            throws IOException {
+        return switch (daemon.ask(request)) {
+            case ControlResult.Answered(List<String> lines) -> lines;
+            case ControlResult.Refused(String reason) -> throw new IOException(reason);
+            case ControlResult.Failed(String reason) when reason.startsWith("unknown command") ->
+                    throw new IOException("the running daemon keeps no history; run ha restart");
+            case ControlResult.Unanswered other ->
+                    throw new IOException(RequestFailure.of(other).reason());
+        };
+    }
+
+    /** The events in this node's files, which only root can read. */
+    static HistoryReport files(Path directory) throws IOException {
+        HistoryCollector collector = new HistoryCollector(ClockReading.system(), List.of());
+        collector.read(directory);
+        return collector.report();
+    }
+}

@@ -1,0 +1,80 @@
+package heartbeat4j.cli.history;
+
+import heartbeat4j.history.Failover;
+import heartbeat4j.history.HistoryReport;
+import heartbeat4j.history.TimedEvent;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * The history as text, one event a line. The steps of a failover keep their place in the one order
+ * and show their offset from its beginning; a summary follows the last.
+ */
+public final class HistoryView {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
+
+    private HistoryView() {}
+
+    public static List<String> lines(HistoryReport report, ZoneId zone) {
+        Map<TimedEvent, Long> offsets = new HashMap<>();
+        Map<TimedEvent, Failover> endings = new HashMap<>();
+        for (Failover failover : report.failovers()) {
+            failover.steps().forEach(it -> offsets.put(it, it.millis() - failover.startMillis()));
+            endings.put(failover.steps().getLast(), failover);
+        }
+        int width = report.events().stream().mapToInt(it -> it.node().length()).max().orElse(1);
+        List<String> lines = new ArrayList<>();
+        for (TimedEvent event : report.events()) {
+            String offset = offsets.containsKey(event) ? "+" + offsets.get(event) + " ms" : "";
+            lines.add(
+                    TIME.format(Instant.ofEpochMilli(event.millis()).atZone(zone))
+                            + ("  " + event.node() + " ".repeat(width - event.node().length()))
+                            + (" ".repeat(Math.max(1, 11 - offset.length())) + offset)
+                            + ("  " + event.event().describe()));
+            Failover ended = endings.remove(event);
+            if (ended != null) {
+                lines.add("  => " + summary(ended));
+            }
+        }
+        return lines;
+    }
+
+    /** One line with the group, the nodes, the result and the duration of each stage. */
+    public static String summary(Failover failover) {
+        String result =
+                switch (failover.result()) {
+                    case OK -> "took " + failover.durationMillis() + " ms";
+                    case FAILED -> "failed after " + failover.durationMillis() + " ms";
+                    case INCOMPLETE -> "has not completed";
+                };
+        String stages =
+                failover.stages().entrySet().stream()
+                        .map(it -> it.getKey().code() + " " + it.getValue())
+                        .collect(Collectors.joining(", "));
+        String what =
+                failover.from().isEmpty()
+                        ? "start of " + failover.group() + " on "
+                        : "takeover of " + failover.group() + " from " + failover.from() + " to ";
+        return what + failover.to() + " " + result + (stages.isEmpty() ? "" : " (" + stages + ")");
+    }
+
+    /** A line for each node whose events are missing or incomplete. */
+    public static List<String> problems(HistoryReport report) {
+        return report.sources().stream()
+                .filter(it -> !it.problem().isEmpty())
+                .map(
+                        it ->
+                                (it.included() ? "Incomplete: " : "Missing: ")
+                                        + (it.node() + ": " + it.problem()))
+                .toList();
+    }
+}

@@ -1,0 +1,44 @@
+package heartbeat4j.control;
+
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The answer to {@link ControlRequest.History#INDEX}: whose history a command can request.
+ *
+ * @param nodes the local node first
+ */
+public record HistoryIndex(List<String> nodes, List<Group> groups) {
+    private static final String NODE = "node ";
+    private static final String GROUP = "group ";
+
+    public HistoryIndex {
+        nodes = List.copyOf(nodes);
+        groups = List.copyOf(groups);
+    }
+
+    public List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        nodes.forEach(node -> lines.add(NODE + node));
+        groups.forEach(group -> lines.add(GROUP + group.name() + " " + group.line()));
+        return lines;
+    }
+
+    /** Ignores the lines that it does not know. */
+    public static HistoryIndex parse(List<String> lines) {
+        List<String> nodes = new ArrayList<>();
+        List<Group> groups = new ArrayList<>();
+        for (String line : lines) {
+            String[] words = line.split(" +", 3);
+            if (line.startsWith(NODE) && ControlRequest.isToken(words[1])) {
+                nodes.add(words[1]);
+            } else if (line.startsWith(GROUP) && words.length == 3) {
+                Group.parse(new GroupName(words[1]), words[2]).ifPresent(groups::add);
+            }
+        }
+        return new HistoryIndex(nodes, groups);
+    }
+}

@@ -1,0 +1,83 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.control.ControlRequest;
+import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupFinder;
+import heartbeat4j.history.EventKind;
+import heartbeat4j.history.HistoryEvent;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Describes control requests as history events, in the terms of the commands that send them. */
+final class CommandEvents {
+    private CommandEvents() {}
+
+    /** Empty for a request that changes nothing. */
+    static Optional<HistoryEvent> of(ControlRequest request, List<Group> groups) {
+        boolean dryRun = request instanceof ControlRequest.Fence fence && fence.dryRun();
+        return request.readsOnly() || dryRun
+                ? Optional.empty()
+                : Optional.of(event(request, groups));
+    }
+
+    private static HistoryEvent event(ControlRequest request, List<Group> groups) {
+        return switch (request) {
+            case ControlRequest.Standby _, ControlRequest.Takeover _ ->
+                    command("hb_" + request.line());
+            case ControlRequest.Move it ->
+                    command("ha move")
+                            .withGroup(group(groups, it.group()))
+                            .withPeer(NodeName.of(it.node()).text())
+                            .withDetail((it.reason() + expiry(it.seconds())).strip());
+            case ControlRequest.Clear(String group) ->
+                    command("ha clear").withGroup(group(groups, group));
+            case ControlRequest.Fence it ->
+                    command("ha fence").withPeer(NodeName.of(it.node()).text());
+            case ControlRequest.ConfirmFence(String node) ->
+                    command("ha fence-confirm").withPeer(NodeName.of(node).text());
+            case ControlRequest.Administer it ->
+                    setting(it, groups).withDetail(expiry(it.seconds()).strip());
+            case ControlRequest.Weigh it ->
+                    command(
+                                    it.weight() == ControlRequest.Weigh.CONFIGURED
+                                            ? "ha director: configured weight for " + it.server()
+                                            : "ha director: weight %d for %s"
+                                                    .formatted(it.weight(), it.server()))
+                            .withDetail(expiry(it.seconds()).strip());
+            case ControlRequest.Restart _ -> command("ha restart");
+            // Several commands send the others, such as stop and reload.
+            default -> command(request.line());
+        };
+    }
+
+    private static HistoryEvent setting(ControlRequest.Administer it, List<Group> groups) {
+        String group = it.target().isEmpty() ? "" : group(groups, it.target());
+        return switch (AdminSetting.Kind.parse(it.kind()).orElseThrow()) {
+            case STANDBY ->
+                    command(it.on() ? "ha standby" : "ha online")
+                            .withPeer(
+                                    NodeName.isValid(it.target())
+                                            ? NodeName.of(it.target()).text()
+                                            : "");
+            case DISABLED -> command(it.on() ? "ha disable" : "ha enable").withGroup(group);
+            case MAINTENANCE ->
+                    command(it.on() ? "ha maintenance on" : "ha maintenance off").withGroup(group);
+        };
+    }
+
+    private static HistoryEvent command(String text) {
+        return HistoryEvent.of(EventKind.COMMAND).withSubject(text);
+    }
+
+    private static String group(List<Group> groups, String typed) {
+        List<Group> found = GroupFinder.matches(groups, typed);
+        return found.size() == 1 ? found.getFirst().name().text() : typed;
+    }
+
+    private static String expiry(long seconds) {
+        return seconds == 0 ? "" : " (for " + seconds + " s)";
+    }
+}

@@ -1,0 +1,187 @@
+package heartbeat4j.daemon;
+
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.control.ControlAnswer;
+import heartbeat4j.control.ControlRequest;
+import heartbeat4j.control.HistoryIndex;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.Notice;
+import heartbeat4j.core.membership.Peer;
+import heartbeat4j.core.membership.PeerVersion;
+import heartbeat4j.core.message.Body;
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.engine.Engine;
+import heartbeat4j.history.EventKind;
+import heartbeat4j.history.History;
+import heartbeat4j.history.HistoryEvent;
+import heartbeat4j.history.PeerHistoryExchange;
+import heartbeat4j.history.StepRecorder;
+import heartbeat4j.runtime.DaemonContext;
+
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Connects the history to the event loop, the control socket and the heartbeat links. */
+final class HistoryService {
+    /** These three limits add up to less than a command waits for its answer. */
+    private static final long TURN_MILLIS = 1000;
+
+    private static final long LOOP_MILLIS = 1000;
+    private static final Duration FETCH_TIMEOUT = Duration.ofMillis(2500);
+
+    private static final Body.Custom MESSAGE = new Body.Custom(PeerHistoryExchange.TYPE);
+
+    private final DaemonContext context;
+    private final String self;
+    private final History history;
+    private final StepRecorder recorder;
+    private final PeerHistoryExchange exchange;
+
+    /** Any local user may query, so one page is built and one is fetched at a time. */
+    private final Semaphore localTurn = new Semaphore(1, true);
+
+    private final Semaphore peerTurn = new Semaphore(1, true);
+
+    HistoryService(DaemonContext context) {
+        this.context = context;
+        this.self = context.configuration().self().text();
+        this.history =
+                new History(
+                        self,
+                        context.options().paths().state(),
+                        line -> context.log(Notice.Level.WARN, line));
+        this.recorder = new StepRecorder(history);
+        this.exchange = new PeerHistoryExchange(self, history, this::send);
+    }
+
+    History history() {
+        return history;
+    }
+
+    /** For the event loop's thread only. */
+    StepRecorder recorder() {
+        return recorder;
+    }
+
+    /** On any thread. */
+    void announced(Resource address) {
+        context.later(() -> recorder.announced(address));
+    }
+
+    private void send(List<Message.Text> fields) {
+        context.loop().post(engine -> engine.sendOutOfBand(context.now(), MESSAGE, fields));
+    }
+
+    /** Handles an out-of-band message from a peer, on the loop's thread. */
+    void received(Message message) {
+        if (message.body().equals(MESSAGE)) {
+            exchange.received(message.header().source().text(), message.extra());
+        }
+    }
+
+    /** Records a request that changes state; returns the callback that also records a refusal. */
+    Consumer<ControlAnswer> record(
+            ControlRequest request, SocketChannel client, Consumer<ControlAnswer> reply) {
+        Optional<HistoryEvent> command =
+                CommandEvents.of(request, context.configuration().groups())
+                        .map(it -> it.withUser(SocketUser.name(client)));
+        if (command.isEmpty()) {
+            return reply;
+        }
+        history.record(command.get());
+        return answer -> {
+            if (answer instanceof ControlAnswer.Refused(String why)) {
+                failed(command.get(), "refused", why);
+            } else if (answer instanceof ControlAnswer.Failed(String why)) {
+                failed(command.get(), "failed", why);
+            }
+            reply.accept(answer);
+        };
+    }
+
+    private void failed(HistoryEvent command, String outcome, String why) {
+        history.record(
+                HistoryEvent.of(EventKind.COMMAND_FAILED)
+                        .withSubject(command.subject())
+                        .withGroup(command.group())
+                        .withPeer(command.peer())
+                        .withUser(command.user())
+                        .withOutcome(outcome)
+                        .withDetail(why));
+    }
+
+    /**
+     * Answers a query; blocks the client's thread.
+     *
+     * @param privileged the client may read script output and removed resources' arguments
+     */
+    ControlAnswer answer(ControlRequest.History request, boolean privileged) {
+        if (request.node().isEmpty()) {
+            return new ControlAnswer.Ok(index().lines());
+        }
+        boolean local = request.node().equals(self);
+        Semaphore turn = local ? localTurn : peerTurn;
+        try {
+            if (!turn.tryAcquire(TURN_MILLIS, TimeUnit.MILLISECONDS)) {
+                return new ControlAnswer.Refused("other history queries are running; try again");
+            }
+            try {
+                return local
+                        ? ControlAnswer.Ok.of(
+                                history.page(request.seconds(), request.before(), !privileged))
+                        : fetch(request);
+            } finally {
+                turn.release();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return new ControlAnswer.Failed("interrupted");
+        }
+    }
+
+    private HistoryIndex index() {
+        Configuration configuration = context.configuration();
+        Stream<String> all = configuration.nodes().stream().map(NodeName::text);
+        return new HistoryIndex(
+                Stream.concat(Stream.of(self), all).distinct().toList(), configuration.groups());
+    }
+
+    private ControlAnswer fetch(ControlRequest.History request) throws InterruptedException {
+        CompletableFuture<Optional<String>> obstacle = new CompletableFuture<>();
+        context.loop().post(engine -> obstacle.complete(obstacle(engine, request.node())));
+        Optional<String> why =
+                obstacle.completeOnTimeout(
+                                Optional.of("the local event loop does not respond"),
+                                LOOP_MILLIS,
+                                TimeUnit.MILLISECONDS)
+                        .join();
+        if (why.isPresent()) {
+            return new ControlAnswer.Refused(why.get());
+        }
+        return exchange.fetch(request.node(), request.seconds(), request.before(), FETCH_TIMEOUT)
+                .filter(ControlRequest::isToken)
+                .<ControlAnswer>map(ControlAnswer.Ok::of)
+                .orElseGet(() -> new ControlAnswer.Refused("it did not respond"));
+    }
+
+    /** Why that node is not queried. */
+    private static Optional<String> obstacle(Engine engine, String node) {
+        Optional<Peer> peer =
+                engine.peers().stream().filter(it -> it.name().text().equals(node)).findFirst();
+        if (peer.filter(Peer::alive).filter(it -> !it.departed()).isEmpty()) {
+            return Optional.of("it is down or unreachable");
+        }
+        String version = peer.get().version();
+        return PeerVersion.predatesAdvertising(version)
+                ? Optional.of("it runs version " + version + ", which keeps no history")
+                : Optional.empty();
+    }
+}

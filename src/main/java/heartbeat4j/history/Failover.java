@@ -1,0 +1,100 @@
+package heartbeat4j.history;
+
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The timeline of one group's move to a node, after a failure or planned.
+ *
+ * @param from the previous owner; empty if unknown
+ * @param reason the code of the release if that is among the steps, otherwise of the acquisition
+ * @param steps in order, never empty
+ */
+public record Failover(
+        String group,
+        String from,
+        String to,
+        String reason,
+        Result result,
+        List<TimedEvent> steps) {
+    public Failover {
+        steps = List.copyOf(steps);
+    }
+
+    /** How the start of the group has ended. */
+    public enum Result {
+        OK,
+        FAILED,
+        /** Still starting, or released again or interrupted before it ran. */
+        INCOMPLETE;
+
+        public String code() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** A measured part of a failover. */
+    public enum Stage {
+        /** From the last heartbeat until the owner is declared dead. */
+        DETECT(EventKind.LAST_HEARTBEAT, EventKind.NODE_DEAD),
+        /** From then until it is fenced, including fence delay and retries. */
+        FENCE(EventKind.NODE_DEAD, EventKind.FENCED),
+        /** From the release until the group has stopped on the previous owner. */
+        STOP(EventKind.GROUP_RELEASED, EventKind.GROUP_STOPPED),
+        /** From the acquisition until all resources run. */
+        START(EventKind.GROUP_ACQUIRED, EventKind.GROUP_RUNNING),
+        /** From the acquisition until the last virtual IP is announced; overlaps with START. */
+        ANNOUNCE(EventKind.GROUP_ACQUIRED, EventKind.ADDRESS_ANNOUNCED);
+
+        private final EventKind begin;
+        private final EventKind end;
+
+        Stage(EventKind begin, EventKind end) {
+            this.begin = begin;
+            this.end = end;
+        }
+
+        public String code() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** The Unix time of the first step. */
+    public long startMillis() {
+        return steps.getFirst().millis();
+    }
+
+    public long durationMillis() {
+        return steps.getLast().millis() - startMillis();
+    }
+
+    /** The milliseconds of each stage that took place, in order. */
+    public Map<Stage, Long> stages() {
+        Map<Stage, Long> stages = new EnumMap<>(Stage.class);
+        for (Stage stage : Stage.values()) {
+            Optional<Long> begin = last(stage.begin);
+            Optional<Long> end = last(stage.end);
+            if (begin.isPresent() && end.isPresent()) {
+                // An operator may fence a node before it is declared dead.
+                stages.put(stage, Math.max(0, end.get() - begin.get()));
+            }
+        }
+        return Collections.unmodifiableMap(stages);
+    }
+
+    private Optional<Long> last(EventKind kind) {
+        return steps.reversed().stream()
+                .filter(step -> step.is(kind))
+                .findFirst()
+                .map(TimedEvent::millis);
+    }
+
+    Failover shifted(long millis) {
+        List<TimedEvent> moved = steps.stream().map(step -> step.shifted(millis)).toList();
+        return new Failover(group, from, to, reason, result, moved);
+    }
+}

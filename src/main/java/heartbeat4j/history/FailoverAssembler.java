@@ -1,0 +1,194 @@
+package heartbeat4j.history;
+
+import heartbeat4j.core.step.OwnershipReason;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Assembles failover timelines from the ordered events of one node or of several. */
+final class FailoverAssembler {
+    /** An address may be announced this long after its group has started. */
+    static final long ANNOUNCE_MILLIS = 1000;
+
+    /** An acquisition that follows a stop by more than this is not part of the same move. */
+    private static final long HANDOVER_MILLIS = 60_000;
+
+    /** Further fence attempts and operations are left out of a timeline. */
+    private static final int STEPS_MAX = 200;
+
+    private final Consumer<Failover> completed;
+
+    /** By node: how it was declared dead and fenced, since it was last up. */
+    private final Map<String, List<TimedEvent>> failures = new HashMap<>();
+
+    /** By group: its last release, and the stops that followed. */
+    private final Map<String, List<TimedEvent>> releases = new HashMap<>();
+
+    /** By node and group. */
+    private final Map<List<String>, Takeover> takeovers = new LinkedHashMap<>();
+
+    private static final class Takeover {
+        final TimedEvent acquired;
+        final List<TimedEvent> steps;
+        Failover.Result result = Failover.Result.INCOMPLETE;
+
+        Takeover(TimedEvent acquired, List<TimedEvent> before) {
+            this.acquired = acquired;
+            this.steps = new ArrayList<>(before);
+            steps.add(acquired);
+        }
+
+        boolean ended() {
+            return result != Failover.Result.INCOMPLETE;
+        }
+
+        boolean endedBefore(long millis) {
+            return ended() && millis - steps.getLast().millis() > ANNOUNCE_MILLIS;
+        }
+
+        Failover failover() {
+            TimedEvent first = steps.getFirst();
+            boolean planned = first.is(EventKind.GROUP_RELEASED);
+            return new Failover(
+                    acquired.event().group(),
+                    planned ? first.node() : acquired.event().peer(),
+                    acquired.node(),
+                    (planned ? first : acquired).event().reason(),
+                    result,
+                    steps);
+        }
+    }
+
+    FailoverAssembler(Consumer<Failover> completed) {
+        this.completed = completed;
+    }
+
+    /** All failovers among these events, by their beginning. */
+    static List<Failover> of(List<TimedEvent> events) {
+        List<Failover> all = new ArrayList<>();
+        FailoverAssembler assembler = new FailoverAssembler(all::add);
+        events.forEach(assembler::add);
+        all.addAll(assembler.open());
+        all.sort(Comparator.comparingLong(Failover::startMillis));
+        return all;
+    }
+
+    void add(TimedEvent timed) {
+        HistoryEvent event = timed.event();
+        switch (event.kind()) {
+            case NODE_DEAD, FENCE_STARTED, FENCE_FAILED, FENCED ->
+                    append(failures.computeIfAbsent(event.peer(), _ -> new ArrayList<>()), timed);
+            case NODE_STATUS -> failures.remove(event.peer());
+            case DAEMON_STARTED, REJOINING ->
+                    complete(it -> it.acquired.node().equals(timed.node()));
+            case GROUP_RELEASED -> {
+                complete(timed);
+                releases.put(event.group(), new ArrayList<>(List.of(timed)));
+            }
+            case RESOURCE_STOP, GROUP_STOPPED -> stopped(timed);
+            case GROUP_ACQUIRED -> acquired(timed);
+            case RESOURCE_START, GROUP_RUNNING, ADDRESS_ANNOUNCED -> started(timed);
+            default -> {}
+        }
+    }
+
+    private static void append(List<TimedEvent> steps, TimedEvent step) {
+        if (steps.size() >= STEPS_MAX) {
+            steps.removeLast();
+        }
+        steps.add(step);
+    }
+
+    private void stopped(TimedEvent step) {
+        List<TimedEvent> release = releases.get(step.event().group());
+        if (release != null && release.getFirst().node().equals(step.node())) {
+            append(release, step);
+        }
+    }
+
+    private void acquired(TimedEvent acquired) {
+        complete(acquired);
+        HistoryEvent event = acquired.event();
+        List<TimedEvent> release =
+                Optional.ofNullable(releases.remove(event.group()))
+                        .filter(it -> !it.getFirst().node().equals(acquired.node()))
+                        .filter(it -> acquired.millis() - it.getLast().millis() < HANDOVER_MILLIS)
+                        .orElse(List.of());
+        if (event.reason().equals(OwnershipReason.NODE_FAILURE.code())) {
+            takeovers.put(key(acquired), new Takeover(acquired, failure(acquired)));
+        } else if (!event.reason().equals(OwnershipReason.ALREADY_RUNNING.code())) {
+            takeovers.put(key(acquired), new Takeover(acquired, release));
+        }
+    }
+
+    /** The detection by the new owner, and the fencing by any node. */
+    private List<TimedEvent> failure(TimedEvent acquired) {
+        List<TimedEvent> steps = new ArrayList<>();
+        for (TimedEvent step : failures.getOrDefault(acquired.event().peer(), List.of())) {
+            if (step.node().equals(acquired.node()) || !step.is(EventKind.NODE_DEAD)) {
+                steps.add(step);
+                if (step.hasLastHeartbeat()) {
+                    steps.add(step.lastHeartbeat());
+                }
+            }
+        }
+        steps.sort(Comparator.comparingLong(TimedEvent::millis));
+        return steps;
+    }
+
+    private void started(TimedEvent step) {
+        Takeover takeover = takeovers.get(key(step));
+        if (takeover == null) {
+            return;
+        }
+        boolean late = takeover.ended() && !step.is(EventKind.ADDRESS_ANNOUNCED);
+        if (late || takeover.endedBefore(step.millis())) {
+            complete(step);
+            return;
+        }
+        append(takeover.steps, step);
+        if (step.is(EventKind.GROUP_RUNNING)) {
+            takeover.result = Failover.Result.OK;
+        } else if (step.is(EventKind.RESOURCE_START)
+                && !step.event().outcome().equals(HistoryEvent.OK)) {
+            takeover.result = Failover.Result.FAILED;
+        }
+    }
+
+    private static List<String> key(TimedEvent step) {
+        return List.of(step.node(), step.event().group());
+    }
+
+    private void complete(TimedEvent next) {
+        Takeover takeover = takeovers.remove(key(next));
+        if (takeover != null) {
+            completed.accept(takeover.failover());
+        }
+    }
+
+    private void complete(Predicate<Takeover> rule) {
+        takeovers.values().stream().filter(rule).toList().forEach(it -> complete(it.acquired));
+    }
+
+    /** Completes the timelines to which no event can be added at that time. */
+    void advance(long millis) {
+        complete(takeover -> takeover.endedBefore(millis));
+    }
+
+    /** Whether {@link #advance} will complete a timeline without a further event. */
+    boolean pending() {
+        return takeovers.values().stream().anyMatch(Takeover::ended);
+    }
+
+    /** The timelines that are not complete yet. */
+    List<Failover> open() {
+        return takeovers.values().stream().map(Takeover::failover).toList();
+    }
+}

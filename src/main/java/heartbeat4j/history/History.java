@@ -1,0 +1,211 @@
+package heartbeat4j.history;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * This node's event history. All methods are thread-safe and none waits for the disk: events pass
+ * through a bounded queue to one thread that keeps them in memory, and another writes them.
+ */
+public final class History implements AutoCloseable {
+    /** When the queue is full, events are dropped and a gap is recorded. */
+    static final int QUEUE_MAX = 8192;
+
+    /** Further senders are not used for ordering. */
+    private static final int PEERS_MAX = 256;
+
+    private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(250);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+    private static final long POLL_MILLIS = 250;
+
+    /** Receives this daemon's events on the history thread; must not block. */
+    public interface Listener {
+        /** Called for every event, such as {@link EventKind#GROUP_RELEASED} with its reason. */
+        default void recorded(HistoryEvent event) {}
+
+        /** Called about a second after a group that this node acquired has started or failed. */
+        default void completed(Failover failover) {}
+    }
+
+    private final String node;
+    private final Supplier<ClockReading> clock;
+    private final long startedAt;
+    private final BlockingQueue<StoredEvent> queue = new ArrayBlockingQueue<>(QUEUE_MAX);
+    private final RecordBuffer buffer = new RecordBuffer();
+    private final RecentFailovers failovers = new RecentFailovers();
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+    private final HistoryWriter writer;
+
+    // Guarded by this.
+    private final Map<String, MessageId> newest = new HashMap<>();
+    private Map<String, MessageId> received = new TreeMap<>();
+    private MessageId sent = MessageId.NONE;
+    private long dropped;
+    private long queued;
+
+    private volatile boolean closed;
+
+    /**
+     * Creates a history that queues events until {@link #start}.
+     *
+     * @param directory the state directory
+     * @param warnings receives a log line when the files become unusable
+     */
+    public History(String node, Path directory, Consumer<String> warnings) {
+        this(node, new HistoryFiles(directory), ClockReading.system(), RETRY_DELAY, warnings);
+    }
+
+    History(
+            String node,
+            HistoryFiles files,
+            Supplier<ClockReading> clock,
+            Duration retryDelay,
+            Consumer<String> warnings) {
+        this.node = node;
+        this.clock = clock;
+        this.startedAt = clock.get().uptimeMillis();
+        this.writer =
+                new HistoryWriter(
+                        files,
+                        buffer,
+                        retryDelay,
+                        earlier -> failovers.load(node, earlier, clock.get()),
+                        warnings);
+    }
+
+    public void start() {
+        Thread.ofPlatform().daemon().name("history").start(this::run);
+        Thread.ofPlatform().daemon().name("history-files").start(writer::run);
+    }
+
+    public void addListener(Listener listener) {
+        listeners.add(listener);
+    }
+
+    /** The last takeovers by this node, including those of earlier daemons; oldest first. */
+    public List<Failover> recentFailovers() {
+        return failovers.list(clock.get());
+    }
+
+    public synchronized void record(HistoryEvent event) {
+        recordGap();
+        if (dropped > 0 || !enqueue(event)) {
+            dropped++;
+        }
+    }
+
+    private synchronized void recordGap() {
+        if (dropped > 0 && enqueue(gap(dropped, "queue_full"))) {
+            dropped = 0;
+        }
+    }
+
+    private boolean enqueue(HistoryEvent event) {
+        boolean room = queue.offer(new StoredEvent(node, clock.get(), sent, received, event));
+        if (room) {
+            received = new TreeMap<>();
+            queued++;
+        }
+        return room;
+    }
+
+    static HistoryEvent gap(long count, String reason) {
+        return HistoryEvent.of(EventKind.GAP).withSubject(Long.toString(count)).withReason(reason);
+    }
+
+    synchronized void messageSent(MessageId id) {
+        sent = id;
+    }
+
+    synchronized void messageReceived(String from, MessageId id) {
+        MessageId before = newest.get(from);
+        if (before == null ? newest.size() < PEERS_MAX : before.compareTo(id) < 0) {
+            newest.put(from, id);
+            received.put(from, id);
+        }
+    }
+
+    private void run() {
+        try {
+            while (!closed) {
+                long wait = failovers.pending() ? POLL_MILLIS : Long.MAX_VALUE;
+                StoredEvent next = queue.poll(wait, TimeUnit.MILLISECONDS);
+                if (next != null) {
+                    store(next.with(next.event().sanitized()));
+                }
+                if (queue.isEmpty()) {
+                    recordGap();
+                    for (Failover failover : failovers.takeCompleted(clock.get())) {
+                        listeners.forEach(listener -> listener.completed(failover));
+                    }
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void store(StoredEvent stored) {
+        failovers.add(stored);
+        buffer.add(RecordFormat.encode(stored));
+        writer.wake();
+        listeners.forEach(listener -> listener.recorded(stored.event()));
+    }
+
+    /**
+     * One encoded page of events, for {@link HistoryReport}.
+     *
+     * @param seconds how far back events are wanted; the page may hold older ones
+     * @param before the first record number of the previous page, or {@link Long#MAX_VALUE}
+     * @param redacted omit resource arguments and script output
+     */
+    public String page(long seconds, long before, boolean redacted) {
+        RecordBuffer.Slice slice = buffer.before(before, HistoryPage.RECORD_BYTES);
+        List<StoredEvent> events = new ArrayList<>(HistoryPage.events(slice.records()));
+        if (redacted) {
+            events.replaceAll(it -> it.with(it.event().redacted(ResourceLabels::tagged)));
+        }
+        ClockReading now = clock.get();
+        boolean more =
+                !buffer.before(slice.first(), 1).records().isEmpty()
+                        && (events.isEmpty() || minimumAge(events.getFirst(), now) <= seconds);
+        return new HistoryPage(now, startedAt, slice.first(), more, writer.problem(), events)
+                .encode();
+    }
+
+    /** In seconds; independent of the wall clock. */
+    private static long minimumAge(StoredEvent event, ClockReading now) {
+        long uptime = event.at().boot() == now.boot() ? event.at().uptimeMillis() : 0;
+        return (now.uptimeMillis() - uptime) / 1000;
+    }
+
+    private synchronized long queued() {
+        return queued;
+    }
+
+    /** Waits briefly for the last events to be written. */
+    @Override
+    public void close() {
+        long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
+        try {
+            while (buffer.end() < queued() && System.nanoTime() - deadline < 0) {
+                Thread.sleep(1);
+            }
+            writer.close(Duration.ofNanos(deadline - System.nanoTime()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        closed = true;
+    }
+}

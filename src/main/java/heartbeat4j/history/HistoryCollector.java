@@ -1,0 +1,160 @@
+package heartbeat4j.history;
+
+import heartbeat4j.core.resource.Group;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** Collects the events of nodes from pages or from the local files, and merges them. */
+public final class HistoryCollector {
+    /** Twice as many as a node keeps; older events are reported as missing. */
+    private static final int PAGES_MAX = 2 * RecordBuffer.BYTES_MAX / HistoryPage.RECORD_BYTES;
+
+    /** A number after all records: requests the newest page. */
+    private static final long NEWEST = Long.MAX_VALUE;
+
+    private final Supplier<ClockReading> clock;
+    private final List<Group> groups;
+    private final UnaryOperator<String> names;
+    private final List<NodeEvents> nodes = new ArrayList<>();
+    private final List<HistoryReport.Source> sources = new ArrayList<>();
+
+    /** The pages of one node. */
+    @FunctionalInterface
+    public interface Pages {
+        /**
+         * Returns a {@link History#page}.
+         *
+         * @throws IOException with the reason, if the page is unavailable
+         */
+        String get(long seconds, long before) throws IOException;
+    }
+
+    /**
+     * Creates a collector without events.
+     *
+     * @param groups the configured groups, by which redacted names are restored
+     */
+    public HistoryCollector(Supplier<ClockReading> clock, List<Group> groups) {
+        this.clock = clock;
+        this.groups = groups;
+        this.names = ResourceLabels.resolver(groups);
+    }
+
+    /** Adds at least the events of the last seconds, or why they are missing. */
+    public void fetch(String node, long seconds, Pages pages) {
+        List<HistoryPage> received = new ArrayList<>();
+        String problem;
+        try {
+            ClockSample sample = sample(pages);
+            try {
+                problem = fetch(pages, seconds, received);
+            } catch (IOException e) {
+                problem = "older events are missing: " + e.getMessage();
+            }
+            List<StoredEvent> events =
+                    received.reversed().stream()
+                            .flatMap(page -> page.events().stream())
+                            .map(it -> it.with(it.event().renamed(names)))
+                            .toList();
+            nodes.add(sample.dating(node, received, events));
+        } catch (IOException e) {
+            problem = String.valueOf(e.getMessage());
+        }
+        sources.add(new HistoryReport.Source(node, !received.isEmpty(), problem));
+    }
+
+    /** A node's clocks and the reader's at the same instant, within half the round trip. */
+    private record ClockSample(ClockReading node, long readerMillis, long roundTrip) {
+        /** Advances the sample to the newest page, which no event is later than. */
+        NodeEvents dating(String name, List<HistoryPage> pages, List<StoredEvent> events) {
+            ClockReading now = pages.isEmpty() ? node : pages.getFirst().now();
+            long elapsed = now.uptimeMillis() - node.uptimeMillis();
+            return new NodeEvents(name, now, readerMillis + elapsed, events);
+        }
+    }
+
+    /** The fastest of a few requests for an empty page, since the first ones run cold. */
+    private ClockSample sample(Pages pages) throws IOException {
+        ClockSample best = sampleOnce(pages);
+        for (int i = 0; i < 3 && best.roundTrip() > 2; i++) {
+            ClockSample next = sampleOnce(pages);
+            best = next.roundTrip() < best.roundTrip() ? next : best;
+        }
+        return best;
+    }
+
+    private ClockSample sampleOnce(Pages pages) throws IOException {
+        ClockReading before = clock.get();
+        String text = pages.get(0, Long.MIN_VALUE);
+        ClockReading after = clock.get();
+        ClockReading node = decode(text).now();
+        long roundTrip = after.uptimeMillis() - before.uptimeMillis();
+        // The local daemon shares the reader's monotonic clock, so its events are dated exactly.
+        boolean sameClock =
+                node.boot() == after.boot()
+                        && before.uptimeMillis() <= node.uptimeMillis()
+                        && node.uptimeMillis() <= after.uptimeMillis();
+        return sameClock
+                ? new ClockSample(node, after.bootMillis() + node.uptimeMillis(), 0)
+                : new ClockSample(node, after.wallMillis() - roundTrip / 2, roundTrip);
+    }
+
+    /** Returns the node's own problem, if any. */
+    private static String fetch(Pages pages, long seconds, List<HistoryPage> received)
+            throws IOException {
+        received.add(decode(pages.get(seconds, NEWEST)));
+        while (received.getLast().more()) {
+            HistoryPage page = decode(pages.get(seconds, received.getLast().first()));
+            if (page.daemon() != received.getFirst().daemon()) {
+                throw new IOException("its daemon has restarted; run the command again");
+            }
+            if (received.size() == PAGES_MAX) {
+                throw new IOException("it has more events than this release reads");
+            }
+            received.add(page);
+        }
+        return received.getFirst().problem();
+    }
+
+    private static HistoryPage decode(String text) throws IOException {
+        Optional<HistoryPage> page = HistoryPage.decode(text);
+        if (page.isEmpty()) {
+            throw new IOException("its history has an unknown format; upgrade this node");
+        }
+        return page.get();
+    }
+
+    /**
+     * Adds the events in the files of this node.
+     *
+     * @throws IOException with a message for the operator
+     */
+    public void read(Path directory) throws IOException {
+        List<StoredEvent> events;
+        try {
+            events = HistoryPage.events(new HistoryFiles(directory).read());
+        } catch (AccessDeniedException e) {
+            throw new IOException("permission denied on " + e.getFile() + "; use sudo", e);
+        } catch (IOException e) {
+            throw new IOException(HistoryWriter.reason(e), e);
+        }
+        if (!events.isEmpty()) {
+            ClockReading now = clock.get();
+            String node = events.getLast().node();
+            nodes.add(new NodeEvents(node, now, now.wallMillis(), events));
+            sources.add(new HistoryReport.Source(node, true, ""));
+        }
+    }
+
+    public HistoryReport report() {
+        List<TimedEvent> events = HistoryMerger.merge(nodes);
+        return new HistoryReport(sources, groups, events, FailoverAssembler.of(events));
+    }
+}

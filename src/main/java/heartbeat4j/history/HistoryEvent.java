@@ -1,0 +1,179 @@
+package heartbeat4j.history;
+
+import java.util.function.UnaryOperator;
+
+/**
+ * Something that happened on a node. Fields that do not apply are empty. Only {@code group}, {@code
+ * resource} and {@code detail} can hold resource arguments or script output.
+ *
+ * @param peer the other node that the event concerns
+ * @param subject the command, health check, link or version
+ * @param outcome a short result, such as ok, timeout, exit 1, up or down
+ * @param reason a code from a small fixed set, such as node_failure
+ * @param user who ran the command
+ * @param millis how long the operation or the peer's silence lasted; {@link #NO_DURATION} otherwise
+ * @param detail free text
+ */
+public record HistoryEvent(
+        EventKind kind,
+        String peer,
+        String group,
+        String resource,
+        String subject,
+        String outcome,
+        String reason,
+        String user,
+        long millis,
+        String detail) {
+    public static final String OK = "ok";
+    public static final long NO_DURATION = -1;
+
+    /** A longer field is truncated. */
+    static final int FIELD_CHARS_MAX = 1000;
+
+    public static HistoryEvent of(EventKind kind) {
+        return new HistoryEvent(kind, "", "", "", "", "", "", "", NO_DURATION, "");
+    }
+
+    public HistoryEvent withPeer(String value) {
+        return new HistoryEvent(
+                kind, value, group, resource, subject, outcome, reason, user, millis, detail);
+    }
+
+    public HistoryEvent withGroup(String value) {
+        return new HistoryEvent(
+                kind, peer, value, resource, subject, outcome, reason, user, millis, detail);
+    }
+
+    public HistoryEvent withResource(String value) {
+        return new HistoryEvent(
+                kind, peer, group, value, subject, outcome, reason, user, millis, detail);
+    }
+
+    public HistoryEvent withSubject(String value) {
+        return new HistoryEvent(
+                kind, peer, group, resource, value, outcome, reason, user, millis, detail);
+    }
+
+    public HistoryEvent withOutcome(String value) {
+        return new HistoryEvent(
+                kind, peer, group, resource, subject, value, reason, user, millis, detail);
+    }
+
+    public HistoryEvent withReason(String value) {
+        return new HistoryEvent(
+                kind, peer, group, resource, subject, outcome, value, user, millis, detail);
+    }
+
+    public HistoryEvent withUser(String value) {
+        return new HistoryEvent(
+                kind, peer, group, resource, subject, outcome, reason, value, millis, detail);
+    }
+
+    public HistoryEvent withMillis(long value) {
+        return new HistoryEvent(
+                kind, peer, group, resource, subject, outcome, reason, user, value, detail);
+    }
+
+    public HistoryEvent withDetail(String value) {
+        return new HistoryEvent(
+                kind, peer, group, resource, subject, outcome, reason, user, millis, value);
+    }
+
+    /** A copy without resource arguments and script output; see {@link ResourceLabels#plain}. */
+    public HistoryEvent redacted() {
+        return redacted(ResourceLabels::plain);
+    }
+
+    /** A copy without the free text, in which group and resource are replaced by their labels. */
+    public HistoryEvent redacted(UnaryOperator<String> labels) {
+        return renamed(labels).withDetail("");
+    }
+
+    HistoryEvent renamed(UnaryOperator<String> names) {
+        return withGroup(group.isEmpty() ? "" : names.apply(group))
+                .withResource(resource.isEmpty() ? "" : names.apply(resource));
+    }
+
+    /** A copy whose fields are bounded and hold no control characters. */
+    HistoryEvent sanitized() {
+        return new HistoryEvent(
+                kind,
+                printable(peer),
+                printable(group),
+                printable(resource),
+                printable(subject),
+                printable(outcome),
+                printable(reason),
+                printable(user),
+                millis,
+                printable(detail));
+    }
+
+    static String printable(String text) {
+        StringBuilder result = new StringBuilder();
+        for (int i = 0; i < Math.min(text.length(), FIELD_CHARS_MAX); i++) {
+            result.append(Character.isISOControl(text.charAt(i)) ? ' ' : text.charAt(i));
+        }
+        return result.toString();
+    }
+
+    /** One line for operators, from the viewpoint of the node that recorded the event. */
+    public String describe() {
+        return detail.isEmpty() ? summary() : summary() + ": " + detail;
+    }
+
+    private String summary() {
+        return switch (kind) {
+            case DAEMON_STARTED -> "daemon started, version " + subject;
+            case DAEMON_STOPPING -> "daemon is shutting down";
+            case DAEMON_STOPPED -> "daemon stopped" + optional(" for a ", reason);
+            case REJOINING -> "rejoining the cluster";
+            case REBOOTING -> "rebooting";
+            case RELOADED -> "configuration reloaded";
+            case COMMAND -> (user.isEmpty() ? "a local program" : user) + " ran " + command();
+            case COMMAND_FAILED -> command() + " " + outcome;
+            case NODE_STATUS -> "node " + peer + " is " + outcome;
+            case NODE_LEFT -> "node " + peer + " shut down";
+            case LAST_HEARTBEAT -> "last heartbeat from " + peer;
+            case NODE_DEAD -> "node " + peer + " declared dead";
+            case LINK ->
+                    (subject.equals(peer) ? "ping node " : "link " + subject + " to ")
+                            + (peer + " is " + outcome);
+            case QUORUM -> "quorum " + outcome;
+            case HEALTH_CHECK -> "health check " + subject + " " + outcome;
+            case FENCE_STARTED -> "fencing " + peer;
+            case FENCE_FAILED -> "fencing of " + peer + " " + outcome;
+            case FENCED -> "node " + peer + " fenced" + optional(", confirmed by ", reason);
+            case GROUP_RELEASED -> "releasing group " + group + optional(" to ", peer) + cause();
+            case GROUP_ACQUIRED -> "acquiring group " + group + optional(" from ", peer) + cause();
+            case GROUP_RUNNING -> "group " + group + " is running";
+            case GROUP_STOPPED -> "group " + group + " is stopped";
+            case GROUP_FAULT -> "group " + group + " has a fault";
+            case GROUP_HEALTH -> "this node is " + outcome + " for group " + group;
+            case RESOURCE_START -> operation("start", "started");
+            case RESOURCE_STOP -> operation("stop", "stopped");
+            case RESOURCE_FAILED -> "resource " + resource + " failed" + cause();
+            case ADDRESS_ANNOUNCED -> "announced " + resource;
+            case GAP -> subject + " events were lost" + cause();
+        };
+    }
+
+    private String command() {
+        return subject + optional(" ", group) + optional(" ", peer);
+    }
+
+    private String cause() {
+        return reason.isEmpty() ? "" : " (" + reason.replace('_', ' ') + ")";
+    }
+
+    private String operation(String verb, String done) {
+        return outcome.equals(OK)
+                ? done + " " + resource + " in " + millis + " ms"
+                : verb + " of " + resource + " failed (" + outcome + ")";
+    }
+
+    private static String optional(String prefix, String value) {
+        return value.isEmpty() ? "" : prefix + value;
+    }
+}

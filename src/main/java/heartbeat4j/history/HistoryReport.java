@@ -1,0 +1,104 @@
+package heartbeat4j.history;
+
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupFinder;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The merged history of the cluster.
+ *
+ * @param groups the configured groups; empty if the daemon is not running
+ * @param events in order
+ * @param failovers by their beginning; their steps are among the events
+ */
+public record HistoryReport(
+        List<Source> sources,
+        List<Group> groups,
+        List<TimedEvent> events,
+        List<Failover> failovers) {
+    /**
+     * A queried node.
+     *
+     * @param included whether its events were received
+     * @param problem why some or all of them are missing; may be empty
+     */
+    public record Source(String node, boolean included, String problem) {}
+
+    public HistoryReport {
+        sources = List.copyOf(sources);
+        groups = List.copyOf(groups);
+        events = List.copyOf(events);
+        failovers = List.copyOf(failovers);
+    }
+
+    /** The events from that Unix time on; a failover that ends later is kept whole. */
+    public HistoryReport since(long millis) {
+        return filter(it -> it.millis() >= millis, it -> it.steps().getLast().millis() >= millis);
+    }
+
+    /** The events of exactly that group, its failovers, and the gaps that may hide some. */
+    public HistoryReport ofGroup(String group) {
+        return filter(
+                it -> it.event().group().equals(group) || it.is(EventKind.GAP),
+                it -> it.group().equals(group));
+    }
+
+    /** The events on or about that node, and the failovers from and to it. */
+    public HistoryReport ofNode(String node) {
+        return filter(
+                it -> it.node().equals(node) || it.event().peer().equals(node),
+                it -> it.from().equals(node) || it.to().equals(node));
+    }
+
+    private HistoryReport filter(Predicate<TimedEvent> event, Predicate<Failover> failover) {
+        List<Failover> kept = failovers.stream().filter(failover).toList();
+        Set<TimedEvent> steps = new HashSet<>();
+        kept.forEach(it -> steps.addAll(it.steps()));
+        return new HistoryReport(
+                sources, groups, events.stream().filter(event.or(steps::contains)).toList(), kept);
+    }
+
+    public boolean hasNode(String node) {
+        return sources.stream().anyMatch(it -> it.node().equals(node))
+                || events.stream().anyMatch(it -> it.event().peer().equals(node));
+    }
+
+    /**
+     * The groups that a name denotes: configured ones as for other commands, or else groups that
+     * occur only in the events.
+     */
+    public List<String> findGroups(String name) {
+        List<Group> found = GroupFinder.matches(groups, name);
+        return (found.isEmpty() ? GroupFinder.matches(recordedGroups(), name) : found)
+                .stream().map(group -> group.name().text()).toList();
+    }
+
+    private List<Group> recordedGroups() {
+        return events.stream()
+                .map(TimedEvent::event)
+                .filter(it -> ResourceLabels.isResource(it.group()))
+                .collect(Collectors.groupingBy(HistoryEvent::group))
+                .entrySet()
+                .stream()
+                .map(it -> recordedGroup(it.getKey(), it.getValue()))
+                .toList();
+    }
+
+    private static Group recordedGroup(String name, List<HistoryEvent> events) {
+        List<Resource> resources =
+                events.stream()
+                        .map(it -> ResourceLabels.isResource(it.resource()) ? it.resource() : name)
+                        .distinct()
+                        .map(Resource::parse)
+                        .toList();
+        return new Group(new GroupName(name), new NodeName("unknown"), resources);
+    }
+}

@@ -1,0 +1,207 @@
+package heartbeat4j.history;
+
+import heartbeat4j.core.message.Message;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Fetches history pages from peers and serves theirs, over the heartbeat links. The messages are
+ * signed but unsequenced, so they never enter the retransmit buffer; the requester asks again for
+ * lost parts. The links are not encrypted, so pages are always redacted.
+ */
+public final class PeerHistoryExchange {
+    /** The message type. */
+    public static final String TYPE = "NS_h4j_history";
+
+    /** With header and signature a part fits an unfragmented datagram. */
+    private static final int PART_CHARS = 600;
+
+    /** More than the largest page has; a reply that claims more is ignored. */
+    private static final int PARTS_MAX = 256;
+
+    /** The pause after each part, which limits the load on links and event loops. */
+    private static final Duration PACE = Duration.ofMillis(2);
+
+    /** The request is repeated after this time without a part. */
+    private static final long RETRY_MILLIS = 200;
+
+    /** Further requests are dropped, and repeated by their senders. */
+    private static final int REQUESTS_MAX = 16;
+
+    private static final String TO = "hist_to";
+    private static final String ID = "hist_id";
+    private static final String ATTEMPT = "hist_attempt";
+    private static final String SECONDS = "hist_seconds";
+    private static final String BEFORE = "hist_before";
+
+    /** In a request, a character for each part: 1 if it has arrived. Further parts are missing. */
+    private static final String HAVE = "hist_have";
+
+    private static final String INDEX = "hist_index";
+    private static final String COUNT = "hist_count";
+    private static final String DATA = "hist_data";
+
+    private final String self;
+    private final History history;
+    private final Consumer<List<Message.Text>> sender;
+    private final ThreadPoolExecutor server =
+            new ThreadPoolExecutor(
+                    0,
+                    1,
+                    10,
+                    TimeUnit.SECONDS,
+                    new ArrayBlockingQueue<>(REQUESTS_MAX),
+                    Thread.ofPlatform().daemon().name("history-server").factory(),
+                    new ThreadPoolExecutor.DiscardPolicy());
+
+    /** By peer, the last page served; confined to the server thread. */
+    private final Map<String, Served> served = new HashMap<>();
+
+    private volatile Optional<Fetch> fetch = Optional.empty();
+
+    private record Served(long id, long attempt, String page) {}
+
+    private record Fetch(String peer, long id, BlockingQueue<List<Message.Text>> parts) {}
+
+    /**
+     * Creates the exchange; it has no thread until a peer sends a request.
+     *
+     * @param sender sends a message of {@link #TYPE} with these fields; may block
+     */
+    public PeerHistoryExchange(String self, History history, Consumer<List<Message.Text>> sender) {
+        this.self = self;
+        this.history = history;
+        this.sender = sender;
+    }
+
+    /** Handles an authenticated message from a cluster node; never blocks. */
+    public void received(String peer, List<Message.Text> fields) {
+        if (!Message.text(fields, TO).orElse("").equals(self)) {
+            return;
+        }
+        if (Message.text(fields, DATA).isEmpty()) {
+            server.execute(() -> serve(peer, fields));
+        } else {
+            fetch.filter(it -> it.peer().equals(peer) && it.id() == number(fields, ID))
+                    .ifPresent(it -> it.parts().offer(fields));
+        }
+    }
+
+    private void serve(String peer, List<Message.Text> request) {
+        long id = number(request, ID);
+        long attempt = number(request, ATTEMPT);
+        Served last = served.get(peer);
+        boolean repeated = last != null && last.id() == id;
+        if (repeated && attempt <= last.attempt()) {
+            // Each link delivers the request.
+            return;
+        }
+        String page =
+                repeated
+                        ? last.page()
+                        : history.page(number(request, SECONDS), number(request, BEFORE), true);
+        served.put(peer, new Served(id, attempt, page));
+        int count = Math.ceilDiv(page.length(), PART_CHARS);
+        String have = Message.text(request, HAVE).orElse("");
+        try {
+            for (int i = 0; i < count; i++) {
+                if (have.startsWith("1", i)) {
+                    continue;
+                }
+                int end = Math.min(page.length(), (i + 1) * PART_CHARS);
+                List<Message.Text> part = fields(peer, id);
+                part.add(field(INDEX, i));
+                part.add(field(COUNT, count));
+                part.add(new Message.Text(DATA, page.substring(i * PART_CHARS, end)));
+                sender.accept(part);
+                Thread.sleep(PACE);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * Fetches one {@link History#page} from a peer; only one thread may do so at a time.
+     *
+     * @return empty if the page has not arrived in time
+     */
+    public Optional<String> fetch(String peer, long seconds, long before, Duration timeout)
+            throws InterruptedException {
+        long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+        Fetch current = new Fetch(peer, id, new ArrayBlockingQueue<>(PARTS_MAX));
+        fetch = Optional.of(current);
+        try {
+            TreeMap<Long, String> parts = new TreeMap<>();
+            long deadline = System.nanoTime() + timeout.toNanos();
+            for (int attempt = 0; System.nanoTime() - deadline < 0; attempt++) {
+                StringBuilder have = new StringBuilder();
+                for (long i = 0; i == 0 || parts.ceilingKey(i) != null; i++) {
+                    have.append(parts.containsKey(i) ? '1' : '0');
+                }
+                List<Message.Text> request = fields(peer, id);
+                request.add(new Message.Text(HAVE, have.toString()));
+                request.add(field(ATTEMPT, attempt));
+                request.add(field(SECONDS, seconds));
+                request.add(field(BEFORE, before));
+                sender.accept(request);
+                if (collect(current, parts, deadline)) {
+                    return Optional.of(String.join("", parts.values()));
+                }
+            }
+            return Optional.empty();
+        } finally {
+            fetch = Optional.empty();
+        }
+    }
+
+    /** Returns true when the page is complete, and false when parts have stopped arriving. */
+    private static boolean collect(Fetch current, Map<Long, String> parts, long deadline)
+            throws InterruptedException {
+        while (System.nanoTime() - deadline < 0) {
+            List<Message.Text> part = current.parts().poll(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            if (part == null) {
+                return false;
+            }
+            long index = number(part, INDEX);
+            long count = number(part, COUNT);
+            String data = Message.text(part, DATA).orElse("");
+            if (0 <= index && index < count && count <= PARTS_MAX && data.length() <= PART_CHARS) {
+                parts.put(index, data);
+                if (parts.size() == count) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static List<Message.Text> fields(String to, long id) {
+        return new ArrayList<>(List.of(new Message.Text(TO, to), field(ID, id)));
+    }
+
+    private static Message.Text field(String name, long value) {
+        return new Message.Text(name, Long.toString(value));
+    }
+
+    /** 0 if the field is missing or malformed. */
+    private static long number(List<Message.Text> fields, String name) {
+        try {
+            return Long.parseLong(Message.text(fields, name).orElse(""));
+        } catch (NumberFormatException _) {
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package heartbeat4j.history;
+
+/**
+ * An event on a common time scale.
+ *
+ * @param node the node that recorded it
+ * @param millis Unix time, according to the present clock of the node that shows it
+ */
+public record TimedEvent(String node, long millis, HistoryEvent event) {
+    /** The last heartbeat before this {@link EventKind#NODE_DEAD} event. */
+    TimedEvent lastHeartbeat() {
+        HistoryEvent last = HistoryEvent.of(EventKind.LAST_HEARTBEAT).withPeer(event.peer());
+        return new TimedEvent(node, millis - event.millis(), last);
+    }
+
+    boolean hasLastHeartbeat() {
+        return is(EventKind.NODE_DEAD) && event.millis() >= 0;
+    }
+
+    boolean is(EventKind kind) {
+        return event.kind() == kind;
+    }
+
+    TimedEvent shifted(long by) {
+        return new TimedEvent(node, millis + by, event);
+    }
+}

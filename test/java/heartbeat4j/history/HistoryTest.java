@@ -1,0 +1,300 @@
+package heartbeat4j.history;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import heartbeat4j.core.message.Message;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
+
+@Timeout(120)
+class HistoryTest {
+    private static final String SECRET = "Db::hunter2";
+
+    @TempDir Path directory;
+
+    private final AtomicLong uptime = new AtomicLong(10_000);
+    private final AtomicLong stored = new AtomicLong();
+    private final List<String> warnings = new CopyOnWriteArrayList<>();
+    private final List<Failover> completed = new CopyOnWriteArrayList<>();
+    private final List<History> opened = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        opened.forEach(History::close);
+    }
+
+    private ClockReading clock() {
+        long now = uptime.get();
+        return new ClockReading(1, now, 1_000_000 + now);
+    }
+
+    private History history(Path state) {
+        History history =
+                new History(
+                        "bob",
+                        new HistoryFiles(state),
+                        this::clock,
+                        Duration.ofMillis(5),
+                        warnings::add);
+        history.addListener(
+                new History.Listener() {
+                    @Override
+                    public void recorded(HistoryEvent event) {
+                        stored.incrementAndGet();
+                    }
+
+                    @Override
+                    public void completed(Failover failover) {
+                        completed.add(failover);
+                    }
+                });
+        opened.add(history);
+        return history;
+    }
+
+    private static void await(BooleanSupplier state) throws InterruptedException {
+        while (!state.getAsBoolean()) {
+            Thread.sleep(5);
+        }
+    }
+
+    private static HistoryEvent numbered(long number) {
+        return HistoryEvent.of(EventKind.COMMAND).withMillis(number);
+    }
+
+    private HistoryReport report(List<Group> groups, long seconds, HistoryCollector.Pages pages) {
+        HistoryCollector collector = new HistoryCollector(this::clock, groups);
+        collector.fetch("bob", seconds, pages);
+        return collector.report();
+    }
+
+    private HistoryReport report(History history) {
+        return report(List.of(), 9999, (age, before) -> history.page(age, before, false));
+    }
+
+    private void awaitWritten(History history) throws InterruptedException {
+        await(() -> HistoryPage.decode(history.page(0, 0, true)).orElseThrow().problem().isEmpty());
+    }
+
+    @Test
+    void aFullQueueDropsEventsAndRecordsHowMany() throws InterruptedException {
+        History history = history(directory);
+        LongStream.range(0, History.QUEUE_MAX + 7).forEach(i -> history.record(numbered(i)));
+
+        history.start();
+        await(() -> stored.get() == History.QUEUE_MAX + 1);
+
+        List<TimedEvent> events = report(history).events();
+        assertEquals(History.QUEUE_MAX + 1, events.size());
+        assertEquals("7 events were lost (queue full)", events.getLast().event().describe());
+    }
+
+    @Test
+    void anUnusableDiskIsReportedOnceAndWrittenWhenItRecovers() throws Exception {
+        Path state = directory.resolve("unmounted");
+        History history = history(state);
+        history.start();
+        int count = 2500;
+        for (int i = 0; i < count; i++) {
+            history.record(numbered(i).withDetail("x".repeat(1000)));
+        }
+        await(() -> stored.get() == count && !warnings.isEmpty());
+        HistoryReport inMemory = report(history);
+        assertEquals(count - 1, inMemory.events().getLast().event().millis());
+        assertTrue(inMemory.sources().getFirst().problem().contains("in memory only"));
+
+        assertEquals(1, warnings.size());
+        Files.createDirectory(state);
+        await(() -> last(state) == count - 1);
+    }
+
+    private byte[] record(HistoryEvent event) {
+        return RecordFormat.encode(
+                new StoredEvent("bob", clock(), MessageId.NONE, Map.of(), event));
+    }
+
+    private static List<StoredEvent> onDisk(Path state) {
+        try {
+            return HistoryPage.events(new HistoryFiles(state).read());
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static long last(Path state) {
+        List<StoredEvent> events = onDisk(state);
+        return events.isEmpty() ? -1 : events.getLast().event().millis();
+    }
+
+    @Test
+    void recordsThatLeftMemoryBeforeTheyWereWrittenBecomeAGap() throws InterruptedException {
+        RecordBuffer buffer = new RecordBuffer();
+        buffer.add(record(numbered(0)));
+        buffer.add(new byte[RecordBuffer.BYTES_MAX]);
+        buffer.add(record(numbered(2)));
+        HistoryWriter writer =
+                new HistoryWriter(
+                        new HistoryFiles(directory), buffer, Duration.ZERO, _ -> {}, warnings::add);
+
+        Thread thread = Thread.ofPlatform().daemon().start(writer::run);
+        await(() -> last(directory) == 2);
+        writer.close(Duration.ZERO);
+        thread.join();
+
+        assertEquals(
+                List.of(History.gap(2, "disk_unavailable"), numbered(2)),
+                onDisk(directory).stream().map(StoredEvent::event).toList());
+    }
+
+    private void record(History history, long after, EventKind kind, String peer, String group) {
+        uptime.addAndGet(after);
+        history.record(
+                HistoryEvent.of(kind)
+                        .withPeer(peer)
+                        .withGroup(group)
+                        .withReason("node_failure")
+                        .withMillis(3000));
+    }
+
+    @Test
+    void aFailoverIsReportedOnceWithItsStagesAndOutlivesTheDaemon() throws InterruptedException {
+        History history = history(directory);
+        history.start();
+        record(history, 0, EventKind.NODE_DEAD, "alice", "");
+        record(history, 500, EventKind.FENCED, "alice", "");
+        record(history, 1, EventKind.GROUP_ACQUIRED, "alice", "web");
+        record(history, 20, EventKind.GROUP_RUNNING, "", "web");
+        record(history, 2, EventKind.ADDRESS_ANNOUNCED, "", "web");
+        await(() -> stored.get() == 5);
+        uptime.addAndGet(2000);
+        await(() -> !completed.isEmpty() && onDisk(directory).size() == 5);
+        history.close();
+
+        History next = history(directory);
+        next.start();
+        await(() -> !next.recentFailovers().isEmpty());
+
+        Failover failover = completed.getFirst();
+        assertEquals("{DETECT=3000, FENCE=500, START=20, ANNOUNCE=22}", "" + failover.stages());
+        assertEquals(1_007_000, failover.startMillis());
+        assertEquals(List.of(failover), completed);
+        assertEquals(List.of(failover), history.recentFailovers());
+        assertEquals(List.of(failover), next.recentFailovers());
+        assertEquals(List.of(failover), report(next).failovers());
+    }
+
+    @Test
+    void aShortPeriodFetchesOnlyThePagesThatItNeeds() throws InterruptedException {
+        History history = history(directory);
+        history.start();
+        for (int i = 0; i < 3000; i++) {
+            uptime.addAndGet(1000);
+            history.record(numbered(i));
+        }
+        await(() -> stored.get() == 3000);
+
+        int size = report(List.of(), 900, (s, b) -> history.page(s, b, false)).events().size();
+
+        assertTrue(size > 900 && size < 2000, size + " events");
+    }
+
+    @Test
+    void aPeersPagesArriveDespiteLossAndDuplicatesAndHoldNoSecret() throws InterruptedException {
+        History bob = history(directory);
+        bob.start();
+        Random random = new Random(1);
+        for (int i = 0; i < 700; i++) {
+            uptime.addAndGet(random.nextInt(1000));
+            bob.record(
+                    numbered(i).withGroup(SECRET).withResource("Old::swordfish").withDetail("x"));
+        }
+        await(() -> stored.get() == 700);
+        awaitWritten(bob);
+        AtomicReference<PeerHistoryExchange> alice = new AtomicReference<>();
+        AtomicLong packets = new AtomicLong();
+        PeerHistoryExchange server =
+                new PeerHistoryExchange("bob", bob, it -> deliver(packets, alice.get(), "bob", it));
+        alice.set(
+                new PeerHistoryExchange("alice", bob, it -> deliver(packets, server, "alice", it)));
+        Group group = Group.parse(new GroupName(SECRET), "bob " + SECRET).orElseThrow();
+
+        HistoryReport report = report(List.of(group), 9999, (s, b) -> fetch(alice.get(), s, b));
+
+        assertEquals(List.of(new HistoryReport.Source("bob", true, "")), report.sources());
+        assertEquals(
+                LongStream.range(0, 700).boxed().toList(),
+                report.events().stream().map(it -> it.event().millis()).toList());
+        HistoryEvent first = report.events().getFirst().event();
+        assertEquals(SECRET, first.group());
+        assertTrue(first.resource().matches("Old#[0-9a-f]+"), first.resource());
+        assertEquals("", first.detail());
+        String sent =
+                HistoryPage.decode(bob.page(1, Long.MAX_VALUE, true)).orElseThrow().toString();
+        assertFalse(sent.contains("hunter2") || sent.contains("swordfish"));
+    }
+
+    /** Loses every fifth message, and delivers the others twice. */
+    private static void deliver(
+            AtomicLong count, PeerHistoryExchange to, String from, List<Message.Text> fields) {
+        if (count.incrementAndGet() % 5 != 0) {
+            to.received(from, fields);
+            to.received(from, fields);
+        }
+    }
+
+    private static String fetch(PeerHistoryExchange exchange, long seconds, long before)
+            throws IOException {
+        try {
+            return exchange.fetch("bob", seconds, before, Duration.ofMinutes(1)).orElseThrow();
+        } catch (InterruptedException _) {
+            throw new InterruptedIOException();
+        }
+    }
+
+    @Test
+    void aSilentPeerAndAMalformedPageAreNamedAsMissing() throws InterruptedException {
+        var exchange = new PeerHistoryExchange("alice", history(directory), _ -> {});
+
+        assertEquals(Optional.empty(), exchange.fetch("bob", 1, 1, Duration.ofMillis(1)));
+        HistoryReport.Source source = report(List.of(), 1, (_, _) -> "AAAA").sources().getFirst();
+        assertFalse(source.included());
+        assertTrue(source.problem().contains("unknown format"), source.problem());
+    }
+
+    @Test
+    void aRedactedEventNamesAddressesAndScriptsOnly() {
+        HistoryEvent event =
+                HistoryEvent.of(EventKind.RESOURCE_START)
+                        .withGroup("10.0.0.1/24/eth0")
+                        .withResource(SECRET)
+                        .withOutcome("exit 1")
+                        .withDetail("wrong password hunter2")
+                        .redacted();
+
+        assertEquals("start of Db failed (exit 1)", event.describe());
+        assertEquals("10.0.0.1/24/eth0", event.group());
+    }
+}
