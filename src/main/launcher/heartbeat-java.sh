@@ -89,13 +89,16 @@ run_tool() {
     find_java
     forget_java_settings
     set_archive commands
+    # ha plan simulates every node: 16 nodes with 500 groups need about 50 MB for each of two models.
+    tool_heap=64
+    [ "${2:-}" != plan ] || tool_heap=256
     terminal_out=false
     terminal_err=false
     [ -t 1 ] && terminal_out=true
     [ -t 2 ] && terminal_err=true
     # shellcheck disable=SC2086 # Several options.
     exec "$java" $portable_archive "$archive" -Xlog:disable "$jvm_log" \
-        -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -Xmx64m --enable-native-access=ALL-UNNAMED \
+        -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData "-Xmx${tool_heap}m" --enable-native-access=ALL-UNNAMED \
         -Dheartbeat.command="$0" -Dheartbeat.home="$home" \
         -Dheartbeat.terminal="$terminal_out" -Dheartbeat.terminal.err="$terminal_err" \
         -cp "$class_path" "$@"

@@ -71,6 +71,7 @@ class TidyTest {
             core.heartbeat3     core.*
             core.observer       core.*
             core.node           core.*
+            core.plan           core.*
             auth
             wire                core.*
             link
@@ -93,6 +94,7 @@ class TidyTest {
             config              core.* diagnostics config.*
             control             core.*
             control.status      core.*
+            control.plan        core.* config.model
             control.clientapi   core.* wire control.*
             director.model      core diagnostics
             director.runtime    core director.model
@@ -125,6 +127,7 @@ class TidyTest {
             cli.status          control.* cli.common
             cli.history         control.* history cli.common
             cli.config          diagnostics config.* control.* daemon.config migrate.* cli.common
+            cli.plan            core.* diagnostics config.* control.* daemon.config cli.common
             cli.decode          core.message auth wire
             cli.demo
             cli                 control.* daemon.* runtime cli.*

@@ -13,6 +13,7 @@ import heartbeat4j.cli.config.ImportCommand;
 import heartbeat4j.cli.decode.DecodeCommand;
 import heartbeat4j.cli.demo.DemoCommand;
 import heartbeat4j.cli.history.HistoryCommand;
+import heartbeat4j.cli.plan.PlanCommand;
 import heartbeat4j.cli.status.ExplainCommand;
 import heartbeat4j.cli.status.StatusCommand;
 import heartbeat4j.control.Version;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Spec;
             StatusCommand.class,
             ExplainCommand.class,
             HistoryCommand.class,
+            PlanCommand.class,
             CheckCommand.class,
             DecodeCommand.class,
             DemoCommand.class,

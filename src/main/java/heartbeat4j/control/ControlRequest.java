@@ -19,6 +19,9 @@ public sealed interface ControlRequest {
     /** Everything that {@code ha status} shows, as one line of JSON. */
     record Status() implements ControlRequest {}
 
+    /** The state that {@code ha plan} starts from, as one line of JSON. */
+    record Snapshot() implements ControlRequest {}
+
     /** Hand over these groups to the peer. */
     record Standby(ResourceScope scope) implements ControlRequest {}
 
@@ -185,6 +188,7 @@ public sealed interface ControlRequest {
         boolean bare = words.size() == 1;
         return switch (command) {
             case "status" -> bare(bare, command, new Status());
+            case "snapshot" -> bare(bare, command, new Snapshot());
             case "stop" -> bare(bare, command, new Stop());
             case "reload" -> bare(bare, command, new Reload());
             case "version" -> bare(bare, command, new Version());
@@ -216,7 +220,7 @@ public sealed interface ControlRequest {
                                     + printable(command)
                                     + "\"; known: status standby takeover stop restart reload fence"
                                     + " fence-confirm move clear balancer weigh parameter debug"
-                                    + " set history version ping");
+                                    + " set history snapshot version ping");
         };
     }
 
@@ -347,6 +351,7 @@ public sealed interface ControlRequest {
             case Status _ -> "status";
             case Standby(ResourceScope scope) -> "standby " + scope.word();
             case Takeover(ResourceScope scope) -> "takeover " + scope.word();
+            case Snapshot _ -> "snapshot";
             case Stop _ -> "stop";
             case Restart(int seconds) -> "restart " + seconds;
             case Reload _ -> "reload";
@@ -374,7 +379,8 @@ public sealed interface ControlRequest {
     /** True for queries, which any local user may send. All other requests change state. */
     default boolean readsOnly() {
         return switch (this) {
-            case Status _, Balancer _, Parameter _, History _, Version _, Ping _ -> true;
+            case Status _, Snapshot _, Balancer _, Parameter _, History _, Version _, Ping _ ->
+                    true;
             case Standby _,
                     Takeover _,
                     Stop _,

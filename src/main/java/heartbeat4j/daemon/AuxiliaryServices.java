@@ -117,10 +117,6 @@ final class AuxiliaryServices {
         Configuration now = context.configuration();
         watchdog.changed();
         systemd.limit(context.configuration().timing().deadtime());
-        boolean opensNow = now.quorum().selfFence() && old.daemon().watchdog().isEmpty();
-        if (!opensNow && !now.daemon().watchdog().equals(old.daemon().watchdog())) {
-            context.log(Level.WARN, "the watchdog changed; it takes effect at the next start");
-        }
         if (joined) {
             if (!now.fencing().equals(old.fencing())) {
                 fencer.watch();

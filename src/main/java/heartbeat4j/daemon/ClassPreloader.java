@@ -33,7 +33,12 @@ final class ClassPreloader {
                     "org/slf4j/");
 
     /** Packages of commands that always run in their own JVM, never inside the daemon. */
-    static final List<String> UNWANTED = List.of("heartbeat4j/cli/demo/", "heartbeat4j/migrate/");
+    static final List<String> UNWANTED =
+            List.of(
+                    "heartbeat4j/cli/demo/",
+                    "heartbeat4j/cli/plan/",
+                    "heartbeat4j/core/plan/",
+                    "heartbeat4j/migrate/");
 
     /** The classes that only the metrics listener needs. */
     private static final Pattern MONITORING =

@@ -2,6 +2,7 @@ package heartbeat4j.daemon;
 
 import heartbeat4j.config.ConfigResult;
 import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.StartupSettings;
 import heartbeat4j.control.ControlAnswer;
 import heartbeat4j.core.NodeUuid;
 import heartbeat4j.core.Notice;
@@ -91,16 +92,11 @@ final class ConfigReloader {
 
     private ControlAnswer activate(Engine engine, Configuration changed) {
         Configuration old = context.configuration();
-        if (!changed.self().equals(old.self()) || !changed.nodes().equals(old.nodes())) {
-            return keepOld("the node list changed; restart heartbeat to apply it");
-        }
-        boolean otherDevice =
-                old.daemon().watchdog().isPresent()
-                        && !old.daemon().watchdog().equals(changed.daemon().watchdog());
-        if (otherDevice
-                && changed.quorum().selfFence()
-                && components.services().watchdog().isOpen()) {
-            return keepOld("the self_fence watchdog changed; stop and start heartbeat to apply it");
+        StartupSettings startup = StartupSettings.of(old);
+        Optional<String> refusal =
+                startup.refusal(changed, components.services().watchdog().isOpen());
+        if (refusal.isPresent()) {
+            return keepOld(refusal.get());
         }
         LinkSet links = components.links();
         PingLinks pings = components.pings();
@@ -127,11 +123,7 @@ final class ConfigReloader {
                                 pingsBefore.close();
                             });
         }
-        if (!changed.logging().equals(old.logging())) {
-            context.log(
-                    Notice.Level.WARN,
-                    "the log directives changed; they take effect at the next start");
-        }
+        startup.deferred(changed).forEach(warning -> context.log(Notice.Level.WARN, warning));
         components.change(changed, links, pings);
         components.services().changed(old);
         components.addresses().changed();

@@ -26,6 +26,7 @@ final class ControlDispatcher implements ControlHandler {
     private final DaemonContext context;
     private final DaemonComponents components;
     private final RealEffects effects;
+    private final SnapshotHandler snapshots;
     private final ReloadCommandHandler reloadHandler;
 
     ControlDispatcher(
@@ -36,6 +37,7 @@ final class ControlDispatcher implements ControlHandler {
         this.context = context;
         this.components = components;
         this.effects = effects;
+        this.snapshots = new SnapshotHandler(context, components);
         this.reloadHandler = new ReloadCommandHandler(context, reload);
     }
 
@@ -68,6 +70,7 @@ final class ControlDispatcher implements ControlHandler {
                                         reply.accept(ControlAnswer.Ok.of("stopping"));
                                     });
             case ControlRequest.Restart(int seconds) -> restart(seconds, reply);
+            case ControlRequest.Snapshot _ -> reply.accept(snapshots.answer());
             case ControlRequest.Reload _ -> reloadHandler.handle(reply);
             case ControlRequest.ConfirmFence(String node) ->
                     operatorCommand(

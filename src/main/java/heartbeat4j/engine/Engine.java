@@ -18,6 +18,7 @@ import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.ClientEvent;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.node.Node;
+import heartbeat4j.core.ownership.ClusterSnapshot;
 import heartbeat4j.core.policy.Check;
 import heartbeat4j.core.resource.BuiltInAddresses;
 import heartbeat4j.core.resource.Group;
@@ -330,6 +331,11 @@ public final class Engine implements EventLoop.Driven {
 
     public List<GroupPlacement> placements(Moment now) {
         return node.placements(now);
+    }
+
+    /** See {@link Node#snapshot}. */
+    public Optional<ClusterSnapshot> snapshot(Moment now) {
+        return node.snapshot(now);
     }
 
     public List<Vip> managedAddresses() {

@@ -176,6 +176,11 @@ public final class Administration {
         return GroupTargets.id(setting.key().target());
     }
 
+    /** All stored settings, including those that are off. */
+    public List<AdminSetting> settings(Moment now) {
+        return store.all(now);
+    }
+
     SettingStore store() {
         return store;
     }

@@ -34,10 +34,12 @@ import heartbeat4j.core.membership.Transmitter;
 import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.ownership.ClusterSnapshot;
 import heartbeat4j.core.ownership.FenceLog;
 import heartbeat4j.core.ownership.Ipfail;
 import heartbeat4j.core.ownership.LocalCondition;
 import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.ownership.OwnershipState;
 import heartbeat4j.core.ownership.Phase;
 import heartbeat4j.core.ownership.PhaseTracker;
 import heartbeat4j.core.ownership.ReportCompactor;
@@ -670,6 +672,15 @@ public final class Node implements ClusterView {
         return FenceLog.refusal(policy, name)
                 .map(why -> "no: " + why)
                 .orElseGet(() -> ownership.fences().advice(now, name));
+    }
+
+    /** Absent with a peer that uses Heartbeat 3's protocol. */
+    public Optional<ClusterSnapshot> snapshot(Moment now) {
+        return ownership.state().map(it -> it.capture(now, ipfail.balanced()));
+    }
+
+    public Optional<OwnershipState> ownershipState() {
+        return ownership.state();
     }
 
     private void audit() {

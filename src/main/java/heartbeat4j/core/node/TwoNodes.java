@@ -12,6 +12,7 @@ import heartbeat4j.core.message.Body;
 import heartbeat4j.core.message.Message;
 import heartbeat4j.core.ownership.ForwardingOwnership;
 import heartbeat4j.core.ownership.OwnershipProtocol;
+import heartbeat4j.core.ownership.OwnershipState;
 import heartbeat4j.core.ownership.RuleContext;
 import heartbeat4j.core.ownership.VotingOwnership;
 import heartbeat4j.core.policy.GroupMoves;
@@ -59,6 +60,11 @@ final class TwoNodes extends ForwardingOwnership {
     @Override
     protected OwnershipProtocol rules() {
         return rules;
+    }
+
+    @Override
+    public Optional<OwnershipState> state() {
+        return rules.state();
     }
 
     // ---- protocol selection ----

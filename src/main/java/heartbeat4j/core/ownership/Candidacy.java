@@ -168,7 +168,7 @@ final class Candidacy {
         }
     }
 
-    private void enter(Moment now, Stance next) {
+    void enter(Moment now, Stance next) {
         if (next.holdsVotes() && !stance.holdsVotes()) {
             askedFrom = electorate.nextBeat();
         }

@@ -380,7 +380,7 @@ final class Electorate {
                 .toList();
     }
 
-    private Stance stance(Moment now, NodeName node, Candidacy candidacy) {
+    Stance stance(Moment now, NodeName node, Candidacy candidacy) {
         return node.equals(self())
                 ? candidacy.stance()
                 : members.get(node).stance(now, candidacy.name());
@@ -415,7 +415,7 @@ final class Electorate {
                 : admin.excludes(node, candidacy);
     }
 
-    private Placement placement(Moment now, Candidacy candidacy) {
+    Placement placement(Moment now, Candidacy candidacy) {
         List<Placement.Candidate> places = new ArrayList<>();
         for (NodeName node : candidates(candidacy)) {
             boolean owns = stance(now, node, candidacy) == Stance.OWNING;

@@ -390,6 +390,12 @@ public final class Ipfail {
         };
     }
 
+    /** Whether the ping nodes hold back no move and cause none. */
+    public boolean balanced() {
+        boolean alone = other.filter(Ipfail::listens).isEmpty();
+        return !joined || alone || (balance == PingBalance.SAME && !fellToBalance);
+    }
+
     /** The ping node counts for status output; empty without ping nodes. */
     public String describe() {
         if (pings.count() == 0) {

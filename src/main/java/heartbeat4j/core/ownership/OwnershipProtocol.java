@@ -169,6 +169,11 @@ public interface OwnershipProtocol {
     /** The owners of each group, according to the nodes' reports. */
     Map<GroupName, List<NodeName>> ownersByGroup();
 
+    /** Absent with a peer that uses Heartbeat 3's protocol. */
+    default Optional<OwnershipState> state() {
+        return Optional.empty();
+    }
+
     default boolean leaving() {
         return phase() instanceof Phase.Leaving || phase() instanceof Phase.Left;
     }

@@ -70,6 +70,11 @@ final class Preemption {
         }
     }
 
+    /** Whether a manual move keeps the group here, with or without a time limit. */
+    boolean manual() {
+        return stay.manual();
+    }
+
     boolean manuallyPlaced() {
         return stay.endless();
     }

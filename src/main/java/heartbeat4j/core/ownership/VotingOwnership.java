@@ -49,6 +49,7 @@ public final class VotingOwnership implements OwnershipProtocol {
     /** The batching delay per answer that one peer reads from another; 16 nodes have 210. */
     private static final Duration BATCH_DELAY = Duration.ofMillis(1);
 
+    private final RuleContext context;
     private final Transmitter transmitter;
     private final Outbox outbox;
     private final ResourceTable resources;
@@ -84,6 +85,7 @@ public final class VotingOwnership implements OwnershipProtocol {
             Moment now) {
         LocalCondition own = context.condition();
         this.policy = policy;
+        this.context = context;
         this.outbox = context.outbox();
         this.transmitter = context.transmitter();
         this.resources = context.resources();
@@ -665,6 +667,11 @@ public final class VotingOwnership implements OwnershipProtocol {
     @Override
     public Fences fences() {
         return fences;
+    }
+
+    @Override
+    public Optional<OwnershipState> state() {
+        return Optional.of(new OwnershipState(this, policy, electorate, candidacies, context));
     }
 
     public ResourceSets sides() {

@@ -56,6 +56,7 @@ final class ObserverControlHandler implements ControlHandler {
                     ControlRequest.Clear _,
                     ControlRequest.Administer _,
                     ControlRequest.Balancer _,
+                    ControlRequest.Snapshot _,
                     ControlRequest.Weigh _,
                     ControlRequest.Restart _,
                     ControlRequest.Reload _,

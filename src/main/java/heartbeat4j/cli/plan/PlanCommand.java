@@ -1,0 +1,212 @@
+package heartbeat4j.cli.plan;
+
+import heartbeat4j.cli.common.CompletionPlaceholders;
+import heartbeat4j.cli.common.ExitCode;
+import heartbeat4j.cli.common.RequestFailure;
+import heartbeat4j.config.ConfigResult;
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.control.ControlClient;
+import heartbeat4j.control.ControlRequest;
+import heartbeat4j.control.ControlResult;
+import heartbeat4j.control.DaemonEndpoint;
+import heartbeat4j.control.RuntimePaths;
+import heartbeat4j.control.Version;
+import heartbeat4j.control.plan.PlanInput;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.ownership.ClusterSnapshot;
+import heartbeat4j.core.plan.Change;
+import heartbeat4j.core.plan.NoPlanException;
+import heartbeat4j.core.plan.Plan;
+import heartbeat4j.core.plan.Planner;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.daemon.config.ConfigReader;
+import heartbeat4j.daemon.config.DirectorFiles;
+import heartbeat4j.diagnostics.Problem;
+import heartbeat4j.diagnostics.Severity;
+
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/** {@code ha plan}: shows what the cluster would do after a change, and changes nothing. */
+@Command(
+        name = "plan",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Show what would be fenced, stopped and started after a change, without making it.",
+            "The plan starts from the configuration and state of the running daemon."
+        },
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            " 0:every group would have a node",
+            " 1:heartbeat is not running, or there is no reliable plan",
+            " 2:invalid arguments",
+            " 5:DIR is invalid, or a reload would refuse it",
+            " 6:a group would have nowhere to run",
+            "12:the daemon did not respond within 5 s"
+        })
+public final class PlanCommand implements Callable<Integer> {
+    private static final int INVALID = 5;
+
+    /** After this time there is no plan. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    /** Exactly one is set. */
+    private static final class Subject {
+        @Option(
+                names = "--kill",
+                paramLabel = "NODE",
+                completionCandidates = CompletionPlaceholders.Nodes.class,
+                description = "The node loses power.")
+        String kill;
+
+        @Option(
+                names = "--standby",
+                paramLabel = "NODE",
+                completionCandidates = CompletionPlaceholders.Nodes.class,
+                description = "The node is put into standby, as with ha standby.")
+        String standby;
+
+        @Option(
+                names = "--config",
+                paramLabel = "DIR",
+                description = "All nodes reload the configuration in this directory.")
+        Path config;
+    }
+
+    @ArgGroup(multiplicity = "1")
+    private Subject subject;
+
+    @Option(names = "--json", description = "Print one JSON object.")
+    private boolean json;
+
+    @Spec private CommandSpec spec;
+
+    private final List<Problem> problems = new ArrayList<>();
+    private final List<String> needsRestart = new ArrayList<>();
+
+    @Override
+    public Integer call() {
+        DaemonEndpoint daemon = ControlClient.at(RuntimePaths.of(System.getenv()).controlSocket());
+        ControlResult version = daemon.ask(new ControlRequest.Version());
+        if (version instanceof ControlResult.Unanswered unanswered) {
+            return unanswered(unanswered);
+        }
+        if (!version.equals(new ControlResult.Answered(List.of(Version.text())))) {
+            return otherVersion();
+        }
+        return switch (daemon.ask(new ControlRequest.Snapshot())) {
+            case ControlResult.Answered(List<String> lines) ->
+                    PlanInput.read(String.join("", lines))
+                            .map(this::plan)
+                            .orElseGet(this::otherVersion);
+            case ControlResult.Failed(String reason) when reason.startsWith("unknown command") ->
+                    otherVersion();
+            case ControlResult.Unanswered unanswered -> unanswered(unanswered);
+        };
+    }
+
+    private int unanswered(ControlResult.Unanswered result) {
+        RequestFailure failure = RequestFailure.of(result);
+        return noPlan(failure.reason(), failure.code().number());
+    }
+
+    /** The placement code of this command would not be the daemon's. */
+    private int otherVersion() {
+        return noPlan(
+                "the daemon runs another version than this command; run ha restart",
+                ExitCode.FAILURE.number());
+    }
+
+    private int plan(PlanInput input) {
+        ClusterSnapshot snapshot = input.snapshot();
+        if (subject.kill != null) {
+            return plan(snapshot, new Change.Kill(node(snapshot, subject.kill)));
+        }
+        if (subject.standby != null) {
+            return plan(snapshot, new Change.Standby(node(snapshot, subject.standby)));
+        }
+        return planReload(input, subject.config);
+    }
+
+    private NodeName node(ClusterSnapshot snapshot, String name) {
+        List<NodeName> nodes = snapshot.policy().nodes();
+        if (!NodeName.isValid(name) || !nodes.contains(NodeName.of(name))) {
+            throw new ParameterException(
+                    spec.commandLine(), "unknown node %s; ha.cf lists %s".formatted(name, nodes));
+        }
+        return NodeName.of(name);
+    }
+
+    private int planReload(PlanInput input, Path directory) {
+        ConfigResult checked = ConfigReader.readWithAgents(directory, Optional.empty());
+        problems.addAll(checked.problems());
+        DirectorFiles.read(directory, checked, false).stream()
+                .filter(DirectorFiles.Verdict::used)
+                .forEach(it -> problems.addAll(it.problems()));
+        problems.removeIf(it -> it.severity() == Severity.NOTE);
+        if (!(checked instanceof ConfigResult.Accepted(Configuration changed, _))
+                || problems.stream().anyMatch(it -> it.severity() == Severity.ERROR)) {
+            return noPlan("the configuration in " + directory + " is invalid", INVALID);
+        }
+        Optional<String> refusal = input.startup().refusal(changed, input.watchdogOpen());
+        if (refusal.isPresent()) {
+            return noPlan("a reload would be refused: " + refusal.get(), INVALID);
+        }
+        needsRestart.addAll(input.startup().deferred(changed));
+        Policy policy = changed.policy();
+        return plan(
+                input.snapshot(),
+                new Change.Reload(input.managesResources() ? policy : policy.withoutGroups()));
+    }
+
+    private int plan(ClusterSnapshot snapshot, Change change) {
+        long begin = System.nanoTime();
+        Plan plan;
+        try {
+            plan =
+                    Planner.plan(
+                            snapshot, change, () -> System.nanoTime() - begin > TIMEOUT.toNanos());
+        } catch (NoPlanException e) {
+            return noPlan(e.getMessage(), ExitCode.FAILURE.number());
+        } catch (OutOfMemoryError _) {
+            // The model is unreachable by now, and this JVM holds nothing else.
+            return noPlan("the cluster is too large to simulate", ExitCode.FAILURE.number());
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            out.println(PlanJson.plan(plan, problems, needsRestart));
+        } else {
+            problems.forEach(out::println);
+            PlanView.lines(change, plan, needsRestart).forEach(out::println);
+        }
+        out.flush();
+        boolean unplaced =
+                plan.groups().stream().anyMatch(it -> it.effect() == Plan.Effect.NOWHERE);
+        return (unplaced ? ExitCode.DEGRADED : ExitCode.OK).number();
+    }
+
+    private int noPlan(String reason, int code) {
+        PrintWriter out = json ? spec.commandLine().getOut() : spec.commandLine().getErr();
+        if (json) {
+            out.println(PlanJson.noPlan(reason, problems, needsRestart));
+        } else {
+            problems.forEach(out::println);
+            needsRestart.forEach(it -> out.println("ha: " + it));
+            out.println("ha: no plan: " + reason);
+        }
+        out.flush();
+        return code;
+    }
+}

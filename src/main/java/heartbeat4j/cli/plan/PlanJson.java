@@ -1,0 +1,87 @@
+package heartbeat4j.cli.plan;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+
+import heartbeat4j.core.plan.Plan;
+import heartbeat4j.diagnostics.Problem;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+
+/** Formats a {@link Plan}, or the reason why there is none, as one line of JSON. */
+final class PlanJson {
+    private PlanJson() {}
+
+    static String plan(Plan plan, List<Problem> problems, List<String> needsRestart) {
+        JsonObject json = common(true, problems, needsRestart);
+        json.add("steps", array(plan.steps(), PlanJson::step));
+        json.add("groups", array(plan.groups(), PlanJson::outcome));
+        json.add("assumptions", array(plan.assumptions(), JsonPrimitive::new));
+        return json.toString();
+    }
+
+    static String noPlan(String reason, List<Problem> problems, List<String> needsRestart) {
+        JsonObject json = common(false, problems, needsRestart);
+        json.addProperty("reason", reason);
+        return json.toString();
+    }
+
+    private static JsonObject common(
+            boolean planned, List<Problem> problems, List<String> needsRestart) {
+        JsonObject json = new JsonObject();
+        json.addProperty("planned", planned);
+        json.add("problems", array(problems, PlanJson::problem));
+        json.add("needsRestart", array(needsRestart, JsonPrimitive::new));
+        return json;
+    }
+
+    private static JsonObject step(Plan.Step step) {
+        JsonObject json = new JsonObject();
+        json.addProperty("node", step.node().text());
+        switch (step) {
+            case Plan.Fence fence -> {
+                json.addProperty("action", "fence");
+                json.addProperty("target", fence.victim().text());
+            }
+            case Plan.Scripts scripts -> {
+                json.addProperty("action", scripts.verb().word());
+                json.addProperty("group", scripts.group().text());
+                json.add(
+                        "resources",
+                        array(scripts.resources(), it -> new JsonPrimitive(it.text())));
+            }
+        }
+        return json;
+    }
+
+    private static JsonObject outcome(Plan.Outcome outcome) {
+        JsonObject json = new JsonObject();
+        json.addProperty("name", outcome.group().text());
+        json.addProperty("effect", outcome.effect().name().toLowerCase(Locale.ROOT));
+        outcome.from().ifPresent(it -> json.addProperty("from", it.text()));
+        outcome.to().ifPresent(it -> json.addProperty("to", it.text()));
+        outcome.alternative().ifPresent(it -> json.addProperty("alternative", it.text()));
+        json.addProperty("reason", outcome.reason());
+        return json;
+    }
+
+    /** With the keys of {@code ha check --json}. */
+    private static JsonObject problem(Problem problem) {
+        JsonObject json = new JsonObject();
+        json.addProperty("file", problem.file());
+        json.addProperty("line", problem.line());
+        json.addProperty("severity", problem.severity().word());
+        json.addProperty("text", problem.text());
+        return json;
+    }
+
+    private static <T> JsonArray array(List<T> values, Function<T, JsonElement> element) {
+        JsonArray array = new JsonArray();
+        values.forEach(it -> array.add(element.apply(it)));
+        return array;
+    }
+}

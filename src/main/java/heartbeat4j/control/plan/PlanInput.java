@@ -1,0 +1,138 @@
+package heartbeat4j.control.plan;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonDeserializationContext;
+import com.google.gson.JsonDeserializer;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonSerializationContext;
+import com.google.gson.JsonSerializer;
+
+import heartbeat4j.config.model.StartupSettings;
+import heartbeat4j.core.ownership.ClusterSnapshot;
+import heartbeat4j.core.policy.AddressLease;
+
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * The answer to {@code snapshot}: the daemon's configuration and its view of the cluster. The JSON
+ * mirrors these records and is no stable interface, so only the same version may read it.
+ *
+ * @param managesResources false if the daemon ignores haresources
+ */
+public record PlanInput(
+        ClusterSnapshot snapshot,
+        StartupSettings startup,
+        boolean watchdogOpen,
+        boolean managesResources) {
+    /** Built on first use, which is never on the event loop. */
+    private static final class Json {
+        static final Gson GSON =
+                new GsonBuilder()
+                        .enableComplexMapKeySerialization()
+                        .registerTypeAdapter(Duration.class, new DurationJson())
+                        .registerTypeAdapter(Optional.class, new OptionalJson())
+                        .registerTypeAdapter(OptionalInt.class, new OptionalIntJson())
+                        .registerTypeHierarchyAdapter(AddressLease.class, new LeaseJson())
+                        .create();
+    }
+
+    /** One line of JSON. */
+    public String write() {
+        return Json.GSON.toJson(this);
+    }
+
+    /** Empty unless {@link #write} of this version could have written the text. */
+    public static Optional<PlanInput> read(String json) {
+        try {
+            // Gson ignores unknown fields, and sets missing ones to null or zero.
+            return Optional.ofNullable(Json.GSON.fromJson(json, PlanInput.class))
+                    .filter(it -> it.snapshot() != null && it.write().equals(json));
+        } catch (RuntimeException _) {
+            // Gson wraps the exception of a record's constructor in a plain RuntimeException.
+            return Optional.empty();
+        }
+    }
+
+    private record DurationJson() implements JsonSerializer<Duration>, JsonDeserializer<Duration> {
+        @Override
+        public JsonElement serialize(Duration value, Type type, JsonSerializationContext context) {
+            return new JsonPrimitive(value.toString());
+        }
+
+        @Override
+        public Duration deserialize(
+                JsonElement json, Type type, JsonDeserializationContext context) {
+            return Duration.parse(json.getAsString());
+        }
+    }
+
+    /** An array of at most one element. */
+    private record OptionalJson()
+            implements JsonSerializer<Optional<?>>, JsonDeserializer<Optional<?>> {
+        @Override
+        public JsonElement serialize(
+                Optional<?> value, Type type, JsonSerializationContext context) {
+            JsonArray array = new JsonArray();
+            value.ifPresent(it -> array.add(context.serialize(it)));
+            return array;
+        }
+
+        @Override
+        public Optional<?> deserialize(
+                JsonElement json, Type type, JsonDeserializationContext context) {
+            Type element = ((ParameterizedType) type).getActualTypeArguments()[0];
+            return json.getAsJsonArray().asList().stream()
+                    .findFirst()
+                    .map(it -> context.<Object>deserialize(it, element));
+        }
+    }
+
+    private record OptionalIntJson()
+            implements JsonSerializer<OptionalInt>, JsonDeserializer<OptionalInt> {
+        @Override
+        public JsonElement serialize(
+                OptionalInt value, Type type, JsonSerializationContext context) {
+            JsonArray array = new JsonArray();
+            value.ifPresent(it -> array.add(it));
+            return array;
+        }
+
+        @Override
+        public OptionalInt deserialize(
+                JsonElement json, Type type, JsonDeserializationContext context) {
+            return json.getAsJsonArray().asList().stream()
+                    .mapToInt(JsonElement::getAsInt)
+                    .findFirst();
+        }
+    }
+
+    private record LeaseJson()
+            implements JsonSerializer<AddressLease>, JsonDeserializer<AddressLease> {
+        @Override
+        public JsonElement serialize(
+                AddressLease value, Type type, JsonSerializationContext context) {
+            return switch (value) {
+                case AddressLease.Auto _ -> new JsonPrimitive("auto");
+                case AddressLease.Off _ -> new JsonPrimitive("off");
+                case AddressLease.Fixed(int seconds) -> new JsonPrimitive(seconds);
+            };
+        }
+
+        @Override
+        public AddressLease deserialize(
+                JsonElement json, Type type, JsonDeserializationContext context) {
+            return switch (json.getAsString()) {
+                case "auto" -> new AddressLease.Auto();
+                case "off" -> new AddressLease.Off();
+                default -> new AddressLease.Fixed(json.getAsInt());
+            };
+        }
+    }
+}

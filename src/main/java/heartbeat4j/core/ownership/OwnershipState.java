@@ -1,0 +1,229 @@
+package heartbeat4j.core.ownership;
+
+import heartbeat4j.core.Formats;
+import heartbeat4j.core.Moment;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.groups.Checks;
+import heartbeat4j.core.message.HealthReport;
+import heartbeat4j.core.message.OwnershipReport;
+import heartbeat4j.core.message.OwnershipReport.Handover;
+import heartbeat4j.core.message.OwnershipReport.Stance;
+import heartbeat4j.core.ownership.ClusterSnapshot.Claim;
+import heartbeat4j.core.ownership.ClusterSnapshot.Member;
+import heartbeat4j.core.ownership.ClusterSnapshot.Presence;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.AdminStatus;
+import heartbeat4j.core.status.Status;
+import heartbeat4j.core.step.Wait;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Captures a node's ownership state as a {@link ClusterSnapshot}, and restores in a model node the
+ * parts that no event can set. A daemon only captures. Valid until the node's next step.
+ */
+public final class OwnershipState {
+    /** Further obstacles are dropped: hundreds of groups may be moving. */
+    private static final int OBSTACLES_MAX = 5;
+
+    private final VotingOwnership ownership;
+    private final Policy policy;
+    private final Electorate electorate;
+    private final Candidacies candidacies;
+    private final RuleContext context;
+
+    OwnershipState(
+            VotingOwnership ownership,
+            Policy policy,
+            Electorate electorate,
+            Candidacies candidacies,
+            RuleContext context) {
+        this.ownership = ownership;
+        this.policy = policy;
+        this.electorate = electorate;
+        this.candidacies = candidacies;
+        this.context = context;
+    }
+
+    /** Changes nothing; the result is immutable, so another thread may serialize it. */
+    public ClusterSnapshot capture(Moment now, boolean pingsBalanced) {
+        Set<String> obstacles = new LinkedHashSet<>();
+        addLocalObstacles(now, obstacles);
+        List<Member> members = new ArrayList<>();
+        for (NodeName name : policy.nodes()) {
+            Optional<PeerOwnershipState> peer = electorate.member(name);
+            members.add(peer.isEmpty() ? self(now) : member(peer.get()));
+            peer.flatMap(it -> obstacle(now, it)).ifPresent(obstacles::add);
+            if (!policy.quorum().witnesses().contains(name)
+                    && electorate.selfFence().lacksWatchdog(peer)) {
+                obstacles.add(name + " has no armed watchdog");
+            }
+        }
+        obstacles.addAll(context.consistency().differences());
+        List<Claim> claims = new ArrayList<>();
+        for (Candidacy candidacy : candidacies.all()) {
+            claims.add(claim(now, candidacy, obstacles));
+        }
+        addProgressObstacles(now, obstacles);
+        Moment recently = now.plus(policy.tiebreakHold().negated());
+        return new ClusterSnapshot(
+                policy,
+                members,
+                claims,
+                context.condition().admin().settings(now),
+                context.condition().tiebreaker().reached(recently),
+                pingsBalanced,
+                obstacles.stream().limit(OBSTACLES_MAX).toList());
+    }
+
+    private void addLocalObstacles(Moment now, Set<String> obstacles) {
+        if (!ownership.phase().stable()) {
+            obstacles.add(policy.self() + " is starting or stopping");
+        } else if (!electorate.quorate(now)) {
+            obstacles.add(
+                    "%s has no quorum (%s)"
+                            .formatted(policy.self(), electorate.majority().describe(now)));
+        }
+        for (Status.Fence fence : ownership.fences().view(now)) {
+            obstacles.add(
+                    Formats.clauses(fence.node() + " has yet to be fenced", fence.waitsFor()));
+        }
+    }
+
+    private Member self(Moment now) {
+        Checks checks = context.condition().checks();
+        return new Member(
+                policy.self(),
+                Presence.UP,
+                policy.fence().isPresent(),
+                checks.points(),
+                checks.undecided(now));
+    }
+
+    private static Member member(PeerOwnershipState member) {
+        Presence absent = member.left() || member.off() ? Presence.OFF : Presence.SILENT;
+        HealthReport health = member.present() ? member.peer().health() : HealthReport.HEALTHY;
+        return new Member(
+                member.name(),
+                member.present() ? Presence.UP : absent,
+                member.peer().fence().hasDevice(),
+                health.penalty(),
+                health.undecided());
+    }
+
+    private Optional<String> obstacle(Moment now, PeerOwnershipState member) {
+        NodeName name = member.name();
+        if (!member.present()) {
+            return member.gone(now)
+                    ? Optional.empty()
+                    : Optional.of(name + " is silent and may still be running its groups");
+        }
+        if (!member.peer().recentlySeen(now)) {
+            return Optional.of("the heartbeats of " + name + " are late");
+        }
+        if (member.informed() && policy.quorum().witnesses().contains(name)) {
+            return partialView(member);
+        }
+        return member.unready().map(why -> name + " " + why).or(() -> partialView(member));
+    }
+
+    /** A model has no partial connectivity. */
+    private Optional<String> partialView(PeerOwnershipState member) {
+        OwnershipReport report = member.ownershipReport().orElseThrow();
+        for (PeerOwnershipState other : electorate.members()) {
+            boolean reaches = report.echo(other.name()).isPresent();
+            if (!other.name().equals(member.name()) && reaches != other.peer().alive()) {
+                return Optional.of(
+                        "%s and %s disagree on whether %s is alive"
+                                .formatted(policy.self(), member.name(), other.name()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Claim claim(Moment now, Candidacy candidacy, Set<String> obstacles) {
+        List<NodeName> owners = new ArrayList<>();
+        List<NodeName> failedOn = new ArrayList<>();
+        boolean moving = electorate.handover(candidacy).isPresent();
+        for (NodeName node : policy.nodes()) {
+            Stance stance = electorate.stance(now, node, candidacy);
+            if (stance == Stance.OWNING) {
+                owners.add(node);
+            } else if (stance == Stance.UNFIT) {
+                failedOn.add(node);
+            } else {
+                moving |= stance != Stance.IDLE;
+            }
+        }
+        if (moving || owners.size() > 1 || (owners.isEmpty() && due(now, candidacy, failedOn))) {
+            obstacles.add("the ownership of " + candidacy.bundle() + " is changing");
+        }
+        return new Claim(
+                candidacy.name(),
+                candidacy.bundle().names(),
+                owners.stream().findFirst(),
+                failedOn,
+                candidacy.explanation().preemption().manual());
+    }
+
+    /** Whether a node is about to take the unowned bundle, or to retry its failed start. */
+    private boolean due(Moment now, Candidacy candidacy, List<NodeName> failedOn) {
+        return !failedOn.isEmpty() || candidacy.explanation().wanted(now).isPresent();
+    }
+
+    private void addProgressObstacles(Moment now, Set<String> obstacles) {
+        AdminStatus admin = context.condition().admin().status(now);
+        for (NodeName node : admin.ignoring()) {
+            obstacles.add(node + " runs Heartbeat 3 or an earlier heartbeat4j release");
+        }
+        for (NodeName node : admin.unconfirmed()) {
+            obstacles.add(node + " has not confirmed the maintenance and standby settings");
+        }
+        for (AdminStatus.Transition it : admin.transitions()) {
+            if (it.state() != Status.GroupState.FAILED || owns(now, it.node(), it.group())) {
+                String state = it.state().name().toLowerCase(Locale.ROOT);
+                obstacles.add(
+                        "group %s is in state %s on %s".formatted(it.group(), state, it.node()));
+            }
+        }
+        for (Wait wait : ownership.waits()) {
+            obstacles.add(wait.what() + " yet: " + wait.describe(now));
+        }
+        if (obstacles.isEmpty() && !ownership.settled()) {
+            obstacles.add("groups are starting or stopping");
+        }
+    }
+
+    private boolean owns(Moment now, NodeName node, GroupName group) {
+        return candidacies
+                .of(group)
+                .filter(it -> electorate.stance(now, node, it) == Stance.OWNING)
+                .isPresent();
+    }
+
+    /** Why each allowed owner of the group would not take it, as in "bob is dead". */
+    public List<String> ineligible(Moment now, GroupName group) {
+        return candidacies.of(group).stream()
+                .flatMap(it -> electorate.placement(now, it).candidates().stream())
+                .flatMap(it -> it.unable().map(why -> it.node() + " " + why).stream())
+                .toList();
+    }
+
+    /** For a model node: it owns the bundle through a manual move. */
+    public void restoreManualMove(Moment now, GroupName bundle) {
+        Handover move = new Handover(policy.self(), true, Duration.ZERO);
+        candidacies.byName().get(bundle).explanation().preemption().begin(now, Optional.of(move));
+    }
+
+    /** For a model node: the bundle, which another node owns, has just failed to start here. */
+    public void restoreFailedStart(Moment now, GroupName bundle) {
+        candidacies.byName().get(bundle).enter(now, Stance.UNFIT);
+    }
+}

@@ -1,0 +1,92 @@
+package heartbeat4j.core.plan;
+
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.HealthPenalty;
+import heartbeat4j.core.ownership.ClusterSnapshot;
+import heartbeat4j.core.ownership.ClusterSnapshot.Member;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.GroupName;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** States where the model simplifies, as far as that can matter for one plan. */
+final class Assumptions {
+    private static final int NAMES_MAX = 5;
+
+    private Assumptions() {}
+
+    /**
+     * Returns sentences.
+     *
+     * @param held the bundles that the model keeps in place as if they had been moved manually
+     */
+    static List<String> of(
+            ClusterSnapshot snapshot,
+            Change change,
+            Set<GroupName> held,
+            List<Plan.Outcome> groups) {
+        Policy policy = change instanceof Change.Reload(Policy it) ? it : snapshot.policy();
+        List<String> all = new ArrayList<>();
+        all.add("Scripts and fencing succeed, addresses are free, and nothing else fails.");
+        switch (change) {
+            case Change.Kill(NodeName node) -> all.add(node + " loses power and stays down.");
+            case Change.Standby _ -> {}
+            case Change.Reload _ -> addReload(all, snapshot, policy);
+        }
+        if (policy.tiebreaker().configured() || !policy.pings().nodes().isEmpty()) {
+            all.add("The peers reach all ping nodes and tie-breakers.");
+        }
+        if (snapshot.settings().stream().anyMatch(it -> it.on() && it.left().isPresent())) {
+            all.add("No maintenance, standby or disabled setting expires.");
+        }
+        if (snapshot.claims().stream().anyMatch(it -> !it.failedOn().isEmpty())) {
+            all.add("Nodes remain ineligible for groups that recently failed to start there.");
+        }
+        List<GroupName> kept =
+                snapshot.claims().stream()
+                        .filter(it -> held.contains(it.bundle()))
+                        .flatMap(it -> it.groups().stream())
+                        .toList();
+        if (!kept.isEmpty()) {
+            all.add("A manual move or a delay continues to prevent a move of " + names(kept) + ".");
+        }
+        for (Member member : snapshot.members()) {
+            if (groups.stream().anyMatch(it -> runsUnhealthy(it, member))) {
+                all.add(member.name() + " can run its groups although it is unhealthy.");
+            }
+        }
+        return all;
+    }
+
+    private static void addReload(List<String> all, ClusterSnapshot snapshot, Policy policy) {
+        all.add("All live nodes reload at once, and their links and keys keep working.");
+        if (!policy.health().checks().equals(snapshot.policy().health().checks())) {
+            all.add("The new health checks pass.");
+        }
+        if (policy.health().preemptDelay().isPositive()
+                || policy.health().failbackHours().isPresent()
+                || !policy.flaps().off()) {
+            all.add("No preempt_delay, failback_window or flap_damping postpones a failback.");
+        }
+    }
+
+    private static boolean runsUnhealthy(Plan.Outcome outcome, Member member) {
+        return outcome.to().equals(Optional.of(member.name()))
+                && member.penalty().of(outcome.group()) == HealthPenalty.UNHEALTHY;
+    }
+
+    private static String names(List<GroupName> groups) {
+        String first =
+                groups.stream()
+                        .limit(NAMES_MAX)
+                        .map(GroupName::text)
+                        .collect(Collectors.joining(", "));
+        return groups.size() > NAMES_MAX
+                ? "%s and %d more".formatted(first, groups.size() - NAMES_MAX)
+                : first;
+    }
+}

@@ -1,0 +1,119 @@
+package heartbeat4j.core.plan;
+
+import heartbeat4j.core.CheckName;
+import heartbeat4j.core.LinkName;
+import heartbeat4j.core.message.HealthPenalty;
+import heartbeat4j.core.ownership.ClusterSnapshot;
+import heartbeat4j.core.ownership.ClusterSnapshot.Member;
+import heartbeat4j.core.policy.Check;
+import heartbeat4j.core.policy.FenceDevice;
+import heartbeat4j.core.policy.FenceRules;
+import heartbeat4j.core.policy.HealthRules;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.step.Event;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Derives a model node's policy from the local one. Peers report only their health penalty, so
+ * failing checks with that penalty replace the configured checks and monitors. Failback is neither
+ * delayed nor confined to a window.
+ */
+final class ModelPolicy {
+    static final LinkName LINK = new LinkName("model");
+
+    /** While this check has begun to fail on all nodes, no group makes an optional move. */
+    private static final Check HOLD =
+            new Check(new CheckName("hold"), Check.STREAK_MAX, 1, OptionalInt.empty(), List.of());
+
+    static final Event.CheckFinished BEGIN_HOLD = new Event.CheckFinished(HOLD.name(), false, "");
+    static final Event.CheckFinished END_HOLD = new Event.CheckFinished(HOLD.name(), true, "");
+
+    private static final FenceDevice PEER_DEVICE =
+            new FenceDevice("peer", Duration.ofMinutes(1), Duration.ZERO);
+
+    private ModelPolicy() {}
+
+    /**
+     * Returns the member's policy.
+     *
+     * @param local the present or the new policy of the snapshot's node
+     */
+    static Policy of(ClusterSnapshot snapshot, Member member, Policy local) {
+        List<Check> checks = failingChecks(member.penalty());
+        checks.add(HOLD);
+        return new Policy(
+                member.name(),
+                local.nodes(),
+                List.of(LINK),
+                local.groups(),
+                local.timing(),
+                local.failback(),
+                local.limits(),
+                local.hopfudge(),
+                local.pings(),
+                local.quorum(),
+                new FenceRules(device(snapshot, member, local), local.fencing().stopFailure()),
+                local.lease(),
+                local.flaps(),
+                local.tiebreaker(),
+                new HealthRules(checks, List.of(), Duration.ZERO, Optional.empty()),
+                local.probesAddresses(),
+                local.moves());
+    }
+
+    /** A node that differs from the local one, as a witness may, also does so after a reload. */
+    private static Optional<FenceDevice> device(
+            ClusterSnapshot snapshot, Member member, Policy local) {
+        if (member.fenceDevice() == snapshot.policy().fence().isPresent()) {
+            return local.fence();
+        }
+        return Optional.of(PEER_DEVICE).filter(_ -> member.fenceDevice());
+    }
+
+    /** The results that give the member its penalty. */
+    static List<Event.CheckFinished> checkResults(Member member) {
+        return Stream.concat(
+                        failingChecks(member.penalty()).stream()
+                                .map(it -> new Event.CheckFinished(it.name(), false, "")),
+                        Stream.of(END_HOLD))
+                .toList();
+    }
+
+    private static List<Check> failingChecks(HealthPenalty penalty) {
+        SortedMap<Integer, List<GroupName>> byPoints = new TreeMap<>();
+        penalty.named()
+                .forEach(
+                        (group, points) ->
+                                byPoints.computeIfAbsent(points, _ -> new ArrayList<>())
+                                        .add(group));
+        List<Check> checks = new ArrayList<>();
+        addChecks(checks, 0, penalty.others(), List.of());
+        byPoints.forEach((points, groups) -> addChecks(checks, penalty.others(), points, groups));
+        return checks;
+    }
+
+    /** Adds checks that raise the penalty of these groups from one value to another. */
+    private static void addChecks(List<Check> checks, int from, int to, List<GroupName> groups) {
+        if (to == HealthPenalty.UNHEALTHY) {
+            checks.add(check(checks.size(), OptionalInt.empty(), groups));
+            return;
+        }
+        for (int left = to - from; left > 0; left -= Check.WEIGHT_MAX) {
+            OptionalInt weight = OptionalInt.of(Math.min(left, Check.WEIGHT_MAX));
+            checks.add(check(checks.size(), weight, groups));
+        }
+    }
+
+    private static Check check(int number, OptionalInt weight, List<GroupName> groups) {
+        return new Check(new CheckName("penalty" + number), 1, 1, weight, groups);
+    }
+}

@@ -1,0 +1,205 @@
+package heartbeat4j.core.plan;
+
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.HealthPenalty;
+import heartbeat4j.core.ownership.ClusterSnapshot;
+import heartbeat4j.core.ownership.ClusterSnapshot.Claim;
+import heartbeat4j.core.ownership.ClusterSnapshot.Member;
+import heartbeat4j.core.plan.Plan.Effect;
+import heartbeat4j.core.plan.Plan.Outcome;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.status.Status;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Makes a {@link Plan} by applying a change to a {@link Model}; it has no placement rules. */
+public final class Planner {
+    private final ClusterSnapshot snapshot;
+    private final Change change;
+    private final Policy policyAfter;
+    private final BooleanSupplier timedOut;
+
+    private Planner(ClusterSnapshot snapshot, Change change, BooleanSupplier timedOut) {
+        this.snapshot = snapshot;
+        this.change = change;
+        this.policyAfter = change instanceof Change.Reload(Policy it) ? it : snapshot.policy();
+        this.timedOut = timedOut;
+    }
+
+    /**
+     * Plans the change. This can take many seconds of CPU time, so a daemon must not call it.
+     *
+     * @param timedOut polled in each step; planning is abandoned when it returns true
+     */
+    public static Plan plan(ClusterSnapshot snapshot, Change change, BooleanSupplier timedOut)
+            throws NoPlanException {
+        return new Planner(snapshot, change, timedOut).plan();
+    }
+
+    private Plan plan() throws NoPlanException {
+        requireSteadyState();
+        if (change instanceof Change.Reload) {
+            requireKnownHealth();
+        }
+        Model model = Model.of(snapshot, Claim::manual, timedOut);
+        Set<GroupName> held = model.displaced();
+        Predicate<Claim> manual = it -> it.manual() || held.contains(it.bundle());
+        if (!held.isEmpty()) {
+            requireSameFailbackRules();
+            model = Model.of(snapshot, manual, timedOut);
+        }
+        model.verify();
+        Map<GroupName, NodeName> before = model.locations();
+        List<Plan.Step> steps = model.apply(change);
+        Map<GroupName, NodeName> after = model.locations();
+        List<Outcome> outcomes = outcomes(model, before, after);
+        // Only a reload can make another node the better one for a group that stays in place.
+        if (change instanceof Change.Reload && !steps.isEmpty()) {
+            model = Model.of(snapshot, manual.or(this::onPeer), timedOut);
+            model.verify();
+            model.apply(change);
+            outcomes = withAlternatives(outcomes, model.locations());
+        }
+        return new Plan(steps, outcomes, Assumptions.of(snapshot, change, held, outcomes));
+    }
+
+    private void requireSteadyState() throws NoPlanException {
+        List<String> obstacles = new ArrayList<>(snapshot.obstacles());
+        snapshot.members().stream()
+                .filter(Member::checksPending)
+                .forEach(it -> obstacles.add(it.name() + " has health check results pending"));
+        if (!obstacles.isEmpty()) {
+            throw new NoPlanException(
+                    "the cluster is not in a steady state: " + String.join("; ", obstacles));
+        }
+    }
+
+    /** A node's penalty does not reveal which of its checks fail. */
+    private void requireKnownHealth() throws NoPlanException {
+        Policy now = snapshot.policy();
+        boolean sameChecks = now.health().checks().equals(policyAfter.health().checks());
+        boolean sameGroups =
+                now.groups().equals(policyAfter.groups())
+                        && now.moves() == policyAfter.moves()
+                        && now.health().monitors().equals(policyAfter.health().monitors());
+        for (Member member : snapshot.members()) {
+            HealthPenalty penalty = member.penalty();
+            // An unhealthy group may take others along, whereas a weight counts only where set.
+            boolean spreads = !sameGroups && penalty.named().containsValue(HealthPenalty.UNHEALTHY);
+            if (spreads || (!sameChecks && !penalty.none())) {
+                throw new NoPlanException(
+                        ("a health check or monitor is failing on %s, and its effect under the new"
+                                        + " configuration is unknown")
+                                .formatted(member.name()));
+            }
+        }
+        if (!snapshot.pingsBalanced()) {
+            throw new NoPlanException("the nodes do not reach the same number of ping nodes");
+        }
+    }
+
+    /** The model cannot distinguish a manual move from a delay that the reload may end. */
+    private void requireSameFailbackRules() throws NoPlanException {
+        Policy now = snapshot.policy();
+        if (!now.flaps().equals(policyAfter.flaps())
+                || !now.health().preemptDelay().equals(policyAfter.health().preemptDelay())
+                || !now.health().failbackHours().equals(policyAfter.health().failbackHours())) {
+            throw new NoPlanException(
+                    "a failback may be pending, and the new configuration changes preempt_delay,"
+                            + " failback_window or flap_damping");
+        }
+    }
+
+    private boolean onPeer(Claim claim) {
+        return !claim.owner().equals(Optional.of(snapshot.policy().self()));
+    }
+
+    private List<Outcome> outcomes(
+            Model model, Map<GroupName, NodeName> before, Map<GroupName, NodeName> after) {
+        Optional<Status> status = model.status();
+        Map<GroupName, Status.Wanted> wanted = new TreeMap<>();
+        status.stream()
+                .flatMap(it -> it.groups().stream())
+                .forEach(view -> view.wanted().ifPresent(it -> wanted.put(view.name(), it)));
+        List<GroupName> disabled = status.map(it -> it.admin().disabled()).orElse(List.of());
+        List<GroupName> unmanaged = status.map(it -> it.admin().unmanaged()).orElse(List.of());
+        Function<GroupName, String> whyNowhere = model.whyNowhere();
+        Map<GroupName, Outcome> outcomes = new LinkedHashMap<>();
+        for (Group group : policyAfter.groups()) {
+            GroupName name = group.name();
+            Optional<NodeName> from = Optional.ofNullable(before.get(name));
+            Optional<NodeName> to = Optional.ofNullable(after.get(name));
+            Effect effect = effect(from, to, disabled.contains(name));
+            String reason =
+                    to.isPresent()
+                                    && unmanaged.contains(name)
+                                    && !snapshot.policy().groups().contains(group)
+                            ? "in maintenance, so its new line takes effect only when that ends"
+                            : switch (effect) {
+                                case NOWHERE -> whyNowhere.apply(name);
+                                case MOVES, STARTS -> whyThere(wanted.get(name), to.orElseThrow());
+                                case STAYS, DISABLED, REMOVED -> "";
+                            };
+            outcomes.put(name, new Outcome(name, effect, from, to, reason, Optional.empty()));
+        }
+        for (Group group : snapshot.policy().groups()) {
+            Optional<NodeName> from = Optional.ofNullable(before.get(group.name()));
+            outcomes.putIfAbsent(
+                    group.name(),
+                    new Outcome(
+                            group.name(),
+                            Effect.REMOVED,
+                            from,
+                            Optional.empty(),
+                            "",
+                            Optional.empty()));
+        }
+        return List.copyOf(outcomes.values());
+    }
+
+    private static Effect effect(Optional<NodeName> from, Optional<NodeName> to, boolean disabled) {
+        if (to.isEmpty()) {
+            return disabled ? Effect.DISABLED : Effect.NOWHERE;
+        }
+        if (from.isEmpty()) {
+            return Effect.STARTS;
+        }
+        return from.equals(to) ? Effect.STAYS : Effect.MOVES;
+    }
+
+    private static String whyThere(Status.Wanted wanted, NodeName node) {
+        return wanted != null && wanted.node().equals(node) ? wanted.because() : "";
+    }
+
+    private static List<Outcome> withAlternatives(
+            List<Outcome> outcomes, Map<GroupName, NodeName> locations) {
+        return outcomes.stream()
+                .map(
+                        it ->
+                                new Outcome(
+                                        it.group(),
+                                        it.effect(),
+                                        it.from(),
+                                        it.to(),
+                                        it.reason(),
+                                        Optional.ofNullable(locations.get(it.group()))
+                                                .filter(
+                                                        node ->
+                                                                !it.to()
+                                                                        .equals(
+                                                                                Optional.of(
+                                                                                        node)))))
+                .toList();
+    }
+}

@@ -1,0 +1,103 @@
+package heartbeat4j.control.plan;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import heartbeat4j.config.DefaultPolicy;
+import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.StartupSettings;
+import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.message.HealthPenalty;
+import heartbeat4j.core.ownership.ClusterSnapshot;
+import heartbeat4j.core.ownership.ClusterSnapshot.Claim;
+import heartbeat4j.core.ownership.ClusterSnapshot.Member;
+import heartbeat4j.core.policy.Policy;
+import heartbeat4j.core.resource.GroupName;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The JSON that carries the daemon's state to {@code ha plan}. */
+class PlanInputTest {
+    private static PlanInput input() {
+        Policy policy = DefaultPolicy.POLICY;
+        NodeName self = policy.self();
+        GroupName group = new GroupName("web::<\"\u00e4\n");
+        SortedMap<GroupName, Integer> named = new TreeMap<>(Map.of(group, 300));
+        AdminSetting setting =
+                AdminSetting.parse("standby bob on 7 alice root 9 1500").orElseThrow();
+        ClusterSnapshot snapshot =
+                new ClusterSnapshot(
+                        policy,
+                        List.of(
+                                new Member(
+                                        self,
+                                        ClusterSnapshot.Presence.UP,
+                                        true,
+                                        new HealthPenalty(20, named),
+                                        true)),
+                        List.of(
+                                new Claim(
+                                        group,
+                                        List.of(group),
+                                        Optional.of(self),
+                                        List.of(self),
+                                        true)),
+                        List.of(setting),
+                        2,
+                        true,
+                        List.of("bob has no quorum"));
+        var source = Configuration.Source.FILE;
+        return new PlanInput(
+                snapshot,
+                new StartupSettings(
+                        self,
+                        policy.nodes(),
+                        new Configuration.Daemon(
+                                source,
+                                source,
+                                true,
+                                OptionalInt.of(5),
+                                Optional.empty(),
+                                Optional.empty()),
+                        new Configuration.Logging(
+                                Optional.of("daemon"),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.of(false),
+                                0,
+                                true)),
+                true,
+                true);
+    }
+
+    @Test
+    void itSurvivesARoundTripInOneLine() {
+        String json = input().write();
+
+        assertEquals(1, json.lines().count());
+        assertEquals(Optional.of(input()), PlanInput.read(json));
+    }
+
+    @Test
+    void theJsonOfAnotherVersionIsRejected() {
+        String json = input().write();
+
+        for (String other :
+                List.of(
+                        "",
+                        "{}",
+                        "[",
+                        json.replace("\"pingsBalanced\":true,", ""),
+                        json.replace("\"watchdogOpen\"", "\"new\":1,\"watchdogOpen\""),
+                        json.replace("\"claims\"", "\"owners\""))) {
+            assertEquals(Optional.empty(), PlanInput.read(other), other);
+        }
+    }
+}

@@ -1,0 +1,425 @@
+package heartbeat4j.sim;
+
+import heartbeat4j.auth.Method;
+import heartbeat4j.core.AdminSetting;
+import heartbeat4j.core.CheckName;
+import heartbeat4j.core.Holdings;
+import heartbeat4j.core.NodeName;
+import heartbeat4j.core.groups.GroupRunner;
+import heartbeat4j.core.ownership.ClusterSnapshot;
+import heartbeat4j.core.plan.Change;
+import heartbeat4j.core.plan.NoPlanException;
+import heartbeat4j.core.plan.Plan;
+import heartbeat4j.core.plan.Planner;
+import heartbeat4j.core.policy.Check;
+import heartbeat4j.core.policy.Failback;
+import heartbeat4j.core.policy.GroupMoves;
+import heartbeat4j.core.policy.HealthRules;
+import heartbeat4j.core.policy.StopFailure;
+import heartbeat4j.core.policy.Tiebreaker;
+import heartbeat4j.core.policy.Timing;
+import heartbeat4j.core.resource.Group;
+import heartbeat4j.core.resource.GroupName;
+import heartbeat4j.core.resource.Resource;
+import heartbeat4j.core.resource.Verb;
+import heartbeat4j.core.step.Event.OperatorCommand;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * One comparison of a plan with the simulator: a random cluster suffers random faults, a random
+ * node makes the plan, and then the change really happens.
+ */
+final class PlanTrial {
+    /** The three kinds of change. */
+    enum Kind {
+        KILL,
+        STANDBY,
+        RELOAD
+    }
+
+    /**
+     * The result of a trial.
+     *
+     * @param noPlan why no plan was made
+     * @param difference how the simulator's behaviour differed from the plan
+     * @param features what the trial has exercised
+     */
+    record Result(
+            long seed,
+            Optional<String> noPlan,
+            Optional<String> difference,
+            Set<String> features) {}
+
+    private static final Timing TIMING =
+            new Timing(
+                    Duration.ofSeconds(1),
+                    Duration.ofSeconds(3),
+                    Duration.ofSeconds(5),
+                    Duration.ofSeconds(10),
+                    Duration.ofMillis(250));
+
+    /** No plan is requested sooner after a fault: no node would have noticed it. */
+    private static final long CHECK_INTERVAL = 4 * Time.SECOND;
+
+    /** Longer than a takeover with self-fencing. */
+    private static final long REST = 30 * Time.SECOND;
+
+    private static final Pattern SCRIPT =
+            Pattern.compile(" *\\S+ (\\S+): (start|stop) (\\S+) true ");
+    private static final Pattern FENCE = Pattern.compile(" *\\S+ (\\S+): fencing of (\\S+) begins");
+
+    private final long seed;
+    private final Random random;
+    private final List<String> transcript = new ArrayList<>();
+    private final Set<String> features = new TreeSet<>();
+    private final Haresources files;
+    private final World world;
+
+    PlanTrial(long seed) {
+        this.seed = seed;
+        this.random = new Random(seed * 0x9E3779B97F4A7C15L + 1);
+        Topology topology = Topology.of(Topology.SEEDS_FROM + seed / 3).orElseThrow();
+        Cast cast =
+                Cast.ours(
+                                pick(List.of(Failback.ON, Failback.OFF)),
+                                topology.machines(),
+                                topology.witnesses())
+                        .with(
+                                pick(
+                                        List.of(
+                                                GroupMoves.TOGETHER,
+                                                GroupMoves.LINKED,
+                                                GroupMoves.ALONE)));
+        cast = topology.quorum() ? cast : cast.withoutQuorum();
+        this.files = new Haresources(random, cast);
+        List<Group> groups =
+                random.nextBoolean()
+                        ? files.drawn(random.nextInt(8) == 0)
+                        : Council.groups(random, cast);
+        this.world =
+                new World(
+                        random,
+                        Faults.NONE,
+                        TIMING,
+                        cast,
+                        groups,
+                        Sabotage.NONE,
+                        Method.CRC,
+                        transcript::add);
+        world.setSelfFence(topology.row() == Row.WATCHDOG);
+        if (topology.row() == Row.FENCING) {
+            Duration delay = Duration.ofSeconds(random.nextBoolean() ? 0 : 4);
+            world.installFences(
+                    new SimulatedFences.Quality(Time.SECOND, 0, 0, delay, StopFailure.BLOCK),
+                    random);
+        }
+        if (topology.tiebreaker()) {
+            world.setTiebreaker(new Tiebreaker(List.of(NodeName.of("192.0.2.251"))));
+        }
+        if (random.nextInt(4) == 0) {
+            world.watch("192.0.2.252");
+        }
+        List<Check> checks =
+                List.of(
+                        new Check(new CheckName("disk"), 1, 1, OptionalInt.empty(), List.of()),
+                        new Check(new CheckName("load"), 1, 1, OptionalInt.of(200), List.of()),
+                        new Check(
+                                new CheckName("app"),
+                                1,
+                                1,
+                                OptionalInt.of(100),
+                                List.of(groups.getFirst().name())));
+        world.watch(
+                new HealthRules(checks, List.of(), Duration.ZERO, Optional.empty()),
+                CHECK_INTERVAL);
+        transcript.add("%s %s %s".formatted(topology, cast, groups));
+    }
+
+    List<String> transcript() {
+        return transcript;
+    }
+
+    /**
+     * Runs the trial.
+     *
+     * @param sabotage falsifies the planner's input
+     */
+    Result run(UnaryOperator<ClusterSnapshot> sabotage) {
+        world.machines().forEach(Machine::start);
+        runFor(REST / 2);
+        for (int faults = random.nextInt(5); faults > 0; faults--) {
+            fault();
+            // Some plans are requested while the cluster still reacts.
+            runFor(
+                    random.nextInt(8) == 0
+                            ? random.nextLong(CHECK_INTERVAL + Time.SECOND, REST / 3)
+                            : REST);
+        }
+        world.machines().forEach(it -> it.scripts().heal());
+        Machine local = pick(live());
+        List<ClusterSnapshot> captured = new ArrayList<>();
+        local.input(engine -> captured.add(engine.snapshot(local.moment()).orElseThrow()));
+        ClusterSnapshot snapshot = captured.getFirst();
+        Kind kind = Kind.values()[(int) (seed % Kind.values().length)];
+        int changedAt = transcript.size();
+        Change change = perform(kind, local);
+        Plan plan;
+        try {
+            plan = Planner.plan(sabotage.apply(snapshot), change, () -> false);
+        } catch (NoPlanException e) {
+            return new Result(seed, Optional.of(e.getMessage()), Optional.empty(), features);
+        }
+        runFor(REST);
+        if (snapshot.claims().stream().anyMatch(it -> !it.failedOn().isEmpty())) {
+            runFor(GroupRunner.RETRY.toNanos());
+        }
+        List<String> actual = operations(transcript.subList(changedAt, transcript.size()));
+        transcript.add("%s on %s:%n%s%n%s".formatted(change, local.name(), snapshot, plan));
+        noteFeatures(kind, snapshot, plan);
+        return new Result(seed, Optional.empty(), difference(plan, actual), features);
+    }
+
+    private void fault() {
+        Machine machine = pick(live());
+        Group group = pick(world.groups());
+        NodeName node = pick(world.machines()).name();
+        // With most nodes down there would be no quorum, and so never a plan.
+        boolean spare =
+                2 * (live().size() - 1) > world.machines().size()
+                        || (world.machines().size() == 2 && live().size() == 2);
+        int fault = random.nextInt(spare ? 0 : 2, 13);
+        world.trace(machine.name(), "FAULT %d %s %s".formatted(fault, group.name(), node));
+        switch (fault) {
+            case 0 -> machine.powerCut();
+            case 1 -> machine.shutdown();
+            case 2 -> {
+                machine.powerCut();
+                runFor(REST);
+                machine.start();
+            }
+            case 3, 4 -> world.checks().set(machine, pick(world.checks().checks()).name(), false);
+            case 5 ->
+                    machine.order(new OperatorCommand.Move(group.name(), node, Duration.ZERO, ""));
+            case 6 -> machine.order(new OperatorCommand.Standby(Holdings.ALL));
+            case 7 -> machine.order(setting(AdminSetting.Kind.STANDBY, node.text()));
+            case 8 -> machine.order(setting(AdminSetting.Kind.DISABLED, group.name().text()));
+            case 9 ->
+                    machine.order(
+                            setting(
+                                    AdminSetting.Kind.MAINTENANCE,
+                                    random.nextBoolean() ? "" : group.name().text()));
+            case 10 -> {
+                world.pings().unplugAll(machine);
+                runFor(TIMING.deadtime().toNanos());
+            }
+            default -> failStart(group);
+        }
+    }
+
+    /** The owner hands the group to a node on which it does not start. */
+    private void failStart(Group group) {
+        String last = group.resources().getLast().text();
+        for (Machine machine : live()) {
+            if (machine.scripts().runsAll(group.name())) {
+                pick(world.others(machine))
+                        .scripts()
+                        .befall(last, Verb.START, new SimulatedScripts.Misfortune(1, false));
+                machine.order(new OperatorCommand.Standby(Holdings.ALL));
+            }
+        }
+    }
+
+    private OperatorCommand setting(AdminSetting.Kind kind, String target) {
+        return new OperatorCommand.Administer(
+                kind, target, true, Optional.empty(), "root", world.wallSeconds());
+    }
+
+    private Change perform(Kind kind, Machine local) {
+        Machine target = pick(live());
+        world.trace(target.name(), "CHANGE " + kind);
+        return switch (kind) {
+            case KILL -> {
+                target.powerCut();
+                yield new Change.Kill(target.name());
+            }
+            case STANDBY -> {
+                local.order(setting(AdminSetting.Kind.STANDBY, target.name().text()));
+                yield new Change.Standby(target.name());
+            }
+            case RELOAD -> {
+                List<Group> edited =
+                        random.nextBoolean() ? reassigned() : files.edited(world.groups());
+                world.machines().forEach(it -> it.reload(edited));
+                yield new Change.Reload(world.setup(local.index()).policy());
+            }
+        };
+    }
+
+    /** Gives all lines of one node to another. */
+    private List<Group> reassigned() {
+        NodeName from = pick(world.groups()).preferred();
+        List<NodeName> owners =
+                world.cast().names().subList(0, world.cast().size() - world.cast().witnesses());
+        NodeName to = pick(owners.stream().filter(it -> !it.equals(from)).toList());
+        return world.groups().stream()
+                .map(
+                        it ->
+                                it.preferred().equals(from)
+                                        ? new Group(it.name(), to, it.resources())
+                                        : it)
+                .toList();
+    }
+
+    /** The starts, stops and fencing operations of a transcript, as in "bob start web". */
+    private static List<String> operations(List<String> lines) {
+        List<String> operations = new ArrayList<>();
+        for (String line : lines) {
+            Matcher script = SCRIPT.matcher(line);
+            Matcher fence = FENCE.matcher(line);
+            if (script.matches()) {
+                operations.add(script.group(1) + " " + script.group(2) + " " + script.group(3));
+            } else if (fence.matches()) {
+                operations.add(fence.group(1) + " fence " + fence.group(2));
+            }
+        }
+        return operations;
+    }
+
+    private static List<String> operations(Plan.Step step) {
+        return switch (step) {
+            case Plan.Fence(NodeName node, NodeName victim) -> List.of(node + " fence " + victim);
+            case Plan.Scripts(NodeName node, Verb verb, _, List<Resource> resources) ->
+                    resources.stream().map(it -> node + " " + verb.word() + " " + it).toList();
+        };
+    }
+
+    private Optional<String> difference(Plan plan, List<String> actual) {
+        boolean alternativeTaken = false;
+        for (Plan.Outcome outcome : plan.groups()) {
+            if (outcome.effect() != Plan.Effect.REMOVED) {
+                List<NodeName> nodes = runningOn(outcome);
+                boolean alternative =
+                        outcome.alternative().map(List::of).equals(Optional.of(nodes));
+                if (!alternative && !nodes.equals(outcome.to().stream().toList())) {
+                    return Optional.of("planned %s, but it runs on %s".formatted(outcome, nodes));
+                }
+                alternativeTaken |= alternative;
+            }
+        }
+        if (alternativeTaken) {
+            // The plan lists the steps of its main outcome only.
+            features.add("alternative taken");
+            return Optional.empty();
+        }
+        List<String> planned =
+                plan.steps().stream().flatMap(it -> operations(it).stream()).toList();
+        return sameOperations(planned, actual)
+                ? Optional.empty()
+                : Optional.of("planned %s, but the nodes did %s".formatted(planned, actual));
+    }
+
+    /** A group runs completely, unless the plan says that maintenance postpones its new line. */
+    private List<NodeName> runningOn(Plan.Outcome outcome) {
+        GroupName group = outcome.group();
+        boolean partly = outcome.reason().contains("its new line takes effect only when");
+        return world.machines().stream()
+                .filter(it -> partly ? it.scripts().runsAny(group) : it.scripts().runsAll(group))
+                .map(Machine::name)
+                .toList();
+    }
+
+    /** Groups run in parallel, so the order is compared for each line together with the fencing. */
+    private boolean sameOperations(List<String> planned, List<String> actual) {
+        if (!effective(planned).equals(effective(actual))) {
+            return false;
+        }
+        return world.groups().stream()
+                .allMatch(line -> ordered(planned, line).equals(ordered(actual, line)));
+    }
+
+    /**
+     * The sorted operations. Of two lines with one address, the second adds it again only if its
+     * status call was the faster one; such a repetition has no effect and is omitted.
+     */
+    private static List<String> effective(List<String> operations) {
+        List<String> effective = new ArrayList<>();
+        Map<String, String> last = new TreeMap<>();
+        for (String operation : operations) {
+            List<String> words = List.of(operation.split(" ", -1));
+            Resource resource = Resource.parse(words.get(2));
+            String subject = words.get(0) + " " + resource.key().what();
+            boolean repeated = words.get(1).equals(last.put(subject, words.get(1)));
+            if (!repeated || !resource.script().equals("IPaddr")) {
+                effective.add(subject + " " + words.get(1));
+            }
+        }
+        return effective.stream().sorted().toList();
+    }
+
+    /** Omits addresses, which the daemon adds in parallel, and the resources of several lines. */
+    private List<String> ordered(List<String> operations, Group line) {
+        List<String> own =
+                line.resources().stream()
+                        .filter(it -> !it.script().equals("IPaddr"))
+                        .filter(
+                                it ->
+                                        world.groups().stream()
+                                                        .filter(
+                                                                other ->
+                                                                        other.resources()
+                                                                                .contains(it))
+                                                        .count()
+                                                == 1)
+                        .map(it -> " " + it)
+                        .toList();
+        return operations.stream()
+                .filter(it -> it.contains(" fence ") || own.stream().anyMatch(it::endsWith))
+                .toList();
+    }
+
+    private void noteFeatures(Kind kind, ClusterSnapshot snapshot, Plan plan) {
+        plan.groups().forEach(it -> features.add(kind + " " + it.effect()));
+        plan.steps().stream()
+                .filter(Plan.Fence.class::isInstance)
+                .forEach(_ -> features.add("fencing"));
+        plan.groups().stream()
+                .filter(it -> it.reason().contains("no quorum"))
+                .forEach(_ -> features.add("quorum loss"));
+        snapshot.settings().forEach(it -> features.add(it.key().kind().word()));
+        snapshot.members().forEach(it -> features.add("node " + it.presence()));
+        snapshot.members().stream()
+                .filter(it -> !it.penalty().none())
+                .forEach(_ -> features.add("penalty"));
+        snapshot.claims().stream()
+                .filter(it -> !it.failedOn().isEmpty())
+                .forEach(_ -> features.add("failed start"));
+        snapshot.claims().stream()
+                .filter(ClusterSnapshot.Claim::manual)
+                .forEach(_ -> features.add("manual move"));
+    }
+
+    private List<Machine> live() {
+        return world.machines().stream().filter(Machine::daemonRuns).toList();
+    }
+
+    private <T> T pick(List<T> values) {
+        return values.get(random.nextInt(values.size()));
+    }
+
+    private void runFor(long nanos) {
+        world.agenda().runUntil(world.now() + nanos);
+    }
+}
