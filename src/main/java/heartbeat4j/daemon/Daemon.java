@@ -88,14 +88,7 @@ public final class Daemon {
         Configuration configuration = files.configuration();
         process.claim(options.paths().pidFile(), "heartbeat: already running", "ha restart --stop");
         process.logTo(LogSetup.asConfigured(options, configuration));
-        ConfigProblemLog.log(files);
-        process.log(INFO, "Configuration validated. Starting heartbeat " + Version.text());
-        process.log(INFO, "heartbeat: version " + Version.text());
-        if (options.verbose()) {
-            configuration
-                    .parameters()
-                    .forEach((name, value) -> process.log(INFO, name + " = " + value));
-        }
+        logStart(files);
         createDirectories();
         NodeUuid uuid = uuid(configuration);
         DaemonContext context = new DaemonContext(options, configuration, process.journal());
@@ -143,6 +136,17 @@ public final class Daemon {
                         effects);
         adopted.forEach(event -> engine.addressEvent(context.now(), event));
         return loop(context, components, engine, configuration);
+    }
+
+    private void logStart(ConfigResult.Accepted files) {
+        ConfigProblemLog.log(files);
+        process.log(INFO, "Configuration validated. Starting heartbeat " + Version.text());
+        process.log(INFO, "heartbeat: version " + Version.text());
+        if (options.verbose()) {
+            files.configuration()
+                    .parameters()
+                    .forEach((name, value) -> process.log(INFO, name + " = " + value));
+        }
     }
 
     private void closeAtEnd(DaemonComponents components, RealEffects effects) {
