@@ -70,14 +70,21 @@ final class BalancerLab {
      * @param files of load balancers, by their names
      */
     static void start(Lab lab, String haresources, Map<String, String> files) {
-        for (LabHost host : List.of(lab.host("alice"), lab.host("bob"))) {
+        LabHost alice = lab.host("alice");
+        LabHost bob = lab.host("bob");
+        for (LabHost host : List.of(alice, bob)) {
             host.write("ha.d/ha.cf", READABLE, HA_CF);
             host.write("ha.d/authkeys", "rw-------", "auth 1\n1 sha1 only-a-test\n");
             host.write("ha.d/haresources", READABLE, haresources);
             files.forEach((name, text) -> host.write("ha.d/" + name, READABLE, text));
             host.command("ha", "check").mustSucceed();
-            host.startDaemon();
         }
+        // Together: on a busy machine, a check between the starts can outlast initdead.
+        alice.startDaemon();
+        bob.startDaemon();
+        lab.await(
+                "both nodes are active",
+                () -> alice.sees(bob).equals("active") && bob.sees(alice).equals("active"));
     }
 
     private BalancerLab() {}

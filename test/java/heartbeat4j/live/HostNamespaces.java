@@ -58,7 +58,9 @@ record HostNamespaces(Path disk) {
         words.addAll(List.of("nsenter", "-t", "" + process, "-m", "-u", "-i", "-n", "-p", "--"));
         words.addAll(List.of("env", "-i", "PATH=" + path + ":/usr/sbin:/usr/bin:/sbin:/bin"));
         words.addAll(List.of("HOME=/root", "LANG=C.UTF-8", "TERM=dumb"));
-        Optional.ofNullable(System.getenv("JAVA_HOME")).ifPresent(h -> words.add("JAVA_HOME=" + h));
+        for (String name : List.of("JAVA_HOME", "HEARTBEAT_LAZY_JIT")) {
+            Optional.ofNullable(System.getenv(name)).ifPresent(it -> words.add(name + "=" + it));
+        }
         words.addAll(List.of(command));
         return words;
     }

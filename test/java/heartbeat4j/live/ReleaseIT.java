@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -132,6 +133,13 @@ class ReleaseIT {
             alpha.cut("eth0", "both");
             ThreeNodesIT.awaitOwner(lab, "a", "gamma");
             alpha.heal("eth0");
+            // The cut degrades alpha's local health, and so does a busy machine. Failback waits
+            // until it has recovered, which takes five deadtimes for each of up to four levels.
+            Await.until(
+                    "a has failed back",
+                    Duration.ofMinutes(5),
+                    lab::diagnostics,
+                    () -> alpha.serves("a"));
             ThreeNodesIT.awaitHome(lab);
             upgradeWithoutAMove(lab, alpha);
             // The old node receives the others' history messages too.
