@@ -112,6 +112,40 @@ class ControlServerTest {
     }
 
     @Test
+    void userWithUnreadResponsesGetsNoFurtherLargeOnes() throws IOException {
+        // More than the socket's buffer takes.
+        String large = "x".repeat(4 * ResponseQuota.UNREAD_CHARS_MAX);
+        ControlRequest status = new ControlRequest.Status();
+        start(
+                ControlLimits.DEFAULT,
+                EVERYBODY,
+                (request, reply) ->
+                        reply.accept(ControlAnswer.Ok.of(request.equals(status) ? large : "pong")));
+        user = MALLORY;
+        SocketChannel slow = connect();
+        send(slow, "status\n");
+        assertEquals(1, slow.read(ByteBuffer.allocate(1)));
+
+        assertEquals("refused: too many unread responses; try again", firstLine("status"));
+        assertEquals("ok", firstLine("ping"));
+        user = ALICE;
+        assertEquals("ok", firstLine("status"));
+
+        slow.shutdownOutput();
+        assertTrue(receiveAll(slow).endsWith("x||"));
+        user = MALLORY;
+        assertEquals("ok", firstLine("status"));
+    }
+
+    private String firstLine(String request) throws IOException {
+        SocketChannel channel = connect();
+        send(channel, request + "\n");
+        channel.shutdownOutput();
+        String all = receiveAll(channel);
+        return all.substring(0, all.indexOf('|'));
+    }
+
+    @Test
     void requestIsHandedOnAndAnswered() {
         start(ControlLimits.DEFAULT, EVERYBODY);
 

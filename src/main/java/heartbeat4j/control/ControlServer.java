@@ -24,6 +24,7 @@ public final class ControlServer implements AutoCloseable {
     private final ControlLimits limits;
     private final ControlAccess access;
     private final PeerUser users;
+    private final ResponseQuota quota = new ResponseQuota();
     private final Set<ControlSession> sessions = ConcurrentHashMap.newKeySet();
 
     private ControlServer(
@@ -105,7 +106,7 @@ public final class ControlServer implements AutoCloseable {
             ConnectionSlot.toEvict(sessions).ifPresent(this::evict);
         }
         ControlSession session =
-                new ControlSession(client, uid, handler, limits, access, sessions::remove);
+                new ControlSession(client, uid, handler, limits, access, quota, sessions::remove);
         sessions.add(session);
         boolean full = sessions.size() > limits.clients();
         Thread.ofPlatform()

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -20,6 +21,7 @@ final class ControlSession implements ConnectionSlot {
     private final ControlHandler handler;
     private final ControlLimits limits;
     private final ControlAccess access;
+    private final ResponseQuota quota;
     private final Consumer<ControlSession> ended;
     private final AtomicLong lastActive = new AtomicLong(System.nanoTime());
     private final LineBuffer lines;
@@ -34,12 +36,14 @@ final class ControlSession implements ConnectionSlot {
             ControlHandler handler,
             ControlLimits limits,
             ControlAccess access,
+            ResponseQuota quota,
             Consumer<ControlSession> ended) {
         this.client = client;
         this.uid = uid;
         this.handler = handler;
         this.limits = limits;
         this.access = access;
+        this.quota = quota;
         this.ended = ended;
         lines = new LineBuffer(limits.lineBytes());
     }
@@ -64,7 +68,9 @@ final class ControlSession implements ConnectionSlot {
                 String line = lines.next();
                 while (line != null) {
                     asked = true;
-                    write(answer(line));
+                    if (!writeWithinQuota(answer(line))) {
+                        write(new ControlAnswer.Refused("too many unread responses; try again"));
+                    }
                     responsePending = false;
                     line = lines.next();
                 }
@@ -126,6 +132,23 @@ final class ControlSession implements ConnectionSlot {
                     "the daemon did not respond within " + limit.toSeconds() + " s");
         } catch (ExecutionException | InterruptedException e) {
             throw new IllegalStateException("answers are only completed, never failed", e);
+        }
+    }
+
+    /** Returns false, and writes nothing, if the client's user has exhausted its quota. */
+    private boolean writeWithinQuota(ControlAnswer answer) throws IOException {
+        long chars =
+                answer instanceof ControlAnswer.Ok(List<String> text)
+                        ? text.stream().mapToLong(String::length).sum()
+                        : 0;
+        if (!quota.reserve(uid, chars)) {
+            return false;
+        }
+        try {
+            write(answer);
+            return true;
+        } finally {
+            quota.release(uid, chars);
         }
     }
 
