@@ -27,6 +27,7 @@ final class ControlDispatcher implements ControlHandler {
     private final DaemonComponents components;
     private final RealEffects effects;
     private final SnapshotHandler snapshots;
+    private final StatusRequests statusRequests = new StatusRequests();
     private final ReloadCommandHandler reloadHandler;
 
     ControlDispatcher(
@@ -54,8 +55,7 @@ final class ControlDispatcher implements ControlHandler {
     @Override
     public void handle(ControlRequest request, Consumer<ControlAnswer> reply) {
         switch (request) {
-            case ControlRequest.Status _ ->
-                    context.loop().post(engine -> reply.accept(status(engine)));
+            case ControlRequest.Status _ -> requestStatus(reply);
             case ControlRequest.Standby standby ->
                     operatorCommand(
                             new Event.OperatorCommand.Standby(standby.scope().holdings()), reply);
@@ -153,6 +153,12 @@ final class ControlDispatcher implements ControlHandler {
         } else {
             context.loop()
                     .post(e -> e.requestRestart(context.now(), effects.register(reply), seconds));
+        }
+    }
+
+    private void requestStatus(Consumer<ControlAnswer> reply) {
+        if (statusRequests.add(reply)) {
+            context.loop().post(engine -> statusRequests.answerAll(() -> status(engine)));
         }
     }
 
