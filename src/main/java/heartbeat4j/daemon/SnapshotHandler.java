@@ -38,7 +38,7 @@ final class SnapshotHandler {
         }
         try {
             CompletableFuture<Optional<PlanInput>> captured = new CompletableFuture<>();
-            context.loop().post(engine -> captured.complete(capture(engine)));
+            context.loop().post(engine -> capture(engine, captured));
             return captured.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
                     .<ControlAnswer>map(it -> ControlAnswer.Ok.of(it.write()))
                     .orElseGet(
@@ -46,7 +46,10 @@ final class SnapshotHandler {
                                     new ControlAnswer.Refused(
                                             "the peer runs Heartbeat 3 or an earlier heartbeat4j"
                                                     + " release, which is not simulated"));
-        } catch (TimeoutException | ExecutionException _) {
+        } catch (ExecutionException e) {
+            String cause = e.getCause().toString().replace('\n', ' ');
+            return new ControlAnswer.Failed("internal error: " + cause);
+        } catch (TimeoutException _) {
             return new ControlAnswer.Failed("the event loop did not respond");
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -56,7 +59,16 @@ final class SnapshotHandler {
         }
     }
 
-    private Optional<PlanInput> capture(Engine engine) {
+    private void capture(Engine engine, CompletableFuture<Optional<PlanInput>> captured) {
+        try {
+            captured.complete(input(engine));
+        } catch (RuntimeException e) {
+            // Capturing changes nothing, so a query that any user may send need not end the daemon.
+            captured.completeExceptionally(e);
+        }
+    }
+
+    private Optional<PlanInput> input(Engine engine) {
         return engine.snapshot(context.now())
                 .map(
                         snapshot ->

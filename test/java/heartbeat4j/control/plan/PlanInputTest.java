@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import heartbeat4j.config.DefaultPolicy;
 import heartbeat4j.config.model.Configuration;
+import heartbeat4j.config.model.ListenAddress;
 import heartbeat4j.config.model.StartupSettings;
 import heartbeat4j.core.AdminSetting;
 import heartbeat4j.core.NodeName;
@@ -16,6 +17,7 @@ import heartbeat4j.core.resource.GroupName;
 
 import org.junit.jupiter.api.Test;
 
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,7 +67,9 @@ class PlanInputTest {
                                 true,
                                 OptionalInt.of(5),
                                 Optional.empty(),
-                                Optional.empty()),
+                                Optional.of(
+                                        new ListenAddress(
+                                                "[::1]:9694", InetAddress.ofLiteral("::1"), 9694))),
                         new Configuration.Logging(
                                 Optional.of("daemon"),
                                 Optional.empty(),
